@@ -144,8 +144,7 @@ tests:
   - name: no email is sent
     interval: 1m
     input_series:
-      - {series: 'coursegate_emails_total{outcome="accepted"}', values: '7x40'}
-      - {series: 'coursegate_emails_total{outcome="later"}', values: '0x20 1+1x20'}
+      - {series: 'coursegate_problems{kind="emails"}', values: '0x20 1x20'}
     promql_expr_test:
       - {eval_time: 20m, expr: *ringing}
       - {eval_time: 30m, expr: *ringing, exp_samples: [{labels: '{alertname="EmailsFailing"}', value: 1}]}
@@ -269,6 +268,14 @@ tests:
       - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="OriginDown"}', value: 1}]}
       - {eval_time: 8m, expr: *ringing}
       - {eval_time: 11m, expr: *ringing, exp_samples: [{labels: '{alertname="PostsOverdue"}', value: 1}]}
+
+  - name: the origin has crashed
+    interval: 1m
+    input_series:
+      - {series: 'coursegate_problems{kind="origin_crashes"}', values: '0 0 1 1'}
+    promql_expr_test:
+      - {eval_time: 1m, expr: *ringing}
+      - {eval_time: 3m, expr: *ringing, exp_samples: [{labels: '{alertname="OriginCrashes"}', value: 1}]}
 
   - name: a night without a backup, and one whose backup was broken
     interval: 1m

@@ -63,12 +63,11 @@ groups:
           summary: The bot is {{ $value | humanizeDuration }} behind
           runbook: docs/operations/runbook.md#botlagging
       - alert: EmailsFailing # rejected addresses do not count
-        expr: >-
-          sum(increase(coursegate_emails_total{outcome=~"later|unknown"}[30m])) > 3
-          unless sum(increase(coursegate_emails_total{outcome="accepted"}[30m])) > 0
+        expr: max(coursegate_problems{kind="emails"}) > 0
+        for: 5m
         labels: {severity: page}
         annotations:
-          summary: The SMTP server has not accepted any email for 30 minutes
+          summary: The SMTP server refuses our email or cannot be reached
           runbook: docs/operations/runbook.md#emailsfailing
       - alert: EmailBudgetUsed
         expr: sum(increase(coursegate_emails_deferred_total[30m])) > 0
@@ -97,6 +96,12 @@ groups:
         annotations:
           summary: The stream server is not responding, so nobody can go live
           runbook: docs/operations/runbook.md#origindown
+      - alert: OriginCrashes
+        expr: max(coursegate_problems{kind="origin_crashes"}) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: The stream server has crashed, which interrupts all live streams
+          runbook: docs/operations/runbook.md#origincrashes
       - alert: PostsOverdue # a channel accepts 20 posts a minute, so a large batch takes a while
         expr: max(coursegate_problems{kind="posts_overdue"}) > 0
         for: 5m

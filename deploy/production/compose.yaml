@@ -253,6 +253,7 @@ services:
         stage=http://stage:8102,
         telegram-bot=http://telegram-bot:8094,
         webhook-sender=http://webhook-sender:8095
+      MAX_CONNECTIONS: "${MAX_CONNECTIONS-}"
       API_REQUESTS_PER_MINUTE: "${API_REQUESTS_PER_MINUTE-}"
       AUDIT_LOG_MAX_MB_PER_DAY: "${AUDIT_LOG_MAX_MB_PER_DAY-}"
       STEPIK_COURSE_ID: "${STEPIK_COURSE_ID-}"

@@ -1041,6 +1041,8 @@ components:
         path: {type: string, description: "The product's page, with `from=live-<number>`."}
         prices: {type: object, additionalProperties: {type: string}, description: A decimal for each currency that can be paid.}
         seats_left: {type: integer, nullable: true, description: Null for an unlimited product.}
+        terms_version: {type: string, description: 'Of a product with a price in Stars. Send it with `POST /v1/me/purchases`.'}
+        renewal_terms: {type: object, additionalProperties: {type: string, enum: [month, year]}, description: The period for each currency in which the product is a subscription.}
         discount:
           type: object
           nullable: true

@@ -302,6 +302,9 @@ config read_config(runtime::environment& env)
         "empty: disabled",
         "");
     out.daemon_urls = read_daemon_urls(env, out.daemons);
+    // Each of ten thousand open pages holds a stream, and for a while also the connection that loaded the page.
+    out.max_connections = static_cast<std::size_t>(env.integer("MAX_CONNECTIONS",
+        "maximum number of open HTTP connections; each can take 60 KB of memory", 100, 1'000'000, 18'000));
     out.api_requests_per_minute = static_cast<int>(env.integer("API_REQUESTS_PER_MINUTE",
         "rate limit for each personal API key in this process; 0: no limit", 0, 1'000'000, 600));
     out.daily_audit_bytes =

@@ -31,8 +31,9 @@ struct config
     std::optional<mail::settings> mail{}; // password sign-in needs it
     std::string stepik_url;               // for checking a course's keys when they are entered
     std::string boomstream_url;           // the same
-    int api_requests_per_minute = 0;      // of each API key; 0: no limit
-    std::int64_t daily_audit_bytes = 0;   // of each person, in the audit log; 0: no limit
+    std::size_t max_connections = 0;
+    int api_requests_per_minute = 0;    // of each API key; 0: no limit
+    std::int64_t daily_audit_bytes = 0; // of each person, in the audit log; 0: no limit
 };
 
 // Errors are collected in `env`; the caller calls env.finish().

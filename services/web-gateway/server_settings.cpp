@@ -3,6 +3,8 @@
 #include "handlers/middleware/error_pages.hpp"
 #include "handlers/middleware/public_routes.hpp"
 
+#include <algorithm>
+
 namespace coursegate::web_gateway {
 
 http::server_settings make_server_settings(gateway& g, const config& cfg, const std::string& host)
@@ -12,11 +14,10 @@ http::server_settings make_server_settings(gateway& g, const config& cfg, const 
     out.port = cfg.port;
     out.metrics_name = "api";
     out.trusted_proxies = cfg.trusted_proxies;
-    out.connections_per_address = 2'000; // enough for a school behind one address
+    out.max_connections = cfg.max_connections;
+    // This is enough for a school behind one address.
+    out.connections_per_address = std::min<std::size_t>(2'000, cfg.max_connections / 3);
     out.query_fields = 100;
-    // Each of ten thousand open pages holds a stream, and for a while also the connection that loaded the
-    // page.
-    out.max_connections = 18'000;
     out.render_error = [&g](const http::request& request, http::response& response) {
         render_server_error(g.pages, request, response);
     };

@@ -100,6 +100,7 @@ def crash_by_author(school):
         studio.wait_for_state("rehearsal")
         connection.sendall(attacks.NESTED_COMMAND)
         attacks.wait_for_close(connection, 30)
+    return studio
 
 
 def kill_worker(school):
@@ -131,6 +132,22 @@ def test_encoder_gets_in_within_ten_seconds_of_a_crash(school, crash, held):
     print(f"{crash.__name__}: the encoder is back after {seconds:.1f} s (goal 10 s)")
     assert seconds <= 10
     studio.wait_for_encoder_stats()
+
+
+def test_operator_is_told_of_a_crash_and_of_the_connected_events(school, held):
+    (studio, url), (idle, _) = new_stream(school), new_stream(school)
+    held(Encoder(url))
+    studio.wait_for_encoder_stats()
+    school.world.sql("delete from stage.origin_crashes")
+    culprit = crash_by_author(school)
+
+    def reports():
+        return [
+            one for one in school.world.gateway("GET", "/v1/problems")["problems"] if one["kind"] == "origin_crashes"
+        ]
+
+    report = str(eventually(30, "the crash is reported", reports, every=0.3))
+    assert [str(one.id) in report for one in (culprit, studio, idle)] == [True, True, False]
 
 
 def test_hanging_guard_is_reported(school):

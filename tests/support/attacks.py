@@ -6,7 +6,9 @@ sends one request per step.
                                                          often each status came, as JSON
 
 Other users must not be affected; tests/bench/attack measures that."""
+import base64
 import collections
+import contextlib
 import functools
 import http.client
 import json
@@ -21,6 +23,7 @@ import time
 import uuid
 from dataclasses import dataclass
 
+from support.images import costliest_jpeg
 from support.media_attacks import MEDIA_ATTACKS
 
 
@@ -36,6 +39,8 @@ class Target:
     file_keys: list = None  # scope "tasks", twelve of the same author
     package: str = None  # takes files; the student has bought it, and it is the author's
     task: str = None  # of that package, with a file of 5 MB
+    accomplices: list = None  # the cookies of twelve accounts without a role
+    admin_token: str = None
     # For SCHOOL_ATTACKS. The student is in the author's course, and has a ticket for a live show with a venue.
     student_email: str = None
     course: int = None
@@ -150,6 +155,44 @@ def unfinished_bodies(target):
 def unfinished_uploads(target):
     """A student's 5.2 MB lack their last byte."""
     return all_but_the_last_byte(target, f"Cookie: {target.student_cookie}\r\n")
+
+
+def announced_uploads(target):
+    """Twelve students on three addresses announce 24 MB for a page of staff, send one byte, and await the response."""
+    head = "POST /admin/school HTTP/1.1\r\nHost: x\r\nCookie: {}\r\nContent-Length: 25165824\r\n\r\nx"
+
+    def step():
+        n = random.randrange(len(target.accomplices))
+        with socket.create_connection(("127.0.0.1", target.port), 60, (f"127.0.0.{2 + n % 3}", 0)) as s:
+            s.sendall(head.format(target.accomplices[n]).encode())
+            answered[int(s.recv(12)[9:] or 0)] += 1
+
+    return step
+
+
+@functools.cache
+def costliest_logo():
+    return b'{"logo": "%s"}' % base64.b64encode(costliest_jpeg())
+
+
+def costly_images(target):
+    """The school's logo is set again and again to the legal image that needs the most memory."""
+    line = Connection(target)
+    return lambda: line.ask("PUT", "/v1/school", costliest_logo(), Authorization=f"Bearer {target.admin_token}")
+
+
+def many_headers(target):
+    """An anonymous client holds fifty requests of 4,000 empty header fields, whose bodies never come."""
+    head = b"POST /language HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n" + b"a:\r\n" * 4000 + b"\r\n"
+
+    def step():
+        with contextlib.ExitStack() as held:
+            for _ in range(50):
+                held.enter_context(socket.create_connection(("127.0.0.1", target.port), 60)).sendall(head)
+                answered["held"] += 1
+            select.select([], [], [], 13)
+
+    return step
 
 
 def uploads_and_cancels(target):
@@ -305,6 +348,38 @@ def wrong_passwords(target):
     return step
 
 
+PROXY_ADDRESS = "127.0.9.1"  # the gateway trusts its X-Forwarded-For
+
+
+def proxied_connection(target):
+    line = Connection(target)
+    line.connection.source_address = (PROXY_ADDRESS, 0)
+    return line
+
+
+def sign_in_emails(target):
+    """Requests codes for made-up addresses, from ten IPv4 addresses and from all over one IPv6 network."""
+    line = proxied_connection(target)
+
+    def step():
+        source = random.choice((f"192.0.2.{random.randrange(10)}", f"2001:db8:0:{random.randrange(65536):x}::1"))
+        request_sign_in_code(line, f"{uuid.uuid4().hex}@example.org", source)
+
+    return step
+
+
+def request_sign_in_code(line, email, source):
+    """Returns the page that asks for the code, or nothing after a refusal."""
+    _, headers, page = line.ask("GET", "/login", X_Forwarded_For=source)
+    if not (found := re.search(r'name="csrf" value="([^"]+)"', page)):
+        return ""
+    browser = {"Cookie": headers["Set-Cookie"].split(";")[0], "X_Forwarded_For": source}
+    answer, headers, _ = line.ask(
+        "POST", "/login/email", f"csrf={found[1]}&email={email}", Content_Type=FORM, **browser
+    )
+    return line.ask("GET", headers["Location"], **browser)[2] if answer == 303 else ""
+
+
 def searches_without_match(target):
     """A search without matches is the slowest."""
     line = Connection(target)
@@ -406,6 +481,9 @@ SITE_ATTACKS = {
     "billing": (shop, forged_webhooks),
     "monitor": (status,),
     "web-gateway": (
+        announced_uploads,
+        costly_images,
+        many_headers,
         wrong_keys,
         key_over_its_limit,
         many_fields,
@@ -415,6 +493,7 @@ SITE_ATTACKS = {
         code_enumeration,
         phone_enumeration,
         wrong_passwords,
+        sign_in_emails,
         searches_without_match,
     ),
     "webhook-sender": (unresponsive_daemon,),

@@ -175,6 +175,7 @@ spec:
             - {name: GATEWAY_TOKEN_WEBHOOK_SENDER, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_WEBHOOK_SENDER}}}
             - {name: DAEMON_TOKENS, value: "billing:$(GATEWAY_TOKEN_BILLING),box-office:$(GATEWAY_TOKEN_BOX_OFFICE),fulfilment:$(GATEWAY_TOKEN_FULFILMENT),guest-list:$(GATEWAY_TOKEN_GUEST_LIST),monitor:$(GATEWAY_TOKEN_MONITOR),publisher:$(GATEWAY_TOKEN_PUBLISHER),rewards:$(GATEWAY_TOKEN_REWARDS),stage:$(GATEWAY_TOKEN_STAGE),telegram-bot:$(GATEWAY_TOKEN_TELEGRAM_BOT),webhook-sender:$(GATEWAY_TOKEN_WEBHOOK_SENDER)"}
             - {name: DAEMON_URLS, value: "billing=http://billing:8097,box-office=http://box-office:8101,fulfilment=http://fulfilment:8098,guest-list=http://guest-list:8096,monitor=http://monitor:8099,publisher=http://publisher:8106,rewards=http://rewards:8100,stage=http://stage:8102,telegram-bot=http://telegram-bot:8094,webhook-sender=http://webhook-sender:8095"}
+            - {name: MAX_CONNECTIONS, valueFrom: {secretKeyRef: {name: coursegate, key: MAX_CONNECTIONS, optional: true}}}
             - {name: API_REQUESTS_PER_MINUTE, valueFrom: {secretKeyRef: {name: coursegate, key: API_REQUESTS_PER_MINUTE, optional: true}}}
             - {name: AUDIT_LOG_MAX_MB_PER_DAY, valueFrom: {secretKeyRef: {name: coursegate, key: AUDIT_LOG_MAX_MB_PER_DAY, optional: true}}}
             - {name: STEPIK_COURSE_ID, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_COURSE_ID, optional: true}}}

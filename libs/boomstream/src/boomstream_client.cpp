@@ -12,7 +12,7 @@ namespace coursegate::boomstream {
 namespace {
 
 constexpr std::size_t max_response_size = 1024 * 1024;
-constexpr std::size_t list_limit = 256 * 1024 * 1024;      // some 300 bytes a buyer
+constexpr std::size_t list_limit = 32 * 1024 * 1024; // some 300 bytes a buyer; must fit 512 MB when parsed
 constexpr std::size_t max_catalog_size = 16 * 1024 * 1024; // some 5 KB a video
 constexpr std::size_t poster_limit = 8 * 1024 * 1024;
 

@@ -40,9 +40,12 @@ private:
         request_.target = target;
         version = version_sent;
     }
-    void on_header_field(std::string_view name, std::string_view value, error_code&) override
+    void on_header_field(std::string_view name, std::string_view value, error_code& ec) override
     {
-        if (equals_ignore_case(name, "Host"))
+        constexpr std::size_t max_fields = 100; // 16 KB of empty fields would take 256 KB of memory
+        if (request_.headers.all().size() > max_fields)
+            ec = boost::beast::http::error::header_limit;
+        else if (equals_ignore_case(name, "Host"))
             ++hosts;
         else if (equals_ignore_case(name, "Transfer-Encoding"))
             transfer_encoding += (transfer_encoding.empty() ? "" : ", ") + std::string(value);
@@ -68,6 +71,8 @@ struct connection::exchange : std::enable_shared_from_this<exchange>
     bool is_refusal_rendered = false; // the route's body_check has made the refusal
     std::size_t max_body = 0;         // bytes
     admission admitted;
+    std::size_t reserved_bytes = 0; // what the route's body_check has reserved for the body
+    steady_clock::time_point admitted_at{};
 
     response reply;
     std::exception_ptr failure;

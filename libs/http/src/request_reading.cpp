@@ -30,6 +30,20 @@ async::task<void> run_body_check(const route& r, request& q, std::size_t bytes, 
     out = std::move(decision);
 }
 
+// A large body keeps others waiting for its memory. So after a short grace it must arrive at half the speed that it
+// needs to meet its deadline. A form has the whole time, because a phone's connection may pause for seconds.
+std::chrono::milliseconds time_allowed_for_body(
+    std::size_t received, std::size_t reserved, std::chrono::milliseconds deadline)
+{
+    constexpr std::size_t max_unpaced_bytes = 128 << 10;
+    constexpr std::chrono::milliseconds grace{2'000};
+    if (reserved <= max_unpaced_bytes)
+        return deadline;
+    const auto earned =
+        2 * deadline * static_cast<std::int64_t>(received) / static_cast<std::int64_t>(reserved);
+    return std::min(deadline, grace + earned);
+}
+
 } // namespace
 
 response body_too_large(std::size_t limit)
@@ -86,12 +100,26 @@ async::task<void> connection::prepare_body(exchange& x)
     phase_ = phase::reading;
     timed_out_ = false;
     watchdog_->set_deadline(core_->settings.read_deadline);
+    x.admitted_at = steady_clock::now();
+    x.reserved_bytes = x.admitted.held ? bytes : 0;
     if (!x.admitted.refusal)
         x.request.body.reserve(bytes); // a body that grows by appending is copied again and again
     else if (!declared && x.admitted.refusal->status == 413)
         x.max_body = unchecked_body; // a chunked body may still turn out to be short
     else
         reject_large_body(x);
+}
+
+void connection::keep_body_on_pace(const exchange& x)
+{
+    if (x.reserved_bytes == 0)
+        return;
+    // A chunked body reserves the route's whole limit, but may be a small file on a slow connection.
+    constexpr std::size_t assumed_chunked_bytes = 1 << 20;
+    const auto expected =
+        x.parser->content_length() ? x.reserved_bytes : std::min(x.reserved_bytes, assumed_chunked_bytes);
+    watchdog_->set_deadline(x.admitted_at + time_allowed_for_body(x.request.body.size(), expected,
+                                                core_->settings.read_deadline));
 }
 
 void connection::begin_waiting()
@@ -178,6 +206,7 @@ async::task<bool> connection::read_request(exchange& x)
             co_return head_seen ? reject_request(x, 400, "malformed_request",
                                       "A chunk header or trailer in the request is too long.")
                                 : reject_large_header(x);
+        keep_body_on_pace(x);
         const auto space = buffer_.prepare(std::min<std::size_t>(capacity, head_seen ? 16 * 1024 : 4 * 1024));
         error_code ec;
         const auto count =

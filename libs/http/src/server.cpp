@@ -112,15 +112,20 @@ void server_core::record_request_metrics(
     histogram->observe(took);
 }
 
-// One machine or network must not use up the connections of all other clients.
+// One machine or network must not use up the connections of all other clients. Nor must a few together, so the
+// last tenth is for addresses that have no more than one browser needs.
 bool server_core::try_add_connection(const std::string& address)
 {
     if (settings.connections_per_address == 0 || address.empty())
         return true;
     const auto networks = networks_of(address);
+    constexpr std::size_t of_one_browser = 8;
+    const bool is_scarce = connections.size() >= settings.max_connections - settings.max_connections / 10;
+    const auto share = is_scarce ? std::min(of_one_browser, settings.connections_per_address)
+                                 : settings.connections_per_address;
     const bool has_enough = std::any_of(networks.begin(), networks.end(), [&](const network& n) {
         const auto at = connections_from_.find(n.name);
-        const auto limit = n.times * static_cast<double>(settings.connections_per_address);
+        const auto limit = n.times * static_cast<double>(share);
         return at != connections_from_.end() && static_cast<double>(at->second) >= limit;
     });
     if (has_enough)

@@ -50,6 +50,7 @@ private:
     bool validate_head(exchange& x, bool is_complete); // false: refused
     async::task<void> prepare_body(exchange& x);       // sets x.max_body, or x.refusal
     static bool reject_large_body(exchange& x);        // returns true, for read_request()
+    void keep_body_on_pace(const exchange& x);
     bool split_target(exchange& x);
     std::string caller_address(const http::headers& h) const;
     bool count_against_address(const std::string& address);

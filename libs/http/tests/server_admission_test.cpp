@@ -109,3 +109,45 @@ TEST_CASE("an admitted body holds its reservation until the handler has ended, a
         CHECK(upload.held.expired());
     });
 }
+
+TEST_CASE("a file that does not arrive loses its reservation early, and one that is on pace keeps it")
+{
+    guarded_upload upload;
+    auto route = upload.as_route();
+    route.body_limit = 1'000'000;
+    server_settings settings;
+    settings.read_deadline = 1h;
+    test_server s({route}, settings);
+    s.run([&](server& site) -> async::task<void> {
+        const auto head = upload_head("Content-Length: 1000000\r\nKnown: 1");
+        const auto steady = co_await dial(site.port());
+        co_await steady->send(head + std::string(100'000, 'b'));
+        const auto stalled = co_await dial(site.port());
+        co_await stalled->send(head + "b");
+        co_await expect_status(*stalled, 408);
+        CHECK(upload.held.expired());
+        co_await steady->send(std::string(900'000, 'b'));
+        co_await expect_body(*steady, "1000000");
+    });
+}
+
+TEST_CASE("a small chunked file need not keep the pace of the route's largest")
+{
+    guarded_upload upload;
+    auto route = upload.as_route();
+    route.body_limit = 64 << 20;
+    server_settings settings;
+    settings.read_deadline = 60s;
+    test_server s({route}, settings);
+    s.run([&](server& site) -> async::task<void> {
+        const auto chunked = co_await dial(site.port());
+        co_await chunked->send(
+            upload_head("Transfer-Encoding: chunked\r\nKnown: 1") + "40000\r\n" + std::string(0x40000, 'b'));
+        // This one earns more time than the chunked file would at the pace of 64 MB.
+        const auto stalled = co_await dial(site.port());
+        co_await stalled->send(upload_head("Content-Length: 1000000\r\nKnown: 1") + std::string(8'000, 'b'));
+        co_await expect_status(*stalled, 408);
+        co_await chunked->send("\r\n0\r\n\r\n");
+        co_await expect_body(*chunked, "262144");
+    });
+}

@@ -292,3 +292,37 @@ TEST_CASE("a low open file limit lowers the connection limit, and this is logged
     });
     CHECK(log.has("\"connections\":1,\"open_files_limit\":513"));
 }
+
+TEST_CASE("the last tenth of the connections is for addresses that have few")
+{
+    server_settings limits;
+    limits.max_connections = 40;
+    limits.connections_per_address = 20;
+    limits.trusted_proxies = {"127.0.0.1"};
+    test_server s({text_route("GET", "/", "ok")}, limits);
+    s.run([](server& site) -> async::task<void> {
+        std::vector<std::shared_ptr<wire::peer>> open;
+        for (int i = 1; i <= 37; ++i) {
+            const auto client = "203.0.113." + std::to_string(i == 37 ? 9 : i % 2);
+            open.push_back(co_await dial(site.port()));
+            co_await open.back()->send(get("/", "X-Forwarded-For: " + client + "\r\n"));
+            const auto r = co_await open.back()->read_reply();
+            CHECK(r.status == (i == 36 ? 503 : 200));
+        }
+    });
+}
+
+TEST_CASE("a request has at most a hundred header fields, however short they are")
+{
+    const int count = GENERATE(90, 101);
+    std::string fields;
+    for (int i = 0; i < count; ++i)
+        fields += "a:\r\n";
+    test_server s({text_route("GET", "/", "ok")});
+    s.run([&](server& site) -> async::task<void> {
+        const auto client = co_await dial(site.port());
+        co_await client->send(get("/", fields));
+        const auto r = co_await client->read_reply();
+        CHECK(r.status == (count > 100 ? 431 : 200));
+    });
+}

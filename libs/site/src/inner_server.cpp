@@ -8,6 +8,7 @@
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/replay_guard.hpp"
 #include "coursegate/site/signed_caller.hpp"
+#include "coursegate/site/upload_check.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -117,8 +118,11 @@ std::vector<http::route> routes_of(
     const auto hashing = std::make_shared<body_hashing>();
     std::set<std::string> checked_paths;
     for (auto& one : table) {
-        const auto& declared_route = *std::find_if(declared.routes.begin(), declared.routes.end(),
-            [&](const slices::route& r) { return r.method == one.method && r.path == one.path; });
+        const auto& declared_route =
+            *std::find_if(declared.routes.begin(), declared.routes.end(), [&](const slices::route& r) {
+                return r.path == one.path &&
+                       (one.method == "OPTIONS" ? needs_upload_check(r) : r.method == one.method);
+            });
         const auto shared = std::make_shared<served_route>(
             served_route{p, s.token, std::move(one.handler), is_api_route(declared_route), replays});
         shared->hashing = hashing;
@@ -175,8 +179,11 @@ std::string route_mismatches(const slices::slice& declared, const std::vector<in
 {
     std::set<std::string> declared_routes;
     std::set<std::string> served;
-    for (const auto& r : declared.routes)
+    for (const auto& r : declared.routes) {
         declared_routes.insert(r.method + " " + r.path);
+        if (needs_upload_check(r))
+            declared_routes.insert("OPTIONS " + r.path);
+    }
     for (const auto& r : table)
         served.insert(r.method + " " + r.path);
     std::string out;

@@ -36,6 +36,7 @@ setting_values derive_container_settings(
     given["HOST"] = "127.0.0.1";
     add("TELEGRAM_WEBHOOK_PORT", "0"); // its default may be PORT
     add("DATABASE_CONNECTIONS", "2");  // during a redeploy, two containers share the database's limit
+    add("MAX_CONNECTIONS", "2000");    // all daemons share 512 MB
     add("MIGRATE_DATABASE_URL", given["DATABASE_URL"]);
     add_token("ADMIN_API_TOKEN");
     add("GATEWAY_TOKEN", given["ADMIN_API_TOKEN"]);

@@ -256,3 +256,11 @@ TEST_CASE("a member with the homework permission is notified of a submission, an
     CHECK(o.gateway.call(seller, "POST", "/v1/tasks/lease", "{}").status == 403);
     CHECK_THAT(o.gateway.call(curator, "POST", "/v1/tasks/lease", "{}").text, Contains("ann/lists"));
 }
+
+TEST_CASE("the gateway is told to read only a buyer's file", "[pages]")
+{
+    pages_fixture o;
+    const auto path = "/homework/" + o.query_value("select package_id from fulfilment.packages");
+    CHECK(o.gateway.call(o.anna, "OPTIONS", path).status == 204);
+    CHECK(o.gateway.call(o.clara, "OPTIONS", path).status == 404);
+}

@@ -62,7 +62,8 @@ constexpr db::statement schedule_first_waiting{"webhooks.arrange_deliveries", R"
     where d.webhook_id = q.webhook_id and d.ordering_key = q.ordering_key and d.state = 'waiting'
       and (d.due_at is null) = (d.delivery_id = q.first))"};
 
-// Picks at random among the webhooks with due deliveries, so that each gets its turn.
+// Picks at random among the webhooks with due deliveries, so that each gets its turn. An owner with 16 attempts in
+// progress waits, because twenty slow webhooks would otherwise take all requests of a process.
 constexpr db::statement lock_ready{"webhooks.lock_with_something_due", R"(
     select w.webhook_id, w.user_id, w.url, w.includes_contact_details, w.failing_since is not null as fails, w.secret_ciphertext,
       case when w.old_secret_expires_at > now() then w.old_secret_ciphertext end as old_secret_ciphertext
@@ -71,6 +72,8 @@ constexpr db::statement lock_ready{"webhooks.lock_with_something_due", R"(
         and d.state = 'waiting' and d.due_at <= now())
       and (select count(*) from webhooks.deliveries d where d.webhook_id = w.webhook_id
         and d.claimed_until > now()) < case when w.failing_since is null then $1 else 1 end
+      and (select count(*) from webhooks.webhooks own join webhooks.deliveries d using (webhook_id)
+        where own.user_id = w.user_id and d.claimed_until > now()) < 16
     order by random() limit 1 for update of w skip locked)"};
 
 constexpr db::statement select_owner{

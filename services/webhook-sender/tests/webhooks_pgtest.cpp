@@ -441,3 +441,18 @@ TEST_CASE("a member's webhook has a preset and contacts of students only, and go
     CHECK(o.endpoint.requests.back().body.find("email") == std::string::npos);
     CHECK(o.last_event("audit_entry_created")["action"] == "webhook.delete");
 }
+
+TEST_CASE("one owner's slow webhooks take only a part of the requests")
+{
+    webhook_fixture o;
+    for (int i = 0; i < 6; ++i)
+        o.create_on_page();
+    o.create_by_api(o.endpoint);
+    o.sql("update webhooks.webhooks set user_id = null where course_id is null;"
+          "insert into webhooks.deliveries (webhook_id, event_id, type, ordering_key, body, due_at)"
+          " select webhook_id, gen_random_uuid(), 'lesson_passed', n, '{}', now()"
+          " from webhooks.webhooks, generate_series(1, 4) n");
+    for (int i = 0; i < 7; ++i)
+        o.owner().transact([&](db::transaction& tx) { lease_due_deliveries(tx, o.keys); });
+    CHECK(o.count_deliveries("claimed_until is not null") == 16 + 4);
+}

@@ -155,6 +155,7 @@ create table lesson_decisions (
     decided_at timestamptz not null default now(),
     primary key (user_id, course_id, lesson_id)
 ) with (fillfactor = 85);
+create index lesson_decisions_locked on lesson_decisions (user_id) where reason = 'locked_manually';
 create index lesson_decisions_without_video on lesson_decisions (course_id, lesson_id) where reason = 'no_video';
 
 -- When a video of a subscription was first seen attached to a lesson: passes older than that are backfill.

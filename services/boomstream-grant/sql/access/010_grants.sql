@@ -14,7 +14,11 @@ create or replace view v_lesson_decision as
            case when d.reason = 'locked_manually' then r.actor end as closed_by,
            case when d.reason = 'locked_manually' then r.reason end as close_reason,
            case when d.reason = 'granted_manually' then r.actor end as granted_by,
-           case when d.reason = 'granted_manually' then r.reason end as grant_reason
+           case when d.reason = 'granted_manually' then r.reason end as grant_reason,
+           -- `reason` does not say so while a rule or a purchase unlocks the lesson, too.
+           (select q.kind = 'grant' from requests q where (q.user_id, q.course_id, q.lesson_id) = (d.user_id, d.course_id, d.lesson_id)
+                and q.kind in ('grant', 'revoke', 'reset') and q.state <> 'refused'
+            order by q.requested_at desc, q.request_id desc limit 1) is true as has_manual_grant
     from lesson_decisions d
     left join lateral (
         select actor, reason from requests

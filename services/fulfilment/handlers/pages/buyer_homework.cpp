@@ -293,6 +293,18 @@ submission_input read_submission_form(const http::request& request, const packag
     return out;
 }
 
+// Only a buyer's file is read (site/upload_check.hpp).
+async_response check_may_upload(const context& ctx, http::request& request, const visitor& who)
+{
+    const auto package_id = site::path_uuid(request, "package");
+    auto body = [&](db::transaction& tx) {
+        return find_owned_package(tx, buyer_of(who), package_id).has_value();
+    };
+    if (const bool is_bought = co_await ctx.db.snapshot(body); !is_bought)
+        throw package_not_found();
+    co_return http::response::text(204, "");
+}
+
 // The form's nonce is the task's id. A crash before COMMIT leaves nothing; after COMMIT, a resent form finds
 // its task.
 async_response handle_submit_homework(const context& ctx, http::request& request, const visitor& who)
@@ -347,6 +359,7 @@ std::vector<site::inner_route> buyer_page_routes(const context& ctx)
     const auto by = site::with_context(ctx);
     return {
         {"GET", "/homework", by(homework_page)},
+        {"OPTIONS", "/homework/{package}", by(check_may_upload)},
         {"POST", "/homework/{package}", by(handle_submit_homework)},
         {"POST", "/homework/{task}/cancel", by(handle_withdraw_submission)},
     };

@@ -84,6 +84,12 @@ std::optional<std::vector<rtmp_publisher>> parse_publishers(std::string_view xml
     return out;
 }
 
+origin_worker parse_origin_worker(std::string_view xml)
+{
+    return {parse_leading_number<std::int64_t>(xml_element_content(xml, "pid")),
+        parse_leading_number<std::int64_t>(xml_element_content(xml, "uptime"))};
+}
+
 std::vector<playlist_segment> parse_segments(std::string_view playlist, std::int64_t since_ms)
 {
     std::vector<playlist_segment> out;

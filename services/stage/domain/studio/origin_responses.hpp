@@ -29,6 +29,13 @@ struct rtmp_publisher
 // nullopt: `xml` is not a /stat response.
 std::optional<std::vector<rtmp_publisher>> parse_publishers(std::string_view xml);
 
+struct origin_worker
+{
+    std::int64_t pid = 0;
+    std::int64_t uptime_seconds = 0; // of nginx's master process, so a new worker does not reset it
+};
+origin_worker parse_origin_worker(std::string_view xml);
+
 struct playlist_segment
 {
     std::int64_t began_ms = 0;  // since 1970; the file is "<began_ms>.ts"

@@ -53,8 +53,9 @@ private:
     {
         running_.set(static_cast<double>(feeds_.running()));
         if (std::cmp_less(feeds_.running(), ctx_.settings.max_browser_streams)) {
-            auto claim = [shows = relayed_shows_](
-                             db::transaction& tx) { return claim_ingest_session(tx, shows); };
+            const bool is_last_slot = std::cmp_equal(feeds_.running() + 1, ctx_.settings.max_browser_streams);
+            auto claim = [shows = relayed_shows_, is_last_slot](
+                             db::transaction& tx) { return claim_ingest_session(tx, shows, is_last_slot); };
             auto take = co_await ctx_.db.autocommit(claim);
             if (take) {
                 relayed_shows_.push_back(take->show_id);

@@ -163,6 +163,8 @@ nlohmann::json offer_card_data(
     card.update({{"product", offer.at("title")}, {"product_path", offer.at("path")},
         {"price", price_in(offer)}, {"is_sold_out", left == 0},
         {"seats_left", left.is_null() || left == 0 ? std::string() : left.dump()}});
+    const auto term = offer.value("renewal_terms", nlohmann::json::object()).value(*currency, "");
+    card.update({{"is_monthly", term == "month"}, {"is_yearly", term == "year"}});
     const auto& discount = offer.at("discount");
     if (discount.is_null() || !discount.at("prices").contains(*currency))
         return card;

@@ -53,12 +53,15 @@ void count_publish_request(bool is_admitted)
         .increment();
 }
 
-// The RTMP guard asks this before nginx sees an encoder. The stream does not change until nginx's own callback.
+// The RTMP guard asks this before nginx sees an encoder. The stream keeps its state until nginx's own callback.
 async::task<http::response> handle_key_check(const context& ctx, http::request& request)
 {
     const auto key = parse_stream_key(request.body);
     auto body = [&](db::transaction& tx) {
-        return key && is_stream_key_valid(tx, ctx.keys, key->show_id, key->secret);
+        const bool is_valid = key && is_stream_key_valid(tx, ctx.keys, key->show_id, key->secret);
+        if (is_valid)
+            record_key_accepted(tx, key->show_id);
+        return is_valid;
     };
     if (co_await ctx.db.transact(body))
         co_return http::response::text(200, "");
@@ -132,6 +135,10 @@ async::task<void> poll_origin(const context& ctx, origin_client& origin, const s
         co_await ctx.db.transact(record_origin_outage);
         co_return;
     }
+    auto note_worker = [&](db::transaction& tx) {
+        record_origin_worker(tx, parse_origin_worker(*xml), round.now);
+    };
+    co_await ctx.db.autocommit(note_worker);
     segments_by_name segments;
     std::map<std::string, encoder_timing> timings;
     for (const auto& one : *seen) {

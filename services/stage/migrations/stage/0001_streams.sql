@@ -14,6 +14,7 @@ create table streams (
     encoder_connected_at timestamptz, -- set until the origin is known to have no connection for this show
     notified_offline_since timestamptz, -- the `state_since` of the last signal loss that staff were notified about
     created_at timestamptz not null default now(),
+    key_accepted_at timestamptz, -- when the RTMP guard last let an encoder through to nginx
     check ((state = 'ended') = (ended_at is not null))
 );
 
@@ -28,9 +29,17 @@ create table stream_states (
 create table origin_health (
     is_singleton boolean primary key default true check (is_singleton),
     answered_at timestamptz,
-    unresponsive_since timestamptz
+    unresponsive_since timestamptz,
+    worker_pid bigint, -- of nginx's one worker
+    worker_seen_at timestamptz
 );
 insert into origin_health default values;
+
+-- A crash of nginx's worker cuts off every encoder. The operator needs to know whose streams were connected.
+create table origin_crashes (
+    noticed_at timestamptz primary key default clock_timestamp(),
+    show_ids uuid[] not null
+);
 
 -- The latest statistics of the current encoder, from the origin.
 create table encoder_statistics (

@@ -66,6 +66,24 @@ create or replace function record_origin_outage() returns void language sql as $
         and greatest(unresponsive_since, encoder_connected_at) < now() - interval '5 seconds'
 $$;
 
+-- Another worker under the same master process means a crash, whereas a restart resets the uptime. The uptime has whole
+-- seconds, so a crash in the origin's first seconds is missed. Call this before the streams forget their encoders.
+create or replace function record_origin_worker(pid bigint, uptime_seconds bigint, requested_at timestamptz) returns void
+language plpgsql as $$
+declare
+    known stage.origin_health;
+begin
+    select * into known from stage.origin_health for update;
+    if known.worker_seen_at > requested_at then
+        return; -- another instance may have a newer response
+    end if;
+    if known.worker_pid <> pid and now() - make_interval(secs => uptime_seconds - 1) < known.worker_seen_at then
+        insert into stage.origin_crashes (show_ids) values (array(select show_id from stage.streams
+            where encoder_connected_at is not null or key_accepted_at > known.worker_seen_at - interval '2 seconds'));
+    end if;
+    update stage.origin_health set worker_pid = pid, worker_seen_at = now();
+end $$;
+
 -- Reconciles the streams with the origin's response, which was requested at `requested_at`. `seen` has an object for each
 -- connection that sends: `name`, `client_id` and the first columns of `encoder_statistics`. Returns the connections to drop.
 create or replace function reconcile_with_origin(seen jsonb, requested_at timestamptz) returns table (name text, client_id bigint)
@@ -146,7 +164,15 @@ create or replace view studio_problems as
     select 'origin_down' as kind, course_id, null::uuid as user_id, max(answered_at) as since, count(*) as n,
         null::bigint as people, null::text as detail, null::jsonb as reasons
     from current_streams(), origin_health
-    where greatest(answered_at, updated_at) < now() - interval '1 minute' group by course_id;
+    where greatest(answered_at, updated_at) < now() - interval '1 minute' group by course_id
+    union all
+    select 'origin_crashes', null, null, min(noticed_at), count(*), null,
+        (select string_agg(line, '; ') from (
+            select format('%s × %s (/admin/events/%s)', count(*), left(s.title, 40), s.show_id) as line
+            from origin_crashes c join tickets.v_shows s on s.show_id = any (c.show_ids)
+            where c.noticed_at > now() - interval '1 day'
+            group by s.show_id, s.title order by count(*) desc, s.show_id limit 10) connected), null
+    from origin_crashes where noticed_at > now() - interval '1 day' having count(*) > 0;
 
 create or replace view studio_today as
     select case c.state when 'live' then 'stream_running' when 'interrupted' then 'stream_interrupted'

@@ -92,7 +92,9 @@ begin
         and user_id = any (array(select other_id from accounts.v_same_person where user_id = person) || person);
     seconds := ceil(c.slow_mode_seconds - extract(epoch from clock_timestamp() - own.last));
     refusal := case
-        when c.last_message_number >= 50000 or own.total >= case when staff then 5000 else 300 end then 'full'
+        -- The last fifth is for staff and for viewers who have written little.
+        when c.last_message_number >= 50000
+            or own.total >= case when staff then 5000 when c.last_message_number < 40000 then 300 else 10 end then 'full'
         when staff then null
         when stage.is_banned(show, person) then 'banned'
         when not (stage.chat_rules(show) -> 'is_open')::boolean then 'closed'

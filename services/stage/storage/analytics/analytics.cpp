@@ -27,7 +27,8 @@ constexpr db::statement select_stream_minutes{"numbers.minutes", R"(
 
 constexpr db::statement select_previous_stream{"numbers.previous_stream", R"(
     select show_id, title, started_at, ended_at from stage.streams join tickets.v_shows using (show_id)
-    where course_id = $1 and started_at < $2 order by started_at desc limit 1)"};
+    where course_id = $1 and started_at < $2 and not is_of_former_author
+    order by started_at desc limit 1)"};
 
 constexpr db::statement select_offer_analytics{"numbers.offers", R"(
     with v as materialized (select offer_id, count(*) as viewers
@@ -48,9 +49,8 @@ constexpr db::statement select_last_comments{"numbers.comments",
     "select stars::int, comment from stage.ratings where show_id = $1 and comment <> '' order by rated_at desc limit 20"};
 
 constexpr db::statement select_listed_viewers{"numbers.viewers", R"(
-    select case when p.since is not null or exists (select from accounts.contacts_among(array[p.user_id], false,
-            array(select course_id from tickets.v_shows where show_id = $1::uuid), ''))
-        then trim(concat_ws(' ', n.first_name, n.last_name)) else '' end as name,
+    select case when p.since is not null then trim(concat_ws(' ', n.first_name, n.last_name))
+        else accounts.visible_name(p.user_id, array(select course_id from tickets.v_shows where show_id = $1::uuid), '') end as name,
         coalesce(e.email, '') as email, p.since, p.live_seconds,
         p.recording_seconds, p.has_seen_offer, case when $3 then p.has_bought end as has_bought, r.stars::int,
         coalesce(r.comment, '') as comment

@@ -17,6 +17,8 @@ constexpr db::statement claim_waiting_session{"stage.claim_waiting_session", R"(
     where ingest_session_id = (select ingest_session_id from stage.ingest_sessions
         where claimed_since is null and outcome is null and last_chunk_at > now() - interval '10 s'
             and show_id <> all ($1::uuid[])
+            and not ($2 and show_id in (select s.show_id from tickets.v_shows s join tickets.v_shows fed using (course_id)
+                where fed.show_id = any ($1::uuid[])))
         order by last_chunk_at limit 1 for no key update skip locked)
     returning ingest_session_id, show_id, container, is_h264)"};
 constexpr db::statement delete_session_chunks{"stage.delete_session_chunks", R"(
@@ -45,9 +47,9 @@ std::string accept_chunk(db::transaction& tx, const base::uuid& show_id, const v
 }
 
 std::optional<claimed_session> claim_ingest_session(
-    db::transaction& tx, const std::vector<base::uuid>& fed_shows)
+    db::transaction& tx, const std::vector<base::uuid>& fed_shows, bool is_last_slot)
 {
-    return db::read_first<claimed_session>(tx.exec(claim_waiting_session, fed_shows));
+    return db::read_first<claimed_session>(tx.exec(claim_waiting_session, fed_shows, is_last_slot));
 }
 
 fetched_chunks pop_pending_chunks(db::transaction& tx, const base::uuid& ingest_session_id)

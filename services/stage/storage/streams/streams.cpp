@@ -18,6 +18,8 @@ constexpr db::statement select_viewer_count{
     "stage.select_viewer_count", "select stage.viewer_count($1) as n"};
 constexpr db::statement select_key_salt{
     "stage.select_key_salt", "select key_salt from stage.streams where show_id = $1"};
+constexpr db::statement select_former_show{
+    "stage.select_former_show", "select from tickets.v_shows where show_id = $1 and is_of_former_author"};
 
 } // namespace
 
@@ -37,7 +39,8 @@ stream require_stream(db::transaction& tx, const base::uuid& show_id)
 stream stream_for_staff_view(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
 {
     auto found = require_stream(tx, show_id);
-    if (!site::rights_of(who).can_view(found.course_id))
+    const auto may = site::rights_of(who);
+    if (!may.can_view(found.course_id) || (!may.sees_all && !tx.exec(select_former_show, show_id).empty()))
         throw site::not_found("Event not found.");
     return found;
 }

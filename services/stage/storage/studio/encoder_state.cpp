@@ -47,6 +47,12 @@ constexpr db::statement call_reconcile_with_origin{
     "stage.reconcile_with_origin", "select name, client_id from stage.reconcile_with_origin($1, $2)"};
 constexpr db::statement call_record_origin_outage{
     "stage.record_origin_outage", "select stage.record_origin_outage()"};
+constexpr db::statement call_record_origin_worker{
+    "stage.record_origin_worker", "select stage.record_origin_worker($1, $2, $3)"};
+constexpr db::statement update_key_accepted{
+    "stage.update_key_accepted", "update stage.streams set key_accepted_at = now() where show_id = $1"};
+constexpr db::statement delete_old_crashes{"stage.delete_old_crashes",
+    "delete from stage.origin_crashes where noticed_at < now() - interval '1 day'"};
 // Each measurement starts ffmpeg, so only a sound check is measured in every round.
 constexpr db::statement update_sound_claims{"stage.update_sound_claims", R"(
     update stage.encoder_statistics set audio_measured_at = now() where show_id in (
@@ -147,6 +153,16 @@ void record_origin_outage(db::transaction& tx)
     tx.exec(call_record_origin_outage);
 }
 
+void record_origin_worker(db::transaction& tx, const origin_worker& worker, base::time_point requested_at)
+{
+    tx.exec(call_record_origin_worker, worker.pid, worker.uptime_seconds, requested_at);
+}
+
+void record_key_accepted(db::transaction& tx, const base::uuid& show_id)
+{
+    tx.exec(update_key_accepted, show_id);
+}
+
 std::vector<std::string> claim_audio_checks(db::transaction& tx)
 {
     std::vector<std::string> out;
@@ -163,6 +179,7 @@ void save_audio_level(db::transaction& tx, const std::string& name, double peak_
 void purge_stream_states(db::transaction& tx)
 {
     tx.exec(delete_old_states);
+    tx.exec(delete_old_crashes);
 }
 
 } // namespace coursegate::stage

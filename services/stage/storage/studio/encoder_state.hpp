@@ -53,11 +53,15 @@ std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx,
     const std::vector<rtmp_publisher>& seen, std::map<std::string, encoder_timing> timings,
     base::time_point requested_at);
 void record_origin_outage(db::transaction& tx);
+// Records a crash if the worker was replaced. Call it before reconcile_with_origin().
+void record_origin_worker(db::transaction& tx, const origin_worker& worker, base::time_point requested_at);
+// An encoder can crash nginx before nginx reports it, so its show counts as connected from here on.
+void record_key_accepted(db::transaction& tx, const base::uuid& show_id);
 
 // The names of up to four streams whose sound is due to be measured. No other instance gets them meanwhile.
 std::vector<std::string> claim_audio_checks(db::transaction& tx);
 void save_audio_level(db::transaction& tx, const std::string& name, double peak_db);
 
-void purge_stream_states(db::transaction& tx); // those older than 400 days
+void purge_stream_states(db::transaction& tx); // those older than 400 days, and crashes after a day
 
 } // namespace coursegate::stage

@@ -219,20 +219,57 @@ async::task<http::response> authenticate_and_run(gateway& g, http::request& requ
         u.limit_key(caller_limit_key(c)), request, respond, u.is_long_poll());
 }
 
+async::task<std::optional<body_sender>> find_api_sender(gateway& g, http::request& request, route_policy n)
+{
+    const auto bearer = bearer_token(request);
+    if (!bearer)
+        co_return std::nullopt;
+    body_sender out;
+    out.is_staff = n.access != access_level::any_user;
+    if (base::equal_in_constant_time(*bearer, g.admin_token.expose()))
+        co_return out;
+    const api_work check = [&](std::optional<rate_limit_status>&) -> async::task<http::response> {
+        const auto key = co_await identify_key_caller(g, request);
+        if (key) {
+            const auto c = make_api_call(key, request, n.team_permission);
+            out.name = c.by.who;
+            authorize_call(n, c, key);
+            out.name = c.user_id ? caller_limit_key(c) : c.daemon;
+        }
+        co_return http::response();
+    };
+    auto response = co_await run_api_call(request, check);
+    if (response.status >= 400) {
+        add_caller_to_log(request, out.name);
+        out.refusal = std::move(response);
+    }
+    else if (out.name.empty()) {
+        log_failed_sign_in(g, request, "api_key", "wrong", *bearer);
+        co_return std::nullopt;
+    }
+    co_return out;
+}
+
 } // namespace
+
+sender_lookup api_sender_lookup(gateway& g, route_policy n)
+{
+    return [&g, n](http::request& request) { return find_api_sender(g, request, n); };
+}
 
 std::string caller_limit_key(const api_call& c)
 {
     return c.user_id ? base::to_string(*c.user_id) : std::string();
 }
 
-http::handler with_api_auth(gateway& g, route_policy n, api_handler u)
+guarded_handler with_api_auth(gateway& g, route_policy n, api_handler u)
 {
-    return [&g, n, u](http::request& request) {
+    const auto serve = [&g, n, u](http::request& request) {
         return run_api_call(request, [&g, &request, n, &u](std::optional<rate_limit_status>& left) {
             return authenticate_and_run(g, request, n, u, left);
         });
     };
+    return {serve, api_sender_lookup(g, n)};
 }
 
 async::task<http::response> write_idempotently(gateway& g, const http::request& request, const actor& by,

@@ -37,7 +37,7 @@ std::optional<std::string> bearer_token(const http::request& request)
     return header->substr(bearer.size());
 }
 
-async::task<std::optional<key_caller>> find_key_caller(gateway& g, const http::request& request)
+async::task<std::optional<key_caller>> identify_key_caller(gateway& g, const http::request& request)
 {
     const auto bearer = bearer_token(request).value_or("");
     auto daemon = co_await find_daemon_caller(g, request, bearer);
@@ -51,6 +51,15 @@ async::task<std::optional<key_caller>> find_key_caller(gateway& g, const http::r
     if (!owner)
         co_return std::nullopt;
     out.owner = std::move(*owner);
+    co_return out;
+}
+
+async::task<std::optional<key_caller>> find_key_caller(gateway& g, const http::request& request)
+{
+    auto caller = co_await identify_key_caller(g, request);
+    if (!caller || !caller->daemon.empty())
+        co_return caller;
+    auto out = std::move(*caller);
     if (g.api_limits.is_enabled())
         out.quota = g.api_limits.try_acquire(base::to_string(out.owner.key_id), rate_limiter::clock::now());
     if (out.owner.should_record_use) {

@@ -2,6 +2,7 @@
 
 #include "coursegate/async/wait_queue.hpp"
 
+#include <algorithm>
 #include <list>
 #include <unordered_map>
 
@@ -38,24 +39,19 @@ struct body_budget::memory_pool : std::enable_shared_from_this<memory_pool>
         async::wait_queue waiting;
     };
 
-    explicit memory_pool(const body_budget_limits& s) : shares(s) {}
-
-    bool is_file(std::size_t bytes) const { return bytes > shares.small; }
+    explicit memory_pool(body_budget_limits::share s) : limit(s) {}
 
     bool fits(const waiter& c) const
     {
-        if (!is_file(c.bytes))
-            return used + c.bytes <= shares.total;
-        const auto theirs = files_from.find(c.network);
-        return used + c.bytes <= shares.total - shares.reserved_for_small &&
-               (theirs == files_from.end() || theirs->second + c.bytes <= shares.per_network);
+        const auto theirs = used_by.find(c.network);
+        return used + c.bytes <= limit.total &&
+               (theirs == used_by.end() || theirs->second + c.bytes <= limit.per_network);
     }
 
     async::wait_queue::grant acquire(const waiter& c)
     {
         used += c.bytes;
-        if (is_file(c.bytes))
-            files_from[c.network] += c.bytes;
+        used_by[c.network] += c.bytes;
         return {this, [all = shared_from_this(), network = c.network, bytes = c.bytes](
                           memory_pool*) { all->release(network, bytes); }};
     }
@@ -63,21 +59,24 @@ struct body_budget::memory_pool : std::enable_shared_from_this<memory_pool>
     void release(const std::string& network, std::size_t bytes)
     {
         used -= bytes;
-        if (is_file(bytes) && (files_from[network] -= bytes) == 0)
-            files_from.erase(network);
+        if ((used_by[network] -= bytes) == 0)
+            used_by.erase(network);
+        // Networks take turns, so that more accounts in one network make nobody else wait longer.
+        std::ranges::stable_partition(queue, [&](const waiter* c) { return c->network != network; });
         for (auto* const c : queue)
             if (!c->waiting.empty() && fits(*c))
                 c->waiting.wake_first(acquire(*c));
     }
 
-    const body_budget_limits shares;
+    const body_budget_limits::share limit;
     std::size_t used = 0;
-    std::unordered_map<std::string, std::size_t> files_from; // bytes, by network
-    std::list<waiter*> queue;                                // the oldest first
+    std::unordered_map<std::string, std::size_t> used_by; // bytes, by network
+    std::list<waiter*> queue;                             // in the order of their turns
 };
 
 body_budget::body_budget(const body_budget_limits& shares)
-    : memory_(std::make_shared<memory_pool>(shares)),
+    : file_memory_(std::make_shared<memory_pool>(shares.files)),
+      form_memory_(std::make_shared<memory_pool>(shares.forms)), wait_timeout_(shares.wait_timeout),
       files_(fair_queue::limits{.per_caller = 1, .wait_timeout = sender_wait_timeout}),
       forms_(fair_queue::limits{.per_caller = 2, .wait_timeout = sender_wait_timeout})
 {}
@@ -85,17 +84,18 @@ body_budget::body_budget(const body_budget_limits& shares)
 async::task<std::shared_ptr<void>> body_budget::reserve(
     std::string sender, std::string network, std::size_t bytes)
 {
-    const auto all = memory_;
+    const bool is_file = bytes > max_form_bytes;
+    const auto all = is_file ? file_memory_ : form_memory_;
     const auto held = std::make_shared<body_reservation>();
     if (!sender.empty()) {
-        auto& slots = all->is_file(bytes) ? files_ : forms_;
+        auto& slots = is_file ? files_ : forms_;
         held->slot = co_await slots.acquire(sender);
         const auto pause = bandwidth_.reserve(sender, bytes, bandwidth_limiter::clock::now());
         if (pause.count() > 0)
             co_await async::sleep_for(pause);
     }
     const auto executor = co_await async::this_executor();
-    const auto deadline = std::chrono::steady_clock::now() + all->shares.wait_timeout;
+    const auto deadline = std::chrono::steady_clock::now() + wait_timeout_;
     memory_pool::waiter mine(*all, std::move(network), bytes);
     if (all->fits(mine))
         held->memory = all->acquire(mine);

@@ -12,16 +12,25 @@
 
 namespace coursegate::web_gateway {
 
-// In bytes. The package gives a daemon 1 GB.
+// A body up to this size is a form or a list, and a larger one is a file.
+inline constexpr std::size_t max_form_bytes = 128 << 10;
+
+// In bytes. docs/reference/shared-limits.md adds them up for the container of 512 MB.
 struct body_budget_limits
 {
-    std::size_t total = 160 << 20;
-    std::size_t small = 128 << 10; // a body up to this size is a form or a list; a larger one is a file
-    std::size_t reserved_for_small = 16 << 20; // of `total`: files never keep forms waiting
-    std::size_t per_network = 48 << 20;        // for files
+    struct share
+    {
+        std::size_t total;
+        std::size_t per_network;
+    };
+    share files{32 << 20, 16 << 20};
+    share forms{8 << 20, 1 << 20}; // apart, so that files never keep forms waiting
     // Longer than a body may take to arrive (15 s), so a waiting sender outlasts the slow senders before it.
     std::chrono::seconds wait_timeout{16};
 };
+// The largest image in Base64 leaves room for a photo.
+inline constexpr body_budget_limits staff_body_limits{
+    .files = {44 << 20, 36 << 20}, .forms = {4 << 20, 1 << 20}};
 
 // Lives on one executor.
 class body_budget
@@ -37,7 +46,9 @@ public:
 private:
     struct memory_pool;
 
-    std::shared_ptr<memory_pool> memory_;
+    std::shared_ptr<memory_pool> file_memory_;
+    std::shared_ptr<memory_pool> form_memory_;
+    std::chrono::seconds wait_timeout_;
     fair_queue files_;
     fair_queue forms_;
     bandwidth_limiter bandwidth_;

@@ -5,6 +5,7 @@
 #include "domain/user.hpp"
 #include "handlers/middleware/browser_time_zone.hpp"
 #include "handlers/middleware/error_pages.hpp"
+#include "handlers/middleware/request_body_limits.hpp"
 #include "handlers/middleware/request_session.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
@@ -171,34 +172,63 @@ async::task<http::response> serve_page(
     co_return away;
 }
 
-http::handler make_page_handler(gateway& g, page_audience of, page_handler u)
+async::task<std::optional<body_sender>> find_page_sender(
+    gateway& g, http::request& request, const page_handler& u, const page_audience& of)
 {
-    return [&g, u, of = std::move(of)](http::request& request) -> async::task<http::response> {
+    auto session = co_await authenticate_session(g, session_token_of(request));
+    if (!session)
+        co_return std::nullopt;
+    auto& who = session->who;
+    who.route_needs = of.needs;
+    who.path = request.path;
+    body_sender out;
+    try {
+        if (!of.admits(who))
+            out.refusal = g.pages.error_page(403, reader_of(who));
+        else if (const auto what = of.pending_challenge(who); what != auth_challenge::none)
+            out.refusal = redirect_to_reauth(
+                g, request, who, reauth_required(what, std::string(default_redirect_path)));
+        else
+            out = co_await check_upload(g, request, who, u);
+    }
+    catch (const request_error& error) {
+        out.refusal = render_error_page(g, request, who, error);
+    }
+    if (out.refusal)
+        add_caller_to_log(request, audit_user_name(who.user_id));
+    out.is_staff = !of.roles.empty();
+    co_return out;
+}
+
+guarded_handler make_page_handler(gateway& g, page_audience of, page_handler u)
+{
+    const auto serve = [&g, u, of](http::request& request) -> async::task<http::response> {
         auto out = co_await serve_page(g, request, u, of);
         if (!of.allows_anonymous || !out.headers.has("Cache-Control"))
             out.headers.set("Cache-Control", "no-store");
         co_return out;
     };
+    return {serve, [&g, u, of](http::request& request) { return find_page_sender(g, request, u, of); }};
 }
 
 } // namespace
 
-http::handler with_role_auth(gateway& g, std::vector<std::string_view> roles, page_handler u, right needed)
+guarded_handler with_role_auth(gateway& g, std::vector<std::string_view> roles, page_handler u, right needed)
 {
     return make_page_handler(g, {std::move(roles), false, false, needed}, u);
 }
 
-http::handler with_session_auth(gateway& g, page_handler u)
+guarded_handler with_session_auth(gateway& g, page_handler u)
 {
     return make_page_handler(g, {}, u);
 }
 
-http::handler with_optional_auth(gateway& g, page_handler u)
+guarded_handler with_optional_auth(gateway& g, page_handler u)
 {
     return make_page_handler(g, {{}, false, true}, u);
 }
 
-http::handler with_first_factor_auth(gateway& g, page_handler u)
+guarded_handler with_first_factor_auth(gateway& g, page_handler u)
 {
     return make_page_handler(g, {{}, true}, u);
 }

@@ -1,16 +1,10 @@
 #include "handlers/middleware/request_body_limits.hpp"
 
 #include "domain/errors.hpp"
-#include "domain/middleware/api_scope.hpp"
-#include "domain/sign_in/session.hpp"
-#include "handlers/middleware/api_caller.hpp"
-#include "handlers/middleware/api_key_lookup.hpp"
 #include "handlers/middleware/public_routes.hpp"
 #include "handlers/middleware/request_session.hpp"
-#include "handlers/middleware/sign_in_log.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
 
-#include "coursegate/base/encoding.hpp"
 #include "coursegate/site/pages.hpp"
 
 #include <nlohmann/json.hpp>
@@ -18,38 +12,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-async::task<std::optional<std::string>> sender_by_bearer(
-    gateway& g, http::request& request, std::string bearer)
-{
-    if (base::equal_in_constant_time(bearer, g.admin_token.expose()))
-        co_return std::string();
-    for (const auto& entry : g.daemons)
-        if (base::equal_in_constant_time(bearer, entry.token.expose()))
-            co_return entry.daemon;
-    if (is_api_key(bearer)) {
-        const auto owner = co_await look_up_api_key(g, request, base::sha256(bearer));
-        if (owner)
-            co_return base::to_string(owner->who.user_id);
-    }
-    else if (is_well_formed_token(bearer)) {
-        const auto session = co_await authenticate_session(g, bearer, token_source::header);
-        if (session)
-            co_return base::to_string(session->who.user_id);
-        co_return std::nullopt;
-    }
-    log_failed_sign_in(g, request, "api_key", "wrong", bearer);
-    co_return std::nullopt;
-}
-
-async::task<std::optional<std::string>> identify_sender(gateway& g, http::request& request)
-{
-    if (const auto bearer = bearer_token(request))
-        co_return co_await sender_by_bearer(g, request, *bearer);
-    const auto session = co_await authenticate_session(g, session_token_of(request));
-    if (!session)
-        co_return std::nullopt;
-    co_return base::to_string(session->who.user_id);
-}
+// A refused file passes no bandwidth limit, so this paces a sender who repeats it.
+constexpr std::chrono::milliseconds refused_file_delay{250};
 
 // Our pages show large forms only to people who are signed in, so a browser's session has ended meanwhile.
 http::response body_too_large_response(const gateway& g, const http::request& request)
@@ -84,12 +48,17 @@ async::task<http::admission> decide_admission(
 {
     http::admission out;
     try {
-        const auto sender = co_await find(request);
-        if (sender) {
-            out.held = co_await g.user_limits.bodies.reserve(*sender, caller_network(request), bytes);
+        std::optional<body_sender> sender;
+        if (find)
+            sender = co_await find(request);
+        if (sender && !sender->refusal) {
+            auto& budget = sender->is_staff ? g.user_limits.staff_bodies : g.user_limits.bodies;
+            out.held = co_await budget.reserve(sender->name, caller_network(request), bytes);
             co_return out;
         }
-        out.refusal = body_too_large_response(g, request);
+        if (sender && bytes > max_form_bytes)
+            co_await async::sleep_for(refused_file_delay);
+        out.refusal = sender ? std::move(*sender->refusal) : body_too_large_response(g, request);
     }
     catch (const base::dependency_down& e) {
         request.log.warning(
@@ -113,9 +82,19 @@ http::body_check body_check_for_senders(gateway& g, sender_lookup find)
     };
 }
 
-http::body_check authenticated_body_check(gateway& g)
+async::task<body_sender> check_upload(
+    gateway& g, http::request& request, const visitor& who, const page_handler& u)
 {
-    return body_check_for_senders(g, [&g](http::request& request) { return identify_sender(g, request); });
+    body_sender out{base::to_string(who.user_id)};
+    if (!u.upload_check())
+        co_return out;
+    http::request as_read; // the check takes nothing from the user's quota of writes
+    as_read.method = "GET";
+    const user_limits::work ask = [&] { return u.upload_check()(g, request, who); };
+    auto response = co_await g.user_limits.run_for_user(u.limit_key(out.name), as_read, ask);
+    if (response.status != 204)
+        out.refusal = std::move(response);
+    co_return out;
 }
 
 } // namespace coursegate::web_gateway

@@ -1,28 +1,19 @@
-// Who may send more than 4 KB. The server asks after the head of a request, before it reads the body. This decides
-// only whether the body is read: the route's middleware identifies the caller again and checks the caller's
-// permissions.
+// Who may send more than 4 KB. The server asks after the head of a request, before it reads the body. The route's
+// middleware answers, and checks the caller again when the body has arrived.
 #pragma once
 
 #include "handlers/middleware/gateway_context.hpp"
-
-#include "coursegate/http/server.hpp"
-
-#include <functional>
-#include <optional>
-#include <string>
+#include "handlers/middleware/page_auth.hpp"
 
 namespace coursegate::web_gateway {
 
-// Returns the sender's name for body_budget, or nothing for an anonymous visitor. Throws base::dependency_down and
-// async::busy.
-using sender_lookup = std::function<async::task<std::optional<std::string>>(http::request&)>;
-
-// Admits the senders that `find` knows, within the budget of bodies. An anonymous visitor gets 413; in a browser that
-// is a page which leads to the sign-in. Returns 503 if the sender can't be looked up, or the budget is exhausted.
+// Admits the senders that `find` does not refuse, within the budget of bodies. An anonymous visitor gets 413; in a
+// browser that is a page which leads to the sign-in. Returns 503 if the sender can't be looked up, or the budget is
+// exhausted. An empty `find` admits nobody.
 http::body_check body_check_for_senders(gateway& g, sender_lookup find);
 
-// The same for anyone who brings a live session (of the site or the Mini App), a valid key, a daemon's token or the
-// admin token. A person is one sender, whatever sessions and keys that person has.
-http::body_check authenticated_body_check(gateway& g);
+// The sender for a signed-in visitor, with the refusal of the handler's upload check. Throws what that check throws.
+async::task<body_sender> check_upload(
+    gateway& g, http::request& request, const visitor& who, const page_handler& u);
 
 } // namespace coursegate::web_gateway

@@ -11,12 +11,12 @@
 
 namespace coursegate::web_gateway {
 
-http::handler with_staff_auth(gateway& g, page_handler u)
+guarded_handler with_staff_auth(gateway& g, page_handler u)
 {
     return with_staff_auth(g, right::owner, u);
 }
 
-http::handler with_staff_auth(gateway& g, right needed, page_handler u)
+guarded_handler with_staff_auth(gateway& g, right needed, page_handler u)
 {
     return with_role_auth(g, {role::author, role::support, role::ops, role::admin}, u, needed);
 }

@@ -17,9 +17,9 @@
 namespace coursegate::web_gateway {
 
 // As with_session_auth, for people with any right of staff; 403 page for everybody else.
-http::handler with_staff_auth(gateway& g, page_handler u);
+guarded_handler with_staff_auth(gateway& g, page_handler u);
 // The same for a page that members of a team may use where they hold the permission `needed`.
-http::handler with_staff_auth(gateway& g, right needed, page_handler u);
+guarded_handler with_staff_auth(gateway& g, right needed, page_handler u);
 
 staff_member staff_member_of(const visitor& who);
 

@@ -2,6 +2,7 @@
 
 #include "domain/errors.hpp"
 #include "domain/sign_in/step_up_policy.hpp"
+#include "handlers/middleware/api_auth.hpp"
 #include "handlers/middleware/api_caller.hpp"
 #include "handlers/middleware/request_session.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
@@ -73,9 +74,10 @@ async::task<http::response> serve_user_api_request(gateway& g, http::request& re
 
 } // namespace
 
-http::handler with_user_api_auth(gateway& g, page_handler u)
+guarded_handler with_user_api_auth(gateway& g, page_handler u)
 {
-    return [&g, u](http::request& request) { return serve_user_api_request(g, request, u); };
+    return {[&g, u](http::request& request) { return serve_user_api_request(g, request, u); },
+        api_sender_lookup(g, {api_scope::me, access_level::any_user})};
 }
 
 } // namespace coursegate::web_gateway

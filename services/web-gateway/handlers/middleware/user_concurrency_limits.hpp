@@ -69,10 +69,13 @@ public:
     // Queues requests of people who are not signed in, per network.
     fair_queue sign_in_attempts;
     sign_in_throttle throttle;
+    // Requests for a code and for its page leave database connections to others. A whole class may wait here.
+    fair_queue email_codes{{.per_caller = 2, .total = 2, .max_waiting = 2000}};
 
     fair_queue key_lookups; // per network
     body_budget bodies;
-    bandwidth_limiter downloads; // of daemons' files
+    body_budget staff_bodies{staff_body_limits}; // apart, because anybody can have many student accounts
+    bandwidth_limiter downloads;                 // of daemons' files
 
     // run_for_user() asks it before each request, and throws its error.
     write_quota writes;

@@ -26,6 +26,7 @@
 #include "coursegate/site/form.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/role.hpp"
+#include "coursegate/site/upload_check.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -48,6 +49,13 @@ struct upstream_route
     slices::route route;
 };
 using upstream_route_ptr = std::shared_ptr<const upstream_route>;
+
+// Where the daemon is asked whether it wants the body of a request.
+upstream_route_ptr options_route_of(upstream_route of)
+{
+    of.route.method = "OPTIONS";
+    return std::make_shared<const upstream_route>(std::move(of));
+}
 
 async::task<upstream_response> call_upstream(
     gateway& g, http::request& request, const visitor& who, const upstream_route& to)
@@ -273,15 +281,12 @@ async::task<http::response> proxy_provider_webhook(gateway& g, http::request& re
 
 // Only the daemon knows whether the secret in a provider's URL is valid. It answers OPTIONS at that URL with 204 or
 // 404 (site::inner_route::has_valid_secret), and changes nothing.
-async::task<std::optional<std::string>> identify_webhook_sender(
+async::task<std::optional<body_sender>> identify_webhook_sender(
     gateway& g, http::request& request, upstream_route_ptr to)
 {
-    auto asking = *to;
-    asking.route.method = "OPTIONS";
-    const auto response =
-        co_await proxy_provider_webhook(g, request, std::make_shared<const upstream_route>(asking));
+    const auto response = co_await proxy_provider_webhook(g, request, options_route_of(*to));
     if (response.status == 204)
-        co_return provider_limit_key(request);
+        co_return body_sender{provider_limit_key(request)};
     if (response.status == 400 || response.status == 404)
         co_return std::nullopt;
     throw base::dependency_down(to->daemon.name + " could not verify the provider webhook URL");
@@ -301,13 +306,23 @@ access_level access_level_of(const slices::route& r)
     throw std::logic_error(r.path + " requires the scope '" + r.scope + "', which no slice.json declares");
 }
 
-http::handler make_proxy_handler(gateway& g, const upstream_route_ptr& to)
+page_handler make_upstream_page(const upstream_route_ptr& to, decltype(&proxy_page) proxy)
+{
+    const auto forward_to = [proxy](upstream_route_ptr target) {
+        return [proxy, target](gateway& g, http::request& request, const visitor& who) {
+            return proxy(g, request, who, *target);
+        };
+    };
+    const page_handler show(forward_to(to), to->daemon.name);
+    return site::needs_upload_check(to->route) ? show.with_upload_check(forward_to(options_route_of(*to)))
+                                               : show;
+}
+
+guarded_handler make_proxy_handler(gateway& g, const upstream_route_ptr& to)
 {
     if (is_health_section(*to))
         return with_staff_auth(g, to->route.needs, redirect_to_health);
-    const page_handler show([to](gateway& gate, http::request& request,
-                                const visitor& who) { return proxy_page(gate, request, who, *to); },
-        to->daemon.name);
+    const auto show = make_upstream_page(to, proxy_page);
     switch (to->route.open_to) {
     case slices::audience::anybody:
         return with_optional_auth(g, show);
@@ -327,7 +342,8 @@ http::handler make_proxy_handler(gateway& g, const upstream_route_ptr& to)
             g, {to->route.scope, access_level_of(to->route), false, to->route.needs}, handle);
     }
     case slices::audience::providers:
-        return [&g, to](http::request& request) { return proxy_provider_webhook(g, request, to); };
+        return {[&g, to](http::request& request) { return proxy_provider_webhook(g, request, to); },
+            [&g, to](http::request& request) { return identify_webhook_sender(g, request, to); }};
     }
     throw std::logic_error("unhandled route audience");
 }
@@ -341,30 +357,22 @@ std::size_t body_limit_of(const slices::route& r)
     return r.open_to == slices::audience::anybody ? anonymous_proxy_body_limit : user_body_limit;
 }
 
-http::body_check body_check_for_route(gateway& g, const upstream_route_ptr& to)
+http::route make_route(gateway& g, const slices::route& r, std::string pattern, guarded_handler target)
 {
-    if (to->route.open_to != slices::audience::providers)
-        return authenticated_body_check(g);
-    return body_check_for_senders(
-        g, [&g, to](http::request& request) { return identify_webhook_sender(g, request, to); });
+    return {r.method, std::move(pattern), std::move(target.handler), body_limit_of(r), {},
+        body_check_for_senders(g, std::move(target.find_sender))};
 }
 
 // Adds two routes: the app's shell at the page's URL, and the fragment that the shell shows there.
 void add_mini_app_routes(gateway& g, const upstream_route_ptr& to, std::vector<http::route>& out)
 {
-    const page_handler show(
-        [to](gateway& gate, http::request& request, const visitor& who) {
-            return proxy_mini_app_fragment(gate, request, who, *to);
-        },
-        to->daemon.name);
+    const auto show = make_upstream_page(to, proxy_mini_app_fragment);
     const auto& r = to->route;
     const bool is_page = r.method == "GET";
     if (is_page)
         out.push_back({"GET", "/app" + r.path, [&g](http::request& request) { return app_shell(g, request); },
             anonymous_proxy_body_limit});
-    out.push_back({r.method, (is_page ? "/app/parts" : "/app") + r.path, with_mini_app_auth(g, show),
-        body_limit_of(r)});
-    out.back().admit = authenticated_body_check(g);
+    out.push_back(make_route(g, r, (is_page ? "/app/parts" : "/app") + r.path, with_mini_app_auth(g, show)));
 }
 
 void require_no_route_conflict(
@@ -412,8 +420,7 @@ std::vector<http::route> with_upstream_routes(
         for (const auto& r : daemon.routes) {
             require_no_route_conflict(own, daemon, r);
             const auto to = std::make_shared<const upstream_route>(upstream_route{upstreams, daemon, r});
-            out.push_back({r.method, r.path, make_proxy_handler(g, to), body_limit_of(r)});
-            out.back().admit = body_check_for_route(g, to);
+            out.push_back(make_route(g, r, r.path, make_proxy_handler(g, to)));
             if (is_legacy_api_path(r.path))
                 use_legacy_errors(out.back());
             if (r.app)

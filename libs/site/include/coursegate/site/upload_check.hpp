@@ -1,0 +1,17 @@
+// Anybody can have an account, so a session alone must not reserve memory for a file. A daemon with such a route also
+// serves "OPTIONS <path>", or it does not start. web-gateway asks there before it reads the body: 204 admits it, and
+// any other response goes to the caller. The check changes nothing, so a crash does no harm.
+#pragma once
+
+#include "coursegate/slices/routes.hpp"
+
+namespace coursegate::site {
+
+inline bool needs_upload_check(const slices::route& r)
+{
+    constexpr std::size_t max_unchecked_bytes = 128 << 10;
+    return r.body_limit > max_unchecked_bytes &&
+           (r.open_to == slices::audience::students || r.open_to == slices::audience::anybody);
+}
+
+} // namespace coursegate::site
