@@ -114,7 +114,8 @@ void read_message(update& out, const dom::element& m)
         return;
     if (get_bool(from, "is_bot"))
         return; // also how a group's anonymous administrators are shown
-    out.text = get_string(m, "text");
+    out.is_caption = has_field(m, "caption");
+    out.text = get_string(m, out.is_caption ? "caption" : "text");
     if (out.text.empty() && !has_non_text_content(m))
         return;
     out.kind = update_kind::message;

@@ -83,6 +83,7 @@ struct update
     chat_info chat{};                // if is_group, which holds for channels, too
     membership member{};             // blocked, unblocked: the bot's own; member_changed: a person's
     std::string invite_link{};       // by which somebody asks or has joined; a secret. May be empty
+    bool is_caption = false;         // `text` came with a photo or another file
 };
 
 } // namespace coursegate::telegram_bot

@@ -119,6 +119,33 @@ update_handler handler_for_command(const bot_context& ctx, update_context& t)
     return found != nullptr || t.update.is_group ? found : show_help;
 }
 
+update_handler handler_for_text(const bot_context& ctx, update_context& t)
+{
+    const auto& u = t.update;
+    if (u.text.starts_with('/'))
+        return handler_for_command(ctx, t);
+    if (t.prompt && t.prompt->telegram_id == u.from.id && t.prompt->step != draft_step)
+        return find_route(prompts, std::string_view(t.prompt->step).substr(0, t.prompt->step.find('.')));
+    if (u.is_group)
+        return nullptr;
+    // Accept a mailed code without an active prompt: the person may have used other screens until the email came.
+    return !t.account && is_verification_code(u.text) ? handle_linking_input : search_lessons;
+}
+
+// A caption counts as typed text everywhere.
+async::task<response> handle_caption(bot_context& ctx, const update_context& t)
+{
+    auto as_text = t;
+    const auto handle = handler_for_text(ctx, as_text);
+    auto out = co_await handle(ctx, as_text);
+    reply note{message{escape_html(
+        t.tr.text(texts::say("I can only read text, so I used the caption and left out the attachment.")))}};
+    if (!t.update.album.empty())
+        note.key = "album/" + t.update.album; // the album's other files get no answer of their own
+    out.replies.insert(out.replies.begin(), std::move(note));
+    co_return out;
+}
+
 } // namespace
 
 update_handler handler_for(const bot_context& ctx, update_context& t)
@@ -140,14 +167,8 @@ update_handler handler_for(const bot_context& ctx, update_context& t)
         return u.is_group ? nullptr : link_by_phone;
     if (u.text.empty())
         return u.is_group ? nullptr : handle_non_text_message;
-    if (u.text.starts_with('/'))
-        return handler_for_command(ctx, t);
-    if (t.prompt && t.prompt->telegram_id == u.from.id && t.prompt->step != draft_step)
-        return find_route(prompts, std::string_view(t.prompt->step).substr(0, t.prompt->step.find('.')));
-    if (u.is_group)
-        return nullptr;
-    // Accept a mailed code without an active prompt: the person may have used other screens until the email came.
-    return !t.account && is_verification_code(u.text) ? handle_linking_input : search_lessons;
+    const auto found = handler_for_text(ctx, t);
+    return found != nullptr && u.is_caption ? handle_caption : found;
 }
 
 std::vector<site::inner_route> site_routes(const site_context& ctx, const channel_context& channels)

@@ -39,9 +39,8 @@ constexpr db::statement select_preview{"telegram.preview_broadcast", R"(
     db::keep_custom_plan};
 
 constexpr db::statement select_recipient{"telegram.select_recipient", R"(
-    select c.course_id, coalesce(case when k.is_student or k.is_contact or $4::boolean
-        or exists (select from accounts.contacts_among(array[$1::uuid], false, $2::bigint[], 'user/' || $3::uuid))
-        then nullif(concat_ws(' ', nullif(r.first_name, ''), nullif(r.last_name, '')), '') end, n.email) as name,
+    select c.course_id, coalesce(nullif(
+        accounts.visible_name($1::uuid, case when not $4::boolean then $2::bigint[] end, 'user/' || $3::uuid), ''), n.email) as name,
       coalesce(p.risk_type, '') as need
     from accounts.v_readers r join accounts.v_notification_settings n using (user_id)
     cross join unnest($2::bigint[]) as c (course_id)

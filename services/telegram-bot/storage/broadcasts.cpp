@@ -85,7 +85,7 @@ constexpr db::statement lock_broadcast{
 // Looks up each recipient's message and chat by key, so the cost grows with the messages in progress, not with the
 // send queue or the list. (LIMIT keeps the planner from joining the whole tables, and the arrays keep it from
 // expecting a large part of them here.) A message that is missing from its queue ended long ago, but its outcome was
-// never recorded.
+// never recorded. An email that awaits a retry holds back the next batch only while the server accepts nothing.
 constexpr db::statement select_open{"telegram.open_messages_of_broadcast", R"(
     select r.ordinal, coalesce(m.state, q.state, 'unconfirmed') as state, r.email_id is not null as by_mail,
       coalesce(c.gone and m.state in ('refused', 'dropped'), false) as gone, coalesce(m.due and c.takes, q.due, false) as ready
@@ -98,7 +98,8 @@ constexpr db::statement select_open{"telegram.open_messages_of_broadcast", R"(
     left join lateral (select unreachable_at is not null as gone, blocked_until <= now() as takes
       from telegram.chats where bot = r.bot and chat_id = r.chat_id limit 1) c on true
     left join lateral (select case when problem = 'withdrawn' then 'dropped' else state end as state,
-        due_at <= now() or attempt_count > 0 as due
+        state = 'sending' or attempt_count = 0 and due_at <= now() or failure_cause = 'sender' and created_at >
+          (select coalesce(max(attempted_at), '-infinity') from telegram.mail_queue where state = 'sent') as due
       from telegram.mail_queue where email_id = r.email_id limit 1) q on true)",
     db::plan_each_call};
 

@@ -48,6 +48,9 @@ constexpr db::statement select_listed_members{"telegram.list_members", R"(
     from channel_members where channel_id = $1 and (requested_at is not null or status in ('inside', 'manager', 'banned'))
     order by has_access, status <> 'inside', name, telegram_id offset $2 limit $3)"};
 
+constexpr db::statement select_member_without_account{"telegram.member_without_account",
+    "select from channel_members where channel_id = $1 and status = 'inside' and user_id is null limit 1"};
+
 // The author's approval confirms a loss of access.
 constexpr db::statement update_managed{"telegram.set_managed", R"(
     update channel_members m set is_managed = $3, is_held = false, is_confirmed_loss = $3 and access_loss_cause is not null,
@@ -97,6 +100,11 @@ std::optional<bool> set_auto_removal(
 int resolve_held_removals(db::transaction& tx, const base::uuid& channel_id, bool takes_out)
 {
     return static_cast<int>(tx.exec(update_held_removals, channel_id, takes_out).affected_rows());
+}
+
+bool has_members_without_account(db::transaction& tx, const base::uuid& channel_id)
+{
+    return !tx.exec(select_member_without_account, channel_id).empty();
 }
 
 } // namespace coursegate::telegram_bot

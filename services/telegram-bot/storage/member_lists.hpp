@@ -72,4 +72,6 @@ std::optional<bool> set_auto_removal(
 // Removes the people whose removal is held, or else keeps them permanently. Returns how many they are.
 int resolve_held_removals(db::transaction& tx, const base::uuid& channel_id, bool takes_out);
 
+bool has_members_without_account(db::transaction& tx, const base::uuid& channel_id);
+
 } // namespace coursegate::telegram_bot

@@ -37,7 +37,8 @@ constexpr db::statement lock_due_subscriber{"telegram.lock_due_subscriber",
 
 constexpr db::statement select_settings{"telegram.select_settings", R"(
     select now() as now, locale, time_zone, coalesce(telegram_id, 0) as telegram_id, by_telegram,
-      by_email and email <> '' as by_email, email <> '' as has_email, muted_topics,
+      by_email and email <> '' as by_email, email <> '' as has_email,
+      muted_topics || array(select topic from accounts.v_mailbox_muted_topics where user_id = $1) as muted_topics,
       (date_part('epoch', quiet_from) / 60)::int as quiet_from,
       (date_part('epoch', quiet_to) / 60)::int as quiet_to
     from accounts.v_notification_settings where user_id = $1)"};
@@ -108,9 +109,13 @@ constexpr db::statement select_delivered{"telegram.select_delivered", R"(
     from telegram.notifications n join telegram.unlocked_lessons o using (notification_id) where n.notification_id = any($1::uuid[])
     group by n.notification_id, o.course_id order by n.notified_at, o.course_id)"};
 
+// The recipient may have blocked the sender while the email waited.
 constexpr db::statement select_address{"telegram.address_for", R"(
     select email from telegram.notifications n join accounts.v_notification_settings s using (user_id)
-    where notification_id = $1 and (s.by_email or n.is_urgent) and email <> '')"};
+    where notification_id = $1 and (s.by_email or n.is_urgent) and email <> ''
+      and not exists (select from telegram.notification_requests r
+        join telegram.unsolicited_notifications u using (user_id, deduplication_key)
+        where r.notification_id = $1 and u.senders && array(select sender from accounts.v_blocked_senders where user_id = n.user_id)))"};
 
 constexpr db::statement update_email_outcome{"telegram.update_email_outcome", R"(
     update telegram.notifications set state = $2, notified_at = case when $2 = 'sent' then now() end,

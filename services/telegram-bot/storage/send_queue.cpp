@@ -35,7 +35,7 @@ constexpr db::statement claim_messages{"telegram.claim_messages", R"(
             left join lateral (select blocked_until, throttled_until from chats
               where bot = m.bot and chat_id = m.chat_id limit 1) c on true
             where m.bot = $1 and m.done_at is null and m.priority >= 0 and m.state = 'waiting'
-              and m.not_before <= now()
+              and m.not_before <= now() and (m.priority = 1 or not $8::boolean)
               and (c.blocked_until is null or (c.blocked_until <= clock_timestamp() and c.throttled_until
                   <= clock_timestamp() + case when m.chat_id < 0 then $6::bigint else $5::bigint end
                   * interval '1 microsecond'))
@@ -198,15 +198,24 @@ claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, co
         out.next_check = ahead - claim_lookahead - reply_lookahead;
         return out;
     }
-    for (const auto& r : tx.exec(claim_messages, bot, claim_owner, reply_capacity, others,
-             of_chat.burst_window().count(), of_group.burst_window().count(), send_claim_duration.count()))
-    {
-        out.messages.push_back(db::read<outgoing_message>(r));
-        if (auto box = db::get_bytes(r, "secret_ciphertext"); !box.empty()) {
-            out.messages.back().key = db::get<std::string>(r, "key");
-            out.messages.back().secret_ciphertext = std::move(box);
+    const auto claim = [&](std::size_t most, std::size_t most_others, bool only_notifications) {
+        for (const auto& r :
+            tx.exec(claim_messages, bot, claim_owner, most, most_others, of_chat.burst_window().count(),
+                of_group.burst_window().count(), send_claim_duration.count(), only_notifications))
+        {
+            out.messages.push_back(db::read<outgoing_message>(r));
+            if (auto box = db::get_bytes(r, "secret_ciphertext"); !box.empty()) {
+                out.messages.back().key = db::get<std::string>(r, "key");
+                out.messages.back().secret_ciphertext = std::move(box);
+            }
         }
-    }
+    };
+    claim(reply_capacity, others, false);
+    // Anybody can cause replies. When they take all capacity, one notification follows for every two of them.
+    const auto replies =
+        static_cast<std::size_t>(std::ranges::count(out.messages, 0, &outgoing_message::priority));
+    if (const auto share = std::min((replies + 1) / 2, limit - replies); replies >= others && share > 0)
+        claim(share, share, true);
     std::ranges::sort(
         out.messages, {}, [](const outgoing_message& m) { return std::pair(m.priority, m.id); });
 

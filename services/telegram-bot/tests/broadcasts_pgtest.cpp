@@ -444,6 +444,28 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
     CHECK(mail_to("1007", "(due_at > now())::text") == "false");
 }
 
+TEST_CASE("a broadcast skips a bounced address, and an alias of a mailbox that has opted out")
+{
+    staff_fixture w;
+    w.add_students(1000, 1002);
+    w.sql(
+        "update accounts.users set email = 'ann+1@example.org', created_by = 'user/bob', email_verified_at = null where telegram_id = 1000;"
+        "update accounts.users set email = 'ann@example.org', email_verified_at = now() where telegram_id = 1001");
+    const auto is_reachable = [&] {
+        return w.query_number(
+                   "select count(bot) from accounts.users, telegram.delivery_route(id, 5, null, false, '{}', true)"
+                   " where telegram_id = 1000") == 1;
+    };
+    CHECK(is_reachable());
+    w.sql(GENERATE(as<std::string>(),
+        "insert into telegram.mail_bounces select id, md5(email) from accounts.users where telegram_id = 1000",
+        "insert into accounts.blocked_senders select id, 'course/5' from accounts.users where telegram_id = 1001",
+        "update accounts.users set muted_topics = '{news}' where telegram_id = 1001"));
+    CHECK_FALSE(is_reachable());
+    w.sql("update accounts.users set email = 'other@example.org' where telegram_id = 1000");
+    CHECK(is_reachable());
+}
+
 TEST_CASE("an automated message is sent once for each trigger, within the daily limit for people who never "
           "signed in")
 {

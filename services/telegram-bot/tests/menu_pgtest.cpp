@@ -488,12 +488,15 @@ TEST_CASE("/help shows the FAQ and forwards an unlinked user's question", "[tele
     ++t.update.id;
     t.update.kind = update_kind::message;
     t.update.text = "How much?";
+    t.update.is_caption = GENERATE(false, true);
     t.prompt = chat_prompt{"main", unlinked_user, unlinked_user, "ask.text",
         s.query_value("select data from telegram.dialogues")};
     const auto id = base::to_string(base::new_uuid());
     s.responses.push_back(http::response::json(201, {{"question_id", id}}));
     const auto sent = s.run_handler(handler_for(*s.ctx, t), t);
     CHECK_THAT(render_as_text(sent), Contains("You will get a reply in this chat"));
+    CHECK((render_as_text(sent).find("left out the attachment") != std::string::npos) == t.update.is_caption);
+    CHECK_THAT(s.calls.back().body, Contains("How much?"));
     CHECK(s.calls.back().what + s.calls.back().key == "POST /v1/chat-questions" + t.idempotency_key());
     CHECK_THAT(s.calls.back().body, Contains(R"("course_id":6)") && Contains(R"("telegram_id":701)"));
     s.commit_response(t, sent);

@@ -625,6 +625,22 @@ TEST_CASE("the email of an invitation has the link that blocks its sender", "[wi
         server.emails().at(0), Catch::Contains("List-Unsubscribe: <https://example.org/block-sender?token="));
 }
 
+TEST_CASE(
+    "a queued invitation is dropped when another address of its mailbox blocks the sender", "[with-all]")
+{
+    request_fixture d;
+    d.sql("update accounts.users set telegram_id = null");
+    auto n = d.make_event("guest/course/5");
+    n.sender_course_id = 5;
+    d.request_notification(n);
+    d.sql(
+        "with alias as (insert into accounts.users (id, email) select gen_random_uuid(), replace(email, '@', '+1@')"
+        " from accounts.users returning id) insert into accounts.blocked_senders select id, 'course/5' from alias");
+    const mail_server server;
+    d.send_next_email(server);
+    CHECK(d.query_value("select problem from telegram.mail_queue") == "the email is no longer needed");
+}
+
 TEST_CASE("an author's students are notified of gifts beyond the daily limit", "[with-all]")
 {
     request_fixture d;

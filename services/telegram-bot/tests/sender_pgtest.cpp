@@ -80,6 +80,29 @@ TEST_CASE("two instances together never go over Telegram's limits, and replies g
     CHECK(p.received_texts(group) == numbers);
 }
 
+TEST_CASE("a flood of replies leaves a third of the bot's rate to notifications")
+{
+    sandbox_fixture p;
+    std::vector<std::int64_t> people;
+    std::vector<new_message> all;
+    for (int i = 0; i < 60; ++i) {
+        people.push_back(7'100'000'000 + i);
+        p.call_sandbox_control("POST", "telegram/users", {{"user", people.back()}});
+        all.push_back(make_notification_message(people.back(), std::to_string(i), "answer"));
+        all.back().priority = message_priority::reply;
+    }
+    p.call_sandbox_control("POST", "telegram/send-many", {{"users", people}, {"text", "/start"}});
+    start_chats(p, {ann});
+    all.push_back(make_notification_message(ann, "notice", "unlocked"));
+    add_to_send_queue(p, all);
+    drain_send_queue(p, 1, {20, 0, 0});
+
+    const auto sent = p.telegram_log()["entries"];
+    const auto is_notification = [](const json& e) { return e["text"] == "unlocked"; };
+    REQUIRE(sent.size() == 61);
+    CHECK(std::ranges::find_if(sent, is_notification) - sent.begin() < 40);
+}
+
 TEST_CASE("the sender pauses when Telegram rate limits it")
 {
     sandbox_fixture p;

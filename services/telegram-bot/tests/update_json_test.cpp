@@ -57,7 +57,9 @@ TEST_CASE("a photo is a message without text, and service messages are ignored")
     };
     const auto photo = with(R"("photo":[{"file_id":"x"}],"caption":"look","media_group_id":"13")");
     CHECK(photo.kind == update_kind::message);
-    CHECK(photo.text.empty());
+    CHECK(photo.text == "look");
+    CHECK(photo.is_caption);
+    CHECK(with(R"("document":{"file_id":"x"},"caption":"log")").text == "log");
     CHECK(photo.album == "13");
     CHECK(with(R"("voice":{"file_id":"x"})").kind == update_kind::message);
     CHECK(with(R"("pinned_message":{"message_id":6})").kind == update_kind::other);

@@ -106,6 +106,9 @@ async::task<http::response> members_page(
     const auto read = [&](db::transaction& tx) {
         auto out = members_json(tx, who, id, skipped, members_per_page, true);
         out["audience_actions"] = site::audience_actions(tx, who, "channel_members:" + base::to_string(id));
+        if (auto& actions = out["audience_actions"];
+            !actions.is_null() && has_members_without_account(tx, id))
+            actions["can_download"] = false; // an export of contacts would omit them
         return out;
     };
     auto data = co_await ctx.bot_ctx.db.snapshot(read);

@@ -58,6 +58,7 @@ create table channel_members (
 );
 create index channel_members_due on channel_members (due_at) where due_at is not null;
 create index channel_members_lost on channel_members (channel_id) where is_managed and access_loss_cause is not null;
+create index channel_members_banned on channel_members (channel_id) where status = 'banned';
 create index on channel_members (user_id);
 create index on channel_members (telegram_id);
 

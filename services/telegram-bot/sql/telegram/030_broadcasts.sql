@@ -50,6 +50,13 @@ begin
         or exists (select from accounts.v_course_students where user_id = person and course_id = any (courses) and has_accepted);
 end $$;
 
+-- Those whose address has had a hard bounce in either daemon, and has been neither changed nor verified since.
+create or replace function bounced_users() returns table (user_id uuid) language sql stable as $$
+    select b.user_id from (select user_id, address_hash, bounced_at from telegram.mail_bounces
+        union all select user_id, address_hash, bounced_at from accounts.v_mail_bounces) b
+    join accounts.v_emails e on e.user_id = b.user_id
+    where md5(lower(e.email)) = b.address_hash and b.bounced_at > coalesce(e.last_verified_at, '-infinity') $$;
+
 -- How a broadcast reaches each of `people` now. `their_courses` has a course for each entry, out of `courses`; of a
 -- person's entries the course visited last counts. `bot`: the first of `bots` that the person talks to, '' for email,
 -- null if unreachable. Telegram is for people who are enrolled or have accepted the course: of others the staff know
@@ -63,7 +70,9 @@ language sql stable as $$
     select distinct on (r.user_id) r.user_id, r.course_id, r.last_viewed, coalesce(n.telegram_id, 0),
         case when x.user_id is not null or 'news' = any (n.muted_topics) then null
             when t.bot is not null and n.by_telegram and (k.is_enrolled or k.has_accepted) then t.bot
-            when has_mail and n.by_email and n.email <> '' and (not is_offer
+            when has_mail and n.by_email and n.email <> ''
+                and not exists (select from accounts.v_mailbox_muted_topics m where m.user_id = r.user_id and m.topic = 'news')
+                and not exists (select from telegram.bounced_users() b where b.user_id = r.user_id) and (not is_offer
                 or p.wants_offers and (k.is_enrolled or k.has_accepted) or exists (select from accounts.v_offer_consents o
                     where o.user_id = r.user_id and r.course_id = any (o.courses)
                         and o.given_at > coalesce(p.marketing_consent_changed_at, '-infinity') offset 0)) then ''

@@ -369,3 +369,26 @@ create or replace view v_goods_ownership as
     select account_of_member(telegram_id) as user_id, channel_id as item_id, false as is_owned,
         'An administrator has banned you from this channel. You cannot join until the school lifts the ban.' as note
     from channel_members where status = 'banned';
+
+-- A ban holds for all accounts of the person, as in is_banned_in_other_account(). Runs as its owner, as a view does.
+create or replace function banned_users() returns table (user_id uuid, item_id uuid)
+language sql stable security definer rows 10 set search_path = telegram, pg_temp as $$
+    with bans as (select unnest(array[m.user_id, account_of_member(m.telegram_id)]) as user_id, m.channel_id
+            from channel_members m where m.status = 'banned'
+        union select r.user_id, r.channel_id from retained_bans r)
+    select distinct p.user_id, b.channel_id from bans b, lateral (
+        select b.user_id union select s.other_id from accounts.v_same_person s where s.user_id = b.user_id) p
+    where p.user_id is not null and not exists (select from channel_members m -- an administrator has admitted this account
+        where m.channel_id = b.channel_id and m.user_id = p.user_id and m.status in ('inside', 'manager'))
+$$;
+
+create or replace view v_goods_bans as select user_id, item_id from banned_users();
+
+create or replace function is_included_for(channel uuid, person uuid) returns boolean
+language sql stable security definer set search_path = telegram, pg_temp as $$
+    select exists (select from channel_rights() where channel_id = channel and user_id = person and access_reason = 'course')
+$$;
+
+-- Read it by user_id. channel_entitlements has only the reason that lasts longest.
+create or replace view v_included_goods as
+    select user_id, channel_id as item_id from channel_entitlements where is_included_for(channel_id, user_id);

@@ -2,12 +2,8 @@
 
 -- An unknown outcome is settled after 15 minutes at the latest, unless the list of transactions can't be read.
 create or replace view v_problems as
-    select 'emails' as kind, null as course_id, null as user_id, min(created_at) as since, count(*) as n, null as people,
-           max(problem) as detail, null as reasons
-    from mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
-    union all
-    select 'email_budget', null, null, min(held_at), count(*), null, null, null from mail_queue
-    where state = 'waiting' and source is not null and quota_charged_at is null and held_at is not null having count(*) > 0
+    select kind, null::text as course_id, null::text as user_id, since, n, null::text as people, detail, null::text as reasons
+    from mail_problems
     union all
     select 'gifts_unknown', null, null, min(requested_at), count(*), null, null, null
     from gift_calls where state = 'unknown' and requested_at < now() - interval '20 minutes' having count(*) > 0
