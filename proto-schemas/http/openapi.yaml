@@ -1475,7 +1475,7 @@ paths:
         mark. In English the separator is a comma, else a semicolon. A cell that a spreadsheet would take for a formula
         begins with an apostrophe. Dates are in the caller's time zone. Each course gets an audit log entry.
       parameters:
-        - {name: q, in: query, description: "Part of a name or an email address, or a Stepik ID.", schema: {type: string, maxLength: 100}}
+        - {name: q, in: query, description: "Part of a name or an email address, a Stepik ID or a phone number.", schema: {type: string, maxLength: 100}}
         - {name: audience, in: query, description: "Filters as in the URL of `/admin/students`, such as `stuck,-guests`. Defaults to all contacts.", schema: {type: string}}
         - {name: course, in: query, description: "Only the people of this course.", schema: {type: integer, format: int64, minimum: 1}}
         - {name: show, in: query, description: "Instead of `audience`.", schema: {type: string, enum: [stuck, away, no-account]}}
@@ -4050,8 +4050,8 @@ paths:
       summary: Preview an access rule
       description: >-
         Shows what `PUT /v1/courses/{course_id}/rules` would unlock immediately or, without `rule`, what removing the
-        current rule would. Requires permission to edit the course. Users outside the course are counted, but named only
-        for callers who can see all users.
+        current rule would. Requires permission to edit the course. Users outside the course are included only
+        for callers who can see all users. `name` is empty for a person who is not a contact of the caller.
       parameters:
         - {name: scope, in: query, required: true, schema: {type: string, enum: [course, module, lesson]}}
         - {name: scope_id, in: query, schema: {$ref: '#/components/schemas/StepikId'}}

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "handlers/middleware/gateway_context.hpp"
+#include "handlers/middleware/route_handler.hpp"
 
 #include "coursegate/async/task.hpp"
 #include "coursegate/db/pool.hpp"
@@ -21,7 +22,13 @@ struct integrations
         std::string name;
         std::function<async::task<void>()> tick;
     };
-    std::vector<http::route> routes; // routes() gives them the body limit of signed-in callers
+    struct route
+    {
+        std::string method;
+        std::string pattern;
+        guarded_handler target;
+    };
+    std::vector<route> routes; // routes() gives them the body limit of signed-in callers
     std::vector<timer> timers;
 };
 

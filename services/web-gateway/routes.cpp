@@ -130,12 +130,13 @@ constexpr std::chrono::seconds sign_in_deadline{60};
 
 struct route_target
 {
-    route_target(http::handler h) : handler(std::move(h)) {} // for authenticated callers
+    route_target(guarded_handler h) : handler(std::move(h.handler)), find_sender(std::move(h.find_sender)) {}
     route_target(http::handler h, std::size_t limit, std::chrono::seconds timeout = {})
         : handler(std::move(h)), body_limit(limit), deadline(timeout)
     {}
 
     http::handler handler;
+    sender_lookup find_sender;
     std::size_t body_limit = default_body_limit;
     std::chrono::seconds deadline{0};
 };
@@ -494,7 +495,9 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/students/{id}/view-as/{course_id}/{lesson_id}",
             with_staff_auth(g, right::students, lesson_as_student_page)},
         {"GET", "/admin/school", with_staff_auth(g, branding_page)},
-        {"POST", "/admin/school", with_staff_auth(g, branding_form), site::image_body_limit},
+        {"POST", "/admin/school",
+            with_staff_auth(g, page_handler(branding_form).with_upload_check(check_may_brand)),
+            site::image_body_limit},
         {"GET", "/admin/problems", with_staff_auth(g, right::students, health_page)},
         {"GET", "/admin/problems/students", with_staff_auth(g, right::students, problem_students_page)},
         {"GET", "/admin/problems/failures", with_staff_auth(g, right::students, failures_page)},
@@ -682,10 +685,10 @@ std::vector<http::route> routes(gateway& g)
     std::vector<http::route> out;
     for (const auto& [method, pattern, target, body_limit] : table)
         out.push_back({method, pattern, target.handler, body_limit > 0 ? body_limit : target.body_limit,
-            target.deadline, authenticated_body_check(g)});
+            target.deadline, body_check_for_senders(g, target.find_sender)});
     for (const auto& added : enabled_integrations(g).routes)
-        out.push_back({added.method, added.pattern, added.handler, default_body_limit, added.deadline,
-            authenticated_body_check(g)});
+        out.push_back({added.method, added.pattern, added.target.handler, default_body_limit, {},
+            body_check_for_senders(g, added.target.find_sender)});
     return out;
 }
 

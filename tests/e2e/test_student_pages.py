@@ -6,14 +6,15 @@ import re
 
 import pytest
 
-from support import box_office
+from support import box_office, strangers
 from support.contact_links import ContactLinkCrawler
 from support.images import photo_jpeg
+from support.phone import Phone
 from support.private_channel import PrivateChannel
 from support.site_crawler import SiteCrawler, matches, page_routes
 from support.small_school import STUDENT_SURNAME, SmallSchool
 from support.stage import add_live_show, go_live
-from support.world import BOT_TOKEN, COURSE, World, eventually
+from support.world import BOT_TOKEN, COURSE, World, call, eventually
 from visitor import Refused
 
 TABS = ["/dashboard", "/library", "/shop", "/help", "/profile"]
@@ -140,6 +141,116 @@ def test_contact_page_agrees_with_the_orders(school):
     friend.send(link, link)
     page = school.seller.get(f"/admin/students/{friend.id}")
     assert school.show["show_id"] in page and order not in page
+
+
+@pytest.fixture(scope="module")
+def planted(school):
+    author, show = strangers.StaffReader(school.world, box_office.SELLER), add_live_show(school)
+    return author, show, strangers.plant_stranger(school, author, show)
+
+
+def test_no_staff_route_names_a_stranger(school, planted):
+    world, (author, show, her) = school.world, planted
+    urls = [url for url in strangers.urls_about(school, her, show) if author.read(url)[0] != 404]
+    for url in (f"/admin{show['path']}/people", *school.unlinked_paths, "/admin"):
+        author.follow(url)
+    rules, message = f"/admin/courses/{COURSE}/rules", {"course_id": COURSE, "user_id": her.id, "text": "{{name}}"}
+    author.bodies["rule"] = author.visitor.send(rules, rules, place="course", rule="always", step="look")
+    author.bodies["message"] = str(call(world.gateway_url, "POST", "/v1/broadcast-previews", message, author.key))
+    author.bodies["notifications"] = str(Phone(world, school.people["author"]["telegram"]).messages())
+    for url in ("rule", "/admin/grants", "/v1/grants", "/admin/sales/orders", f"/v1/shows/{show['show_id']}/attendees"):
+        assert her.email in author.bodies[url], f"{url} has no row of her"
+
+    # Members add guests on behalf of the first author, who knows this namesake. The team does not.
+    host = strangers.StaffReader(world, school.people["author"]["email"])
+    namesake = {"email": "namesake@example.org", "last_name": strangers.SURNAME}
+    assert call(world.gateway_url, "POST", "/v1/users", namesake, host.key)[0] == 201
+    readers = {"author": author}
+    for permissions in ("{students,course,free_access,exports}", "{sales,refunds,homework,exports}"):
+        member = readers[permissions] = strangers.add_reader(school, permissions)
+        if "free_access" in permissions:
+            guests, people = f"/admin{show['path']}/guests", f"/admin{show['path']}/people"
+            member.visitor.send(guests, guests, name="Guess", email=namesake["email"])
+            eventually(120, "the guest is listed", lambda: namesake["email"] in author.visitor.get(people))
+            assert strangers.SURNAME in host.visitor.get(f"{people}?q=quillf")
+        for url in urls:
+            member.read(url)
+    leaks = [
+        f"{who}: {url}"
+        for who, reader in readers.items()
+        for url, body in reader.bodies.items()
+        if strangers.PRIVATE.search(body) or (re.search("q=(Quillf|067)", url) and her.email in body)
+    ]
+    assert not leaks, "\n".join(leaks)
+
+
+def test_export_has_the_people_of_its_list_or_is_refused(school, planted):
+    author, show, her = planted
+    box_office.buy(school, box_office.add_person(school), show)
+    seller = school.world.gateway("GET", "/v1/sellers")["sellers"][0]["seller_id"]
+    event, segment = f"/admin{show['path']}", f"?course={COURSE}&show=enrolled"
+    attendees = f"/students/csv?audience=registered:{show['show_id']}"
+    ((imported,),) = school.world.sql("select import_id from accounts.import_rows where email = %s", her.email)
+    lists = {
+        f"/admin{attendees}": f"{event}/people",
+        f"/v1{attendees}": f"{event}/people",
+        f"/admin/students/csv?audience=buyers:{seller}": "/admin/sales/orders",
+        f"/admin/analytics/students/csv{segment}": f"/admin/analytics/students{segment}",
+        f"/admin/analytics/csv?course={COURSE}&table=lessons": f"/admin/analytics?course={COURSE}",
+        f"/admin/courses/{COURSE}/media/csv": f"/admin/courses/{COURSE}/media/import",
+        f"{event}/live/chat/csv": f"/v1/streams/{show['show_id']}/chat",
+    }
+    for page in ("rewards", "sales", "audit-log", "posts/results", f"students/imports/{imported}"):
+        lists[f"/admin/{page}/csv"] = f"/admin/{page}"
+    lists[f"{event}/live/analytics/csv"] = f"{event}/live/analytics"
+    for route in strangers.staff_routes():
+        assert not route.endswith("/csv") or any(matches(route, url) for url in lists), f"name the list of {route}"
+
+    def emails(text):
+        return set(re.findall(r"[\w.-]+@example\.\w+", text)) - {box_office.SELLER}
+
+    table = author.read(f"/admin{attendees}")[1]
+    assert emails(table) == emails(author.read(f"{event}/people")[1]) and "Typed Name" in table
+    assert her.email in author.read("/admin" + attendees.replace("/csv", ""))[1]
+    members = [strangers.add_reader(school, one) for one in ("{students,exports}", "{sales,exports}")]
+    for url, page in lists.items():
+        status, whole = author.read(url)
+        assert status == 200, url
+        for member in members:
+            status, table = member.read(url)
+            assert (status == 200) == (member.read(page)[0] == 200), url
+            assert status != 200 or (emails(table), table.count("\n")) == (emails(whole), whole.count("\n")), url
+    assert STUDENT_SURNAME in members[1].bodies[f"/admin/students/csv?audience=buyers:{seller}"]
+
+
+def test_manual_grant_makes_no_contact(school):
+    """A merge brings the grants of an account that an author has created for somebody's address."""
+    world, person = school.world, box_office.add_person(school)
+    grant = {"user": person.id, "course": COURSE, "lesson": school.lessons[0], "reason": "a gift"}
+    world.gateway("POST", "/v1/grants", grant)
+    eventually(60, "the grant is listed", lambda: person.email in school.seller.get("/admin/grants"))
+    with pytest.raises(Refused, match="404"):
+        school.seller.get(f"/admin/students/{person.id}")
+
+
+def test_events_and_their_buyers_do_not_move_with_a_course(school):
+    world, buyer, show = school.world, box_office.add_person(school), add_live_show(school, title="Former")
+    box_office.buy(school, buyer, show)
+    author, event = strangers.StaffReader(world, box_office.SELLER), show["show_id"]
+    urls = [
+        re.sub(r"\{\w+\}", event, r) for r in strangers.staff_routes() if re.search(r"/(events|shows|streams)/\{", r)
+    ]
+    urls += [f"/admin/students/{buyer.id}", f"/admin/students/csv?audience=registered:{event}"]
+    lists = ["/admin/events", "/v1/shows", "/admin/search?q=Former", "/admin/students"]
+    assert all(event in author.read(url)[1] for url in lists) and author.read(urls[-2])[0] == 200
+    world.sql("update catalog.courses set transferred_at = now()")
+    try:
+        # The form for guests is only for upcoming events, which prevent a real transfer.
+        assert not [url for url in urls if author.read(url)[0] == 200 and not url.endswith("/guests")]
+        assert not [url for url in lists if event in author.read(url)[1]]
+        assert buyer.email in str(world.gateway("GET", f"/v1/shows/{event}/attendees"))
+    finally:
+        world.sql("update catalog.courses set transferred_at = null")
 
 
 @pytest.mark.long("browser")

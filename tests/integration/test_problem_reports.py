@@ -21,10 +21,10 @@ RUSSIAN = {
 }
 STUDENT = "'00000000-0000-7000-8000-000000000001'"
 ROLES = {
-    "author": {"author"},
+    "author": {"author", "all_authors"},
     "support": {"support"},
     "ops": {"author", "operator"},
-    "other_author": set(),
+    "other_author": {"all_authors"},
 }  # and whose problems they read
 
 
@@ -198,7 +198,8 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "delete from billing.provider_accounts",
     ),
     "emails": (
-        "insert into telegram.mail_queue (email_id, due_at, problem) values (gen_random_uuid(), now() + interval '1 hour', '451')",
+        "insert into telegram.mail_queue (email_id, due_at, problem, failure_cause)"
+        " values (gen_random_uuid(), now() + interval '1 hour', '451', 'sender')",
         "delete from telegram.mail_queue",
     ),
     "channel_removals_held": channel_member_sql(True),
@@ -246,6 +247,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         " values (gen_random_uuid(), 5, '', now(), now() + interval '1 day', 'UTC', true, true, 'announced', now() - interval '1 hour')",
         "delete from tickets.shows where is_live",
     ),
+    "origin_crashes": ("insert into stage.origin_crashes (show_ids) values ('{}')", "delete from stage.origin_crashes"),
     "posts_overdue": (
         "insert into posts.posts (post_id, course_id, subject_kind, subject_id, locale, time_zone, texts, send_at, state)"
         " values (gen_random_uuid(), 5, 'course', '5', 'ru', 'UTC', '{x}', now() - interval '1 hour', 'approved')",

@@ -111,11 +111,15 @@ public:
             out.parts.push_back(std::move(*part));
         }
         // Where a filter such as "not a guest" can't be applied, nobody is chosen.
-        std::erase_if(out.parts.front().courses, [&](std::int64_t course) {
-            return !holds(needed_, course) || std::ranges::any_of(out.parts, [&](const audience::part& p) {
+        auto& courses = out.parts.front().courses;
+        std::erase_if(courses, [&](std::int64_t course) {
+            return std::ranges::any_of(out.parts, [&](const audience::part& p) {
                 return !names_a_subject(kind_of(p.term)) && !holds(kind_of(p.term).needs, course);
             });
         });
+        const auto omitted = std::erase_if(courses, [&](auto course) { return !holds(needed_, course); });
+        if (omitted > 0 && use_ == audience_use::download)
+            return std::nullopt; // the file would lack rows of its list
         const auto may = rights_of(who_, needed_);
         out.is_whole_school =
             !filter.course_id && (use_ == audience_use::message ? may.changes_all : may.sees_all);

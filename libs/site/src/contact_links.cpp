@@ -22,14 +22,20 @@ contact_links::contact_links(
         return;
     const std::vector<std::int64_t> courses(may.own.begin(), may.own.end());
     for (const auto& r : tx.exec(select_contacts_among, people, may.sees_all, courses, who.name()))
-        names_.emplace(db::get<base::uuid>(r, "user_id"),
-            name_or_email(db::get<std::string>(r, "name"), db::get<std::string>(r, "email")));
+        contacts_.emplace(db::get<base::uuid>(r, "user_id"),
+            contact{db::get<std::string>(r, "name"), db::get<std::string>(r, "email")});
 }
 
 std::string contact_links::path(const std::optional<base::uuid>& user_id) const
 {
-    return user_id && names_.contains(*user_id) ? "/admin/students/" + base::to_string(*user_id)
-                                                : std::string();
+    return user_id && contacts_.contains(*user_id) ? "/admin/students/" + base::to_string(*user_id)
+                                                   : std::string();
+}
+
+std::string contact_links::name(const base::uuid& user_id) const
+{
+    const auto found = contacts_.find(user_id);
+    return found == contacts_.end() ? std::string() : found->second.name;
 }
 
 void contact_links::add_to(
@@ -37,7 +43,17 @@ void contact_links::add_to(
 {
     const auto link = path(user_id);
     row["contact_path"] = link;
-    row["contact_name"] = name.empty() && !link.empty() ? names_.at(*user_id) : name;
+    row["contact_name"] = name.empty() && !link.empty()
+                              ? name_or_email(contacts_.at(*user_id).name, contacts_.at(*user_id).email)
+                              : name;
+}
+
+void contact_links::add_with_email(
+    nlohmann::json& row, const base::uuid& user_id, const std::string& email) const
+{
+    const auto visible = name(user_id);
+    add_to(row, user_id, name_or_email(visible, email));
+    row["email"] = visible.empty() ? std::string() : display_email(email);
 }
 
 } // namespace coursegate::site

@@ -15,6 +15,9 @@ TEST_CASE("only an admin changes or refunds an event that the former author has 
     s.stub_billing_view("v_goods_sales");
     s.sql(R"(update catalog.courses set transferred_at = now();
     insert into billing.test_v_goods_sales (item_id, total, created_at) select ticket_type_id, 100, '2020-01-01' from tickets.ticket_types)");
+    CHECK(s.gateway.get(s.clara, path).status == 404);
+    CHECK_THAT(s.gateway.get(s.clara, "/admin/events").text, !Catch::Contains("Open evening"));
+    s.clara.roles.insert("support"); // sees every event
     const auto reason = Catch::Contains("former author");
     CHECK_THAT(s.gateway.post(s.clara, path + "/cancel", {{"refund", "yes"}}).text, reason);
     CHECK_THAT(

@@ -52,6 +52,10 @@ async::task<http::response> render_guests_page(
     nlohmann::json data{{"error", error}, {"none", found.empty()}, {"no_course", active.empty()},
         {"form_first", found.empty() || !error.empty()}};
     data.update(site::json_of(entered));
+    // An export would omit pending and expired invitations.
+    const auto is_omitted = [](const guest& g) { return !g.user_id || (g.until && *g.until <= base::now()); };
+    if (!actions.is_null() && std::ranges::any_of(found, is_omitted))
+        actions["can_download"] = false;
     data["audience_actions"] = actions;
     data["any_links"] = !made.empty();
     for (const auto& l : made)

@@ -13,14 +13,14 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// Three files of 100 bytes fit, two of them from one network.
+constexpr std::size_t unit = max_form_bytes / 10;
+
+// Three files of 100 units fit, two of them from one network.
 body_budget_limits budget_for_three_files()
 {
     body_budget_limits out;
-    out.total = 320;
-    out.small = 10;
-    out.reserved_for_small = 20;
-    out.per_network = 200;
+    out.files = {300 * unit, 200 * unit};
+    out.forms = {20 * unit, 10 * unit};
     return out;
 }
 
@@ -34,9 +34,9 @@ TEST_CASE("slow senders use only their share of the body budget, and never the r
     std::map<std::string, std::shared_ptr<void>> held;
     std::string admitted;
     // A body's name begins with its sender's letter.
-    const auto send = [&](const std::string& name, const std::string& network, std::size_t bytes) {
-        gate.spawn("body", [&, name, network, bytes]() -> async::task<void> {
-            auto reservation = co_await budget.reserve(name.substr(0, 1), network, bytes);
+    const auto send = [&](const std::string& name, const std::string& network, std::size_t units) {
+        gate.spawn("body", [&, name, network, units]() -> async::task<void> {
+            auto reservation = co_await budget.reserve(name.substr(0, 1), network, units * unit);
             held[name] = std::move(reservation);
             admitted += name + " ";
         });
@@ -53,14 +53,15 @@ TEST_CASE("slow senders use only their share of the body budget, and never the r
         send("d1", "home", 100);
         send("e1", "office", 11); // waits for the total file budget
         send("a3", "school", 10);
+        send("b2", "school", 10); // waits for the network's share of forms
         co_await until("a1 b1 d1 a3 ");
         held.erase("a3");
-        held.erase("b1");
-        co_await until("a1 b1 d1 a3 c1 ");
+        held.erase("b1"); // the school has had its turn
+        co_await until("a1 b1 d1 a3 b2 e1 ");
         held.erase("d1");
-        co_await until("a1 b1 d1 a3 c1 e1 ");
+        co_await until("a1 b1 d1 a3 b2 e1 c1 ");
         held.erase("a1");
-        co_await until("a1 b1 d1 a3 c1 e1 a2 ");
+        co_await until("a1 b1 d1 a3 b2 e1 c1 a2 ");
         co_await gate.close(false);
     };
     testkit::run(loop, all);
@@ -73,7 +74,7 @@ TEST_CASE("a body over the budget is asked to retry, and leaks no permit")
     shares.wait_timeout = 0s;
     body_budget budget(shares);
     const auto take = [&](const std::string& sender) {
-        return testkit::run(loop, [&] { return budget.reserve(sender, sender, 200); });
+        return testkit::run(loop, [&] { return budget.reserve(sender, sender, 200 * unit); });
     };
     auto first = take("a");
     CHECK_THROWS_AS(take("b"), async::busy);

@@ -378,14 +378,16 @@ TEST_CASE("the impact of a rule is previewed before it is saved")
     CHECK_FALSE(enrolled.contains("not enrolled in this course."));
 
     const auto always = o.submit_rule_form("look", "course", "always");
-    CHECK(always.contains("3 people would get access immediately."));
-    CHECK(always.contains("1 of them is not enrolled in this course."));
+    CHECK(always.contains("2 people would get access immediately."));
+    CHECK_FALSE(always.contains("not enrolled in this course."));
     CHECK(always.contains("boris@example.net"));
     CHECK_FALSE(always.contains("clara@example.net")); // none of the author's students
     const auto key = o.create_api_key(o.anna, {"read"});
     const auto gains = o.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=always");
-    CHECK(gains.at("/people_count") == "3");
-    CHECK(gains.at("/unenrolled_count") == "1");
+    CHECK(gains.at("/people_count") == "2");
+    CHECK(gains.at("/unenrolled_count") == "0");
+    CHECK(o.g.call("GET", "/v1/courses/5/rule-preview?scope=course&rule=always").at("/unenrolled_count") ==
+          "1");
     CHECK(gains.size("/people") == 2);
     CHECK_FALSE(has(gains.text, "clara@example.net"));
     CHECK(o.call_with_key(key, "GET", "/v1/courses/5/rule-preview?scope=course&rule=after_days")

@@ -16,7 +16,7 @@ using namespace coursegate::web_gateway::tests;
 
 namespace {
 
-// The mail server accepts ten emails, and the budget is six. Eve is signed in.
+// The mail server accepts ten emails, and the budget admits six at once. Eve is signed in.
 struct flooded_site : classroom
 {
     static std::vector<testkit::mail_server::replies> quota_of_ten()
@@ -33,7 +33,7 @@ struct flooded_site : classroom
     {
         g.set_up_passwords();
         g.wiring().passwords.mail->url = base::secret(server.url());
-        g.wiring().passwords.mail->daily_budget = 6;
+        g.wiring().passwords.mail->daily_budget = 8;
         g.add_user("eve@example.org");
         eve.sign_in_by_link("eve@example.org");
     }
@@ -67,9 +67,10 @@ const std::vector<std::string> routes_with_any_address{
 TEST_CASE_METHOD(flooded_site, "the tags of a mailbox share its ten emails an hour", "[flood]")
 {
     for (const auto& path : routes_with_any_address)
-        for (int i = 0; i < 20; ++i) {
+        // In the bot, each request comes from another source.
+        for (int i = 0, limit = path.starts_with("/v1") ? 50 : 10; i < limit + 5; ++i) {
             CAPTURE(path, i);
-            CHECK((request_email(path, fmt::format("Anna+{}@example.org", i)) == 429) == (i >= 10));
+            CHECK((request_email(path, fmt::format("Anna+{}@example.org", i)) == 429) == (i >= limit));
         }
     CHECK(request_email("/login/email", "anna@example.org") == 303);
     CHECK(g.take_email().value().email == "anna@example.org");
@@ -95,6 +96,79 @@ TEST_CASE_METHOD(flooded_site, "after a flood of every route, a known student's 
     g.send_email();
     REQUIRE(server.emails().size() == 7);
     CHECK(server.emails().back().find("anna@example.org") != std::string::npos);
+}
+
+TEST_CASE_METHOD(
+    flooded_site, "the page says that email is delayed, alike with and without an account", "[flood]")
+{
+    const auto says_delayed = [&](const std::string& email) {
+        const auto sent =
+            b.post("/login/email", {{"csrf", b.get("/login").hidden_field("csrf")}, {"email", email}});
+        const auto page = b.get(std::string(sent.headers.get("Location").value()));
+        CHECK(page.contains("We sent") != page.contains("are delayed"));
+        return page.contains("are delayed");
+    };
+    CHECK_FALSE(says_delayed("first@example.org"));
+    CHECK(
+        g.count_rows(
+            "accounts.mail_queue, accounts.email_sign_ins where until < code_expires_at + interval '5 seconds'") ==
+        1);
+    SECTION("the budget is used up")
+    {
+        for (int i = 0; i < 6; ++i)
+            request_email("/login/email", fmt::format("nobody{}@example.org", i));
+        send_all_that_may_go();
+    }
+    SECTION("the mail server is down")
+    {
+        g.wiring().passwords.mail->url = base::secret("smtp://127.0.0.1:1");
+        g.send_email();
+    }
+    CHECK(says_delayed("anna@example.org"));
+    CHECK(says_delayed("nobody@example.org"));
+}
+
+TEST_CASE_METHOD(flooded_site, "ten networks cannot use up the sign-in emails of one address", "[flood]")
+{
+    http::server_settings trusting;
+    trusting.trusted_proxies = {"127.0.0.1"};
+    second_gateway proxied(g, {}, trusting);
+    proxied.wiring().passwords.mail = g.wiring().passwords.mail;
+    browser visitor(g, proxied.port());
+    const auto csrf = visitor.get("/login").hidden_field("csrf");
+    const auto is_accepted_from = [&](const std::string& from) {
+        return visitor
+                   .post("/login/email", {{"csrf", csrf}, {"email", "anna@example.org"}},
+                       {{"X-Forwarded-For", from}})
+                   .status == 303;
+    };
+    int accepted = 0;
+    for (int network = 0; network < 10; ++network)
+        for (int subnet = 0; subnet < 11; ++subnet)
+            accepted += is_accepted_from(fmt::format("2001:db8:{}:{}00::1", network, subnet));
+    CHECK(accepted == 10 + 9 * 2);
+    while (g.take_email()) {
+    }
+    CHECK(is_accepted_from("192.0.2.1"));
+    CHECK(g.take_email().has_value());
+}
+
+TEST_CASE_METHOD(flooded_site, "each sign-in by email lifts a hard bounce", "[flood]")
+{
+    for (int i = 0; i < 2; ++i) {
+        const testkit::mail_server bouncing(
+            std::vector{testkit::mail_server::replies{{"RCPT", "550 5.1.1 unknown"}}});
+        g.wiring().passwords.mail->url = base::secret(bouncing.url());
+        g.sql("delete from accounts.mail_queue");
+        request_email("/login/email", "anna@example.org");
+        g.send_email();
+        CHECK(g.count_rows("telegram.bounced_users()") == 1);
+        request_email("/login/email", "anna@example.org");
+        browser reader(g);
+        reader.post("/login/email/link", {{"csrf", reader.get("/login").hidden_field("csrf")},
+                                             {"token", g.take_email().value().token.substr(8)}});
+        CHECK(g.count_rows("telegram.bounced_users()") == 0);
+    }
 }
 
 TEST_CASE("C++ and SQL agree on the mailbox of an address", "[flood]")

@@ -357,9 +357,9 @@ TEST_CASE(
 
     s.g.sql("insert into fixture.v_grants (user_id, course_id, lesson_id, state, cause) values ('" + id +
             "', 6, 501, 'confirmed', 'manual')"); // any author can open it
-    CHECK(calls("GET").at("/telegram_id") != "42");
-    CHECK(renames() == 403);
-    CHECK(takes_link() == 403);
+    CHECK(calls("GET").status == 404);
+    CHECK(renames() == 404);
+    CHECK(takes_link() == 404);
     s.g.sql("update fixture.v_grants set cause = 'on_pass'");
     CHECK(calls("GET").at("/telegram_id") == "42");
     CHECK(renames() == 200);

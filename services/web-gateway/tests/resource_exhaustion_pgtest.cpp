@@ -2,6 +2,7 @@
 #include "classroom_fixture.hpp"
 #include "fake_daemon.hpp"
 
+#include "handlers/middleware/user_concurrency_limits.hpp"
 #include "handlers/proxy/reverse_proxy.hpp"
 #include "routes.hpp"
 
@@ -73,6 +74,15 @@ struct overload_fixture : classroom
         return d;
     }
 
+    std::string open_mini_app() // returns Anna's token
+    {
+        std::string app_token(64, 'b');
+        g.sql("insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at)"
+              " values (gen_random_uuid(), sha256('" +
+              app_token + "'), '" + anna + "', 'mini_app', now() + interval '1 hour')");
+        return app_token;
+    }
+
     raw::reply send_raw(const std::string& bytes)
     {
         raw::reply out;
@@ -135,14 +145,64 @@ TEST_CASE("on every route an anonymous visitor's 5 KB are rejected before they a
         CHECK((one.method == "OPTIONS" && one.body.empty()));
 }
 
+TEST_CASE(
+    "no route reserves memory for the file of a student who has no role and has bought nothing", "[with-all]")
+{
+    overload_fixture c;
+    c.guests.next = [](raw::peer& p, const received_request&) -> async::task<void> {
+        co_await p.send(plain_response(404, ""));
+    };
+    gateway_stubs all;
+    for (const auto& s : slices::all())
+        if (!s.routes.empty())
+            all.daemons.push_back(
+                {s.service, c.guests.daemon_config().url, c.guests.daemon_config().token, s.routes, {}});
+    second_gateway site(c.g, all);
+    site.wiring().urls.has_mini_app = true;
+    upstream_client behind(c.g.executor(), all.daemons);
+    const auto key = api_key_header(c.create_api_key(c.anna, {"me"}));
+    const auto app = api_key_header(c.open_mini_app());
+    std::size_t uploads = 0;
+    for (const auto& r : with_upstream_routes(site.wiring(), behind, routes(site.wiring()))) {
+        const bool is_upload = r.body_limit > max_form_bytes;
+        if (!is_upload && !(r.method == "POST" && r.pattern.starts_with("/admin/")))
+            continue;
+        uploads += is_upload;
+        INFO(r.method << " " << r.pattern);
+        const auto& who = r.pattern.starts_with("/v1/")    ? key
+                          : r.pattern.starts_with("/app/") ? app
+                                                           : c.annas_cookie;
+        const auto head = raw_head(r.method, std::regex_replace(r.pattern, std::regex("\\{[^}]*\\}"), "5"),
+            who + "Expect: 100-continue\r\nContent-Length: " + std::to_string(r.body_limit) + "\r\n");
+        c.g.run([&]() -> async::task<void> {
+            const auto response = co_await raw_exchange(site.port(), head);
+            CHECK(response.status == (r.pattern.ends_with("/homework/{package}") ? 404 : 403));
+        });
+    }
+    CHECK(uploads >= 20);
+    for (const auto& one : c.guests.received)
+        CHECK((one.method == "OPTIONS" && one.verified_caller()));
+}
+
+TEST_CASE("students who fill their budget of bodies keep no author waiting")
+{
+    overload_fixture c;
+    const auto head = raw_head("PUT", "/v1/courses/5/media",
+        api_key_header(c.create_api_key(c.clara, {"courses"})) +
+            "Content-Length: 300000\r\nExpect: 100-continue\r\n");
+    c.g.run([&]() -> async::task<void> {
+        const auto bytes = body_budget_limits().files.total;
+        const auto held = co_await c.site.wiring().user_limits.bodies.reserve("", "elsewhere", bytes);
+        const auto response = co_await raw_exchange(c.site.port(), head);
+        CHECK(response.status == 100);
+    });
+}
+
 TEST_CASE("authenticated callers can send more than 4 KB, and a browser is informed of an expired session")
 {
     overload_fixture c;
     c.site.wiring().urls.has_mini_app = true;
-    const std::string app_token(64, 'b');
-    c.g.sql("insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at)"
-            " values (gen_random_uuid(), sha256('" +
-            app_token + "'), '" + c.anna + "', 'mini_app', now() + interval '1 hour')");
+    const auto app_token = c.open_mini_app();
     const auto form = "csrf=" + c.b.csrf() + "&words=" + std::string(10'000, 'a');
     const auto post = [&](const std::string& target, const std::string& who, const std::string& body) {
         const auto about = "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: " +

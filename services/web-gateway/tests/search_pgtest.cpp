@@ -157,3 +157,42 @@ TEST_CASE("every tolerance of a search reaches the index of people")
         CHECK_THAT(plan, Catch::Contains("users_by_words") && !Catch::Contains("search_patterns"));
     }
 }
+
+TEST_CASE("a phone number in any format, a username and a Stepik ID are found only by those who may see them")
+{
+    search_fixture s;
+    s.add_students("values ('Olha', 'Shcherbak'), ('Yulia', 'Sokolova')");
+    s.g.sql(
+        "update accounts.users set phone = case first_name when 'Olha' then '380501234567' when 'Yulia' then '79121234567' end");
+    const auto key = s.create_api_key(s.clara, {"read"});
+    const auto count_finding = [&](const std::string& typed, const std::string& surname) {
+        const auto query = "?q=" + base::percent_encode(typed);
+        return int{s.author.get("/admin/search" + query).contains(surname)} +
+               int{s.author.get("/admin/students" + query).contains(surname)} +
+               int{has(s.call_with_key(key, "GET", "/v1/users" + query).text, surname)};
+    };
+    for (const auto* typed : {"380501234567", "+380 (50) 123-45-67", "050 123 45 67", "00380501234567",
+             "tel:+380501234567", "+380 (0)50 123‑45‑67"})
+    {
+        INFO(typed);
+        CHECK(count_finding(typed, "Shcherbak") == 3);
+        CHECK(count_finding(typed, "Sokolova") == 0);
+    }
+    for (const auto* typed : {"8 (912) 123-45-67", "9121234567", "123-45-67"})
+        CHECK(count_finding(typed, "Sokolova") == 3);
+
+    s.g.sql("update accounts.users set telegram_username = 'nightowl' where first_name = 'Olha'");
+    CHECK(count_finding("nightowl", "Shcherbak") == 3);
+    CHECK(count_finding("5001", "Shcherbak") == 3);
+
+    // The author sees only the name and the email of a guest.
+    s.g.sql(
+        "update accounts.users set stepik_user_id = 9876, guest_course_ids = '{5}' where first_name = 'Olha'");
+    CHECK(count_finding("Olha", "Shcherbak") == 3);
+    for (const auto* hidden : {"+380501234567", "nightowl", "Olha night", "9876"})
+        CHECK(count_finding(hidden, "Shcherbak") == 0);
+
+    s.g.sql(
+        "create or replace view accounts.v_test_accounts as select 'monitor'::text as slice, id as user_id from accounts.users");
+    CHECK(count_finding("Yulia", "Sokolova") == 0);
+}

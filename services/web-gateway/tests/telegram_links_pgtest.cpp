@@ -305,9 +305,9 @@ TEST_CASE("the bot cannot flood a mailbox, registered or not")
     telegram_links_fixture w;
     for (const std::string email : {"boris@example.net", "nobody@example.net"}) {
         INFO(email);
-        for (int i = 0; i < 10; ++i)
+        for (int i = 0; i < 50; ++i)
             REQUIRE(w.request_code(100 + i, email).status == 202);
-        const auto over = w.request_code(110, email);
+        const auto over = w.request_code(150, email);
         CHECK(over.error_summary() == "429 too_many_requests ");
         CHECK(std::stoi(over.headers.get("Retry-After").value_or("0")) > 0);
     }

@@ -160,6 +160,7 @@ def test_offer_card_follows_the_sellers_own_product(e, anna):
         "prices": {"RUB": 150000, "XTR": 900},
         "seats_left": 3,
         "discount": None,
+        "terms_version": world.sql("select billing.terms_version(%s)", e.product)[0][0],
     }
     world.gateway("PATCH", e.api, {"product_id": e.product})
     wait_for_offer(card)

@@ -292,8 +292,10 @@ def test_author_decides_about_people_whom_the_bot_did_not_let_in(school):
     for fields in (None, {"csrf": csrf, "telegram_id": added.id, "is_managed": "yes"}):
         assert " 404 " in expect_rejection(rival.get, club.page, fields)
     assert world.gateway("POST", f"{api}/member-decisions", {"is_managed": True}, expect=(400,))
+    assert "/admin/students/csv" not in author.get(club.page), "the file would omit the member without an account"
     author.send(club.page, club.page, telegram_id=str(added.id), is_managed="yes")
     club.until("the author's choice is removed", lambda: club.status(added) == "left")
+    club.until("the export is offered", lambda: "/admin/students/csv" in author.get(club.page))
     assert club.status(before.phone) == "member"
 
 

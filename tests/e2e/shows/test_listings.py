@@ -111,6 +111,15 @@ def test_course_without_a_seller_offers_only_free_seats(school):
     )
 
 
+def test_checkout_asks_again_after_a_change_of_venue(school):
+    buyer, show = add_person(school), add_show(school)
+    action = f"/shop/{show['ticket_types'][0]['ticket_type_id']}/order"
+    shown = next(fields for url, fields, _ in _Forms(buyer.get(show["path"])).all if url == action)
+    update_show(school, show, venue="Другой город")
+    assert "Продавец изменил условия" in expect_rejection(buyer.get, action, shown)
+    assert order(buyer, show)
+
+
 def test_prepayment_gets_a_second_receipt_when_the_show_begins(school):
     world, author, buyer = school.world, seller(school), add_person(school)
     show = add_show(school)

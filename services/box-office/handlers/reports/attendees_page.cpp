@@ -110,7 +110,7 @@ void add_attendee_rows(nlohmann::json& data, db::transaction& tx, const texts::l
             filter.people->push_back(p.user_id);
     if (asked.segment.status == "registered" && asked.segment.bought.empty())
         filter.people->emplace_back(); // the ticket of a deleted account still admits
-    auto rows = list_attendees(tx, s.show_id, filter);
+    auto rows = list_attendees(tx, who, s.show_id, filter);
     if (site::drop_extra_row(rows, attendees_per_page))
         data["more"] = asked.at_offset(asked.offset + attendees_per_page);
     data["any"] = !rows.empty();
@@ -225,7 +225,7 @@ async::task<http::response> list_attendees_route(
     query.reject_unread_fields();
     auto read = [&](db::transaction& tx) {
         load_viewable_show(tx, who, show_id);
-        const auto rows = list_attendees(tx, show_id, filter);
+        const auto rows = list_attendees(tx, who, show_id, filter);
         auto out = site::list_response(
             "attendees", std::vector<attendee>(rows.begin(), rows.end()), limit, &attendee::number);
         out.update(site::json_of(load_attendance(tx, show_id)));

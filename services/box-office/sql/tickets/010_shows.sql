@@ -57,6 +57,11 @@ create or replace view v_goods_displays as
         '/tickets?item=' || k.ticket_type_id as confirmation_path
     from ticket_types k join shows s using (show_id) where s.state <> 'draft';
 
+create or replace view v_goods_conditions as
+    select k.ticket_type_id as item_id, jsonb_build_array(s.venue, extract(epoch from s.ends_at), k.admits_to, s.is_live,
+        coalesce(k.recording_days, s.recording_days)) as conditions
+    from ticket_types k join shows s using (show_id);
+
 create or replace view v_goods_terms as
     select ticket_type_id as item_id, false as is_once, not is_on_sale as is_paused,
         'You get your ticket right away.' as description,
@@ -89,7 +94,8 @@ create or replace view v_listings as
 create or replace view v_shows as
     select show_id, number, course_id, title, description, starts_at, ends_at, time_zone, is_online, venue, capacity, audience,
         state, sequence, updated_at, '/events/' || show_id as path,
-        '/events/' || show_id || '/posters/' || poster_id as poster_path, is_live
+        '/events/' || show_id || '/posters/' || poster_id as poster_path, is_live,
+        is_of_former_author(show_id) as is_of_former_author
     from shows where state <> 'draft';
 
 -- DISTINCT also makes PostgreSQL look up this one course, where a plain join would read the students of all courses.

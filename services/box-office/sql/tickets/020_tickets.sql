@@ -145,7 +145,7 @@ create or replace view tickets_problems as
     group by course_id;
 
 create or replace view tickets_today as
-    select 'ticket_asked_back' as kind, array[course_id] as courses, requested_at as since,
+    select 'ticket_asked_back' as kind, guarding_courses(show_id, course_id) as courses, requested_at as since,
         '/admin/events/' || show_id || '/refund-requests' as path, null::text as currency, null::bigint as amount
     from ticket_requests;
 

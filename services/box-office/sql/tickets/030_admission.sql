@@ -91,7 +91,8 @@ create or replace view shows_today as
     from shows s where state = 'announced' and ends_at > now() and starts_at < now() + interval '24 hours'
         and not (is_online and is_live and (starts_at <= now() or exists (
             select from tickets.v_streams t where t.show_id = s.show_id and coalesce(t.started_at, t.ended_at) is not null)))
-    union all select 'show_unrefunded', array[s.course_id], s.updated_at, '/admin/events/' || s.show_id || '/cancel', null, null,
+    union all select 'show_unrefunded', guarding_courses(s.show_id, s.course_id), s.updated_at,
+        '/admin/events/' || s.show_id || '/cancel', null, null,
         null, null, false
     from shows s where s.state = 'cancelled' and exists (select from tickets t join ticket_types k using (ticket_type_id)
         where t.show_id = s.show_id and t.state = 'valid' and k.amount > 0);

@@ -91,24 +91,11 @@ create or replace view attendances as
             case when s.is_live then watched_at(t) end) as arrived_at
     from tickets t join ticket_types k using (ticket_type_id) join shows s on s.show_id = t.show_id where t.state = 'valid';
 
--- Whether the giver knows the holder of a gift by more than the address that they typed. A team's members create guests'
--- accounts on the author's behalf. In plpgsql, so that only gifts pay for it.
+-- Whether the holder of a gift is a contact of the course. In plpgsql, so that only gifts pay for it.
 create or replace function is_known_guest(t tickets) returns boolean
 language plpgsql stable security definer set search_path = tickets, pg_temp as $$
-declare
-    giver text := (select granted_free_by from billing.v_goods_sales where order_id = t.order_id limit 1);
-    creator text := (select made_by from accounts.v_emails where user_id = t.holder_id);
-    courses bigint[] := array(select course_id from shows where show_id = t.show_id
-        union select course_id from accounts.v_roles where role = 'author' and 'user/' || user_id = giver);
 begin
-    return t.holder_id is distinct from t.buyer_id
-        or (creator like 'user/%' and creator = giver) is true
-        or (exists (select from accounts.v_roles join shows using (course_id)
-                where show_id = t.show_id and role = 'author' and 'user/' || user_id = creator)
-            and not exists (select from accounts.v_contacts where user_id = t.holder_id)
-            and not exists (select from accounts.v_user_enrollments where user_id = t.holder_id))
-        or exists (select from accounts.v_contacts where user_id = t.holder_id and course_id = any (courses))
-        or exists (select from accounts.v_user_enrollments where user_id = t.holder_id and course_id = any (courses));
+    return accounts.visible_name(t.holder_id, array(select course_id from shows where show_id = t.show_id), '') <> '';
 end $$;
 
 -- What staff read and search for each ticket. `search_key` includes the holder's email address.

@@ -3,14 +3,15 @@
 -- Billing lists the buyers. A gift of the staff is accepted by watching, but not by a check-in, which staff can enter.
 create or replace view v_contacts as
     select t.holder_id as user_id, s.course_id from tickets t join shows s using (show_id)
-    where t.holder_id is distinct from t.buyer_id and t.holder_id is not null
+    where t.holder_id is distinct from t.buyer_id and t.holder_id is not null and not is_of_former_author(t.show_id)
     union all select o.user_id, k.course_id from billing.v_goods_sales o join ticket_types k on k.ticket_type_id = o.item_id
     where o.is_complimentary and exists (select from v_watchers w join shows s using (show_id)
-        where w.user_id = o.user_id and s.course_id = k.course_id offset 0);
+        where w.user_id = o.user_id and s.course_id = k.course_id and not is_of_former_author(w.show_id) offset 0);
 
 -- A row for each ticket, and one for a stream that was watched without a ticket.
 create or replace view v_contact_activity as
-    select a.user_id, 'ticket' as kind, array[s.course_id] as courses, false as for_authors, a.number, s.title, a.detail, a.note,
+    select a.user_id, 'ticket' as kind, guarding_courses(a.show_id, s.course_id) as courses, false as for_authors,
+        a.number, s.title, a.detail, a.note,
         '/admin/events/' || show_id || '/people' as path, s.starts_at as at, s.time_zone, not s.is_online as is_at_venue,
         null::text as currency, null::bigint as amount, null::bigint as paid
     from (select holder_id as user_id, show_id, number::bigint, concat_ws(' · ', ticket_type_title, nullif(holder_name, '')) as detail,

@@ -31,7 +31,8 @@ create or replace view v_event_orders as
 -- Orders are the seller's, so their right is needed in all of the seller's courses.
 create or replace view v_audiences as
     select kind, show_id as item_id, null::bigint as number, course_id,
-        array[course_id] || array(select o.course_id from billing.v_seller_courses c join billing.v_seller_courses o using (seller_id)
+        guarding_courses(show_id, course_id) || array(
+            select o.course_id from billing.v_seller_courses c join billing.v_seller_courses o using (seller_id)
             where c.course_id = s.course_id and kind = 'event_buyers') as guarded_by,
         title, -extract(epoch from starts_at) as position
     from shows s, unnest('{registered, attended, event_buyers, waitlist}'::text[]) kind;

@@ -22,7 +22,7 @@ constexpr db::statement select_participants{"tickets.select_participants", R"(
 
 constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
     with page as materialized (
-      select * from (
+      select ticket_id, number, ticket_type_id, user_id, name || known_as as name from (
         select t.ticket_id, t.number, t.ticket_type_id, t.holder_id as user_id, t.name, t.search_key from tickets.ticket_names t
         where t.show_id = $1 and t.state = 'valid' and t.number > $4::bigint
           and ($7::uuid[] is null or coalesce(t.holder_id, $9) = any ($7))
@@ -34,7 +34,10 @@ constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
         join accounts.v_names n using (user_id) join accounts.v_search_keys k using (user_id)
         left join lateral (select g.name, g.search_key from tickets.tickets t join tickets.ticket_names g using (ticket_id)
           where t.show_id = $1 and t.holder_id = p.user_id and t.is_gift limit 1) gift on true) listed
+      -- The reader may know a guest from another course.
+      cross join lateral (select case when name = '' then accounts.visible_name(user_id, $10, $11) else '' end as known_as) reader
       where $2 = '' or number::text = $2 or accounts.search_matches(search_key, $2, $8)
+        or name = '' and accounts.search_matches(accounts.search_key(known_as), $2, $8)
       order by $7 is not null and (number::text = $2) is not true, number, user_id offset $6 limit $5)
     select coalesce(p.ticket_id, $9) as ticket_id, coalesce(p.number, 0) as number, p.user_id, p.name,
       coalesce((select email from accounts.v_emails where user_id = p.user_id), '') as email, coalesce(k.title, '') as kind,
@@ -90,11 +93,12 @@ std::vector<participant> list_participants(
 }
 
 std::vector<attendee_row> list_attendees(
-    db::transaction& tx, const base::uuid& show_id, const attendee_filter& s)
+    db::transaction& tx, const site::visitor& who, const base::uuid& show_id, const attendee_filter& s)
 {
     const auto search = [&](const char* tolerance) {
         return read_with_display_emails<attendee_row>(tx.exec(select_attendees, show_id, s.text,
-            s.only_absent, s.after, s.limit, s.offset, s.people, tolerance, base::uuid()));
+            s.only_absent, s.after, s.limit, s.offset, s.people, tolerance, base::uuid(),
+            site::rights_of(who, site::right::students).viewable_courses(), who.name()));
     };
     auto out = search("part");
     return out.empty() && !s.text.empty() && s.after == 0 && s.offset == 0 ? search("typo") : out;

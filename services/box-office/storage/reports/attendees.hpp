@@ -6,6 +6,7 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/site/visitor.hpp"
 
 #include <boost/describe/class.hpp>
 
@@ -63,7 +64,7 @@ struct attendee_filter
 };
 // Tickets come first, by number. If the text matches nobody, a typo is tolerated.
 std::vector<attendee_row> list_attendees(
-    db::transaction& tx, const base::uuid& show_id, const attendee_filter& s);
+    db::transaction& tx, const site::visitor& who, const base::uuid& show_id, const attendee_filter& s);
 
 // Counts of valid tickets.
 struct attendance

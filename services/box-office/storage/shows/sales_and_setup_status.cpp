@@ -6,7 +6,7 @@ namespace coursegate::box_office {
 namespace {
 
 constexpr db::statement select_shows_of_courses{"tickets.shows_of_courses", R"(
-    select * from tickets.shows where $1::bigint[] is null or course_id = any ($1)
+    select * from tickets.shows where $1::bigint[] is null or course_id = any ($1) and not tickets.is_of_former_author(show_id)
     order by case when ends_at > now() and state <> 'cancelled' then starts_at end, starts_at desc, show_id
     limit $2 offset $3)"};
 

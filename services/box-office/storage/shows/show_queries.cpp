@@ -17,6 +17,8 @@ constexpr db::statement select_organizer{"tickets.select_organizer", R"(
         where k.show_id = $1 and p.seller <> '' limit 1), (select name from catalog.v_school), '') as name)"};
 constexpr db::statement select_channels_of_show{"tickets.select_channels_of_show",
     "select coalesce(string_agg(title, ', ' order by title), '') as titles from telegram.v_show_channels where show_id = $1"};
+constexpr db::statement select_former_show{
+    "tickets.select_former_show", "select where tickets.is_of_former_author($1)"};
 
 } // namespace
 
@@ -36,6 +38,8 @@ show load_viewable_show(db::transaction& tx, const site::visitor& who, const bas
 {
     auto found = find_show(tx, show_id);
     if (!found || !site::rights_of(who).can_view(found->course_id))
+        throw site::not_found("Event not found.");
+    if (!site::rights_of(who).sees_all && !tx.exec(select_former_show, show_id).empty())
         throw site::not_found("Event not found.");
     return redact_for_staff(std::move(*found), who);
 }

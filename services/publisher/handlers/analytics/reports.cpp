@@ -5,6 +5,7 @@
 
 #include "coursegate/base/money.hpp"
 #include "coursegate/site/csv_response.hpp"
+#include "coursegate/site/export_permission.hpp"
 #include "coursegate/site/page_part.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/pagination.hpp"
@@ -184,15 +185,19 @@ async::task<http::response> analytics_csv(const context& ctx, http::request& req
     site::query_reader query(request);
     const int days = parse_days_param(query);
     query.reject_unread_fields();
-    const auto all = co_await load_analytics(ctx, who, days);
+    auto list_reader = who;
+    list_reader.route_needs = site::right::sales;
+    const auto all = co_await load_analytics(ctx, list_reader, days);
+    std::set<std::int64_t> courses;
+    for (const auto& r : all)
+        courses.insert(r.course_id);
+    site::require_can_export(who, site::right::sales, courses);
     const site::page_translator tr(ctx.pages, who);
     const site::csv_writer csv(who.language);
     auto out = site::csv_writer::byte_order_mark() +
                csv.format_row({"post_id", "title", "send_at", "channel", "text", "clicks", "orders",
                    "currency", "amount", "registrations"});
     for (const auto& r : all) {
-        if (!site::rights_of(who, site::right::sales).can_view(r.course_id))
-            continue;
         for (const auto& l : r.links) {
             std::vector<std::string> cells{base::to_string(r.post_id), r.title, base::to_iso8601(r.send_at),
                 link_label(tr, l), std::to_string(l.text_variant_number), std::to_string(l.totals.clicks),

@@ -12,6 +12,7 @@
 #include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/csv_response.hpp"
 #include "coursegate/site/display_name.hpp"
+#include "coursegate/site/export_permission.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/pagination.hpp"
@@ -196,15 +197,14 @@ async::task<http::response> export_holders_csv(const context& ctx, http::request
 {
     const auto only = std::make_shared<holder_filter>(parse_holder_search(request).only);
     only->cursor.reset();
-    // The export permission reveals no students whom the member may not view.
-    auto rights = site::rights_of(who);
-    const auto of_students = site::rights_of(who, site::right::students);
-    std::erase_if(rights.own, [&](auto id) { return !of_students.can_view(id); });
+    const auto rights = site::rights_of(who, site::right::students);
     const auto by = who.as_actor(request);
     auto note = [&](db::transaction& tx) {
         std::set<std::int64_t> courses;
         for (const auto& one : list_visible_templates(tx, rights))
-            courses.insert(one.courses.begin(), one.courses.end());
+            if (only->template_id.value_or(one.template_id) == one.template_id)
+                courses.insert(one.courses.begin(), one.courses.end());
+        site::require_can_export(who, site::right::students, courses);
         for (const auto id : courses)
             site::write_audit(tx, "rewards", by, "certificate.download", "course/" + std::to_string(id),
                 nullptr, {{"table", "certificates"}});

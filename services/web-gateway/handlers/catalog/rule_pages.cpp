@@ -203,10 +203,7 @@ http::response render_rule_impact(gateway& g, const visitor& who, const rules_vi
     data["people"] = nlohmann::json::array();
     for (const auto& p : gains.people) {
         nlohmann::json one;
-        const auto name =
-            links.path(p.user_id).empty() ? std::string() : p.name; // a gift that is not accepted
-        links.add_to(one, p.user_id, name_or_email(name, p.email));
-        one["email"] = name.empty() ? std::string() : display_email(p.email);
+        links.add_with_email(one, p.user_id, p.email);
         std::string lessons;
         for (const auto id : p.lessons)
             lessons += (lessons.empty() ? "" : ", ") + title_of(v.media, id);
@@ -282,7 +279,7 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
     f.reject_unread_fields();
     auto load = [&](db::transaction& tx) { return load_rules_view(tx, id); };
     if (!wrong && !saves) {
-        const bool names_everybody = rights_of(who).sees_all;
+        const bool sees_everybody = rights_of(who).sees_all;
         rules_view v;
         rule_impact gains;
         site::contact_links links;
@@ -290,7 +287,7 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
             v = load_rules_view(tx, id);
             const auto after = replace_rule(v.rules, entered.scope, entered.scope_id, entered.rule);
             gains = compute_rule_impact(
-                tx, v.course, v.media, v.rules, after, names_everybody, visible_names_limit(who, id));
+                tx, v.course, v.media, v.rules, after, sees_everybody, visible_names_limit(who, id));
             links = {tx, who, gains.people, &affected_person::user_id};
         };
         co_await g.db.snapshot(body);
@@ -338,10 +335,13 @@ async::task<http::response> rule_impact_route(gateway& g, api_call& c)
     require_can_edit(c.staff.rights, id, "course_id"); // the response names people
     const auto of = validate_scope(id, scope, scope_id);
     const auto rule = name ? std::optional(validate_rule(id, scope, scope_id, *name, days)) : std::nullopt;
+    site::contact_links links;
     auto body = [&](db::transaction& tx) {
         const auto v = load_rules_view(tx, id);
-        return compute_rule_impact(tx, v.course, v.media, v.rules, replace_rule(v.rules, scope, of, rule),
-            c.staff.rights.sees_all, visible_names_limit(c.who, id));
+        auto impact = compute_rule_impact(tx, v.course, v.media, v.rules,
+            replace_rule(v.rules, scope, of, rule), c.staff.rights.sees_all, visible_names_limit(c.who, id));
+        links = {tx, c.who, impact.people, &affected_person::user_id};
+        return impact;
     };
     const auto gains = co_await g.db.snapshot(body);
     nlohmann::json out;
@@ -356,7 +356,8 @@ async::task<http::response> rule_impact_route(gateway& g, api_call& c)
     }
     out["people"] = nlohmann::json::array();
     for (const auto& p : gains.people) {
-        out["people"].push_back({{"email", p.email}, {"name", p.name}, {"lessons", p.lessons}});
+        out["people"].push_back(
+            {{"email", p.email}, {"name", links.name(p.user_id)}, {"lessons", p.lessons}});
     }
     co_return http::response::json(200, out);
 }

@@ -13,6 +13,7 @@
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/site/audience.hpp"
 #include "coursegate/site/csv_response.hpp"
+#include "coursegate/site/export_permission.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/pagination.hpp"
@@ -377,6 +378,7 @@ async::task<http::response> segment_students_page(gateway& g, http::request& req
 async::task<http::response> segment_students_csv(gateway& g, http::request& request, const visitor& who)
 {
     const auto params = parse_segment_params(request, who);
+    site::require_can_export(who, right::students, {params.course_id});
     const analytics_builder builder(g.pages, who);
     const bool of_lesson = params.segment == student_segment::passed;
     const csv_writer csv(builder.seen_by.language);

@@ -134,10 +134,16 @@ async::task<http::response> branding_page(gateway& g, http::request&, const visi
     co_return render_branding_page(g, who, now);
 }
 
-async::task<http::response> branding_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> check_may_brand(gateway& g, http::request&, const visitor& who)
 {
     if (const bool is_allowed = co_await may_brand(g, who); !is_allowed)
         throw branding_forbidden();
+    co_return http::response::text(204, "");
+}
+
+async::task<http::response> branding_form(gateway& g, http::request& request, const visitor& who)
+{
+    co_await check_may_brand(g, request, who);
     std::string error;
     branding_input params;
     try {

@@ -10,6 +10,8 @@ namespace coursegate::web_gateway {
 // GET and POST /admin/school
 async::task<http::response> branding_page(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> branding_form(gateway& g, http::request& request, const visitor& who);
+// The upload check of that form.
+async::task<http::response> check_may_brand(gateway& g, http::request& request, const visitor& who);
 
 // GET and PUT /v1/school
 async::task<http::response> branding_route(gateway& g, api_call& c);

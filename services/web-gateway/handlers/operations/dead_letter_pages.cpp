@@ -234,7 +234,7 @@ async::task<http::response> dead_letters_page(gateway& g, http::request& request
     std::vector<subject_names> names;
     std::vector<course> courses;
     auto body = [&](db::transaction& tx) {
-        names = load_subject_names(tx, shown);
+        names = load_subject_names(tx, scope_of(staff_member_of(who)), shown);
         courses = list_visible_courses(tx, may);
     };
     co_await g.db.snapshot(body);
@@ -328,7 +328,7 @@ async::task<http::response> redrive_page(gateway& g, http::request& request, con
         add(r.pending, say("retrying"));
         add(r.done, say("done"));
         add(asked->previously_processed, say("already processed"));
-        names = load_subject_names(tx, shown);
+        names = load_subject_names(tx, scope_of(staff_member_of(who)), shown);
     };
     co_await g.db.snapshot(body);
 

@@ -352,10 +352,7 @@ async::task<http::response> failures_page(gateway& g, http::request& request, co
             {{"lesson", f.lesson_title.empty() ? std::to_string(f.lesson_id) : f.lesson_title},
                 {"attempts", f.attempts}, {"since", tr.format_time(f.since)},
                 {"next", next_retry_text(tr, cause.needs_action, f.next_attempt_at)}});
-        const auto name =
-            links.path(f.user_id).empty() ? std::string() : f.name; // a gift that is not accepted
-        links.add_to(data["rows"].back(), f.user_id, name_or_email(name, f.email));
-        data["rows"].back()["email"] = name.empty() ? std::string() : display_email(f.email);
+        links.add_with_email(data["rows"].back(), f.user_id, f.email);
     }
     data["none"] = found.empty();
     data["may_retry"] = !found.empty() && rights_of(who).can_repair(cause.course_id);

@@ -164,11 +164,8 @@ private:
         const auto changed = g.updated_at ? g.updated_at : g.confirmed_at ? g.confirmed_at : g.queued_at;
         out["when"] = changed ? pages_.format_time(*changed, now, seen_by) : std::string();
         out["when_exactly"] = changed ? base::to_iso8601(*changed) : std::string();
-        const auto name =
-            links.path(g.user_id).empty() ? std::string() : g.name; // a gift that is not accepted
-        links.add_to(out, g.user_id, name_or_email(name, g.email));
-        out["initials"] = initials_of(name_or_email(name, g.email));
-        out["email"] = name.empty() ? std::string() : display_email(g.email);
+        links.add_with_email(out, g.user_id, g.email);
+        out["initials"] = initials_of(name_or_email(links.name(g.user_id), g.email));
         out["lesson"] = g.lesson_title.empty() ? std::to_string(g.lesson_id) : g.lesson_title;
         out["course"] = g.course_title.empty() ? std::to_string(g.course_id) : g.course_title;
         const auto* state = find_label(grant_state_labels, g.state);

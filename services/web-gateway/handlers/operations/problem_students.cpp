@@ -73,11 +73,8 @@ async::task<http::response> problem_students_page(gateway& g, http::request& req
     data["sentence"] = g.pages.text(
         who.language, std::ranges::find(faults::kinds(), kind, &slices::fault_kind::name)->says.front());
     data["rows"] = nlohmann::json::array();
-    for (const auto& student : students) {
-        const bool is_contact = !links.path(student.user_id).empty(); // not if a gift is still to be accepted
-        links.add_to(data["rows"].emplace_back(), student.user_id,
-            name_or_email(is_contact ? student.name : "", student.email));
-    }
+    for (const auto& student : students)
+        links.add_with_email(data["rows"].emplace_back(), student.user_id, student.email);
     if (std::ssize(students) == problem_students_per_page)
         data["next_path"] =
             students_path_of(course_id, kind) + "&cursor=" + base::to_string(students.back().user_id);

@@ -187,8 +187,10 @@ struct agenda_writer
         student_scope scope;
         scope.everybody = false;
         scope.courses = courses;
-        const auto near = list_expiries(
+        auto near = list_expiries(
             tx, scope, {tr.now(), tr.seen_by.time_zone, max_expiries, 0, tr.now() + expiry_window});
+        // A student whose add-on ends, such as a homework package, keeps the course.
+        std::erase_if(near, [](const access_expiry& e) { return e.kind == "goods"; });
         std::int64_t n = 0;
         for (const auto& e : near)
             n += e.people;

@@ -148,8 +148,7 @@ nlohmann::json recent_unlocks_json(const page_translator& tr, const today_view& 
     auto out = nlohmann::json::array();
     for (const auto& unlock : m.unlocks) {
         const auto path = m.contacts.path(unlock.user_id);
-        const auto name =
-            name_or_email(path.empty() ? "" : unlock.name, unlock.email); // a gift that is not accepted
+        const auto name = name_or_email(m.contacts.name(unlock.user_id), unlock.email);
         out.push_back({{"grant_id", base::to_string(unlock.grant_id)}, {"student", name},
             {"initials", initials_of(name)}, {"path", path}, {"lesson", unlock.lesson_title},
             {"when", tr.time_ago(unlock.at)}, {"when_exactly", base::to_iso8601(unlock.at)},

@@ -39,8 +39,9 @@ nlohmann::json student_card_json(
                                 : tr.text(say("Stepik student {number}"), {{"number", number}});
     out["person"] = name;
     out["initials"] = initials_of(p.user_id ? name : number);
+    out["has_not_accepted"] = !p.is_contact;
     if (p.user_id)
-        out["path"] = student_page_path(*p.user_id);
+        out["path"] = p.is_contact ? student_page_path(*p.user_id) : std::string();
     else
         out["stranger"] = number;
     if (!p.progress)
@@ -101,7 +102,6 @@ struct student_list_data
     std::vector<site::audience::part> choices;
     std::vector<student_list_item> people;
     std::optional<int> count{}; // of the audience; nullopt: the list is none
-    int not_accepted = 0;       // of `count`: they were given something, and are no contacts yet
     int without_account = 0;    // beside `count`
     nlohmann::json actions;
 };
@@ -113,10 +113,8 @@ void load_audience_page(db::transaction& tx, const student_scope& scope,
     student_list_filter page{{}, asked.filter.search, asked.before, students_per_page + 1};
     const auto& filter = asked.filter.audience;
     if (!filter.terms.empty() || filter.course_id) {
-        const auto members = site::load_audience_ids(tx, out.audience);
-        auto listed = keep_contacts(tx, scope, members);
-        out.count = static_cast<int>(members.size());
-        out.not_accepted = static_cast<int>(members.size() - listed.size());
+        auto listed = without_test_accounts(tx, site::load_audience_ids(tx, out.audience));
+        out.count = static_cast<int>(listed.size());
         if (asked.before)
             listed.erase(std::ranges::lower_bound(listed, *asked.before), listed.end());
         if (page.search.empty() && std::ssize(listed) > page.limit)
@@ -174,8 +172,6 @@ async::task<http::response> render_student_list(
         data["in_course"] = found.titles[*course_id];
     if (found.count > 0)
         data["total"] = tr.plural(say("{n} person"), say("{n} people"), *found.count);
-    if (found.count && found.not_accepted > 0)
-        data["not_accepted"] = tr.number(found.not_accepted);
     if (found.without_account > 0)
         data["without_account"] = tr.number(found.without_account);
     if (found.people.size() > static_cast<std::size_t>(students_per_page)) {

@@ -8,6 +8,7 @@
 
 #include "coursegate/site/csv_response.hpp"
 #include "coursegate/site/display_name.hpp"
+#include "coursegate/site/export_permission.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -28,6 +29,7 @@ struct students_download
     contact_filter filter;
     staff_member staff;
     reader seen_by;
+    student_scope scope{};                        // whose names the list shows
     std::map<std::int64_t, std::string> titles{}; // of the courses whose progress is in the table
     std::vector<base::uuid> remaining{};          // the audience is chosen once; the newest accounts are last
     std::optional<std::int64_t> after{};          // the cursor of people without an account
@@ -49,7 +51,7 @@ std::vector<std::string> student_csv_row(
     const students_download& download, const student_list_item& p, const course_progress& in)
 {
     std::vector<std::string> out{p.name, display_email(p.email)};
-    if (!in.course_id) {
+    if (!in.course_id || !p.is_contact) {
         out.resize(13);
         return out;
     }
@@ -80,7 +82,7 @@ async::task<csv_chunk> next_students_chunk(gateway& g, std::shared_ptr<students_
     auto body = [&](db::transaction& tx) {
         people = are_strangers
                      ? list_students_without_account(tx, courses, download->after, students_per_chunk)
-                     : list_students(tx, scope_of(download->staff), courses, chunk);
+                     : list_students(tx, download->scope, courses, chunk);
         return load_students_progress(tx, people, courses);
     };
     const auto searcher = download->filter.search.empty() ? std::string() : download->staff.name;
@@ -104,14 +106,22 @@ async::task<http::response> stream_students_csv(
 {
     site::audience people;
     auto choose = [&](db::transaction& tx) {
+        if (const auto listed =
+                site::find_audience(tx, who, download->filter.audience, site::audience_use::list))
+            site::require_can_export(
+                who, right::students, {listed->courses().begin(), listed->courses().end()});
         people = site::require_audience(tx, who, download->filter.audience, site::audience_use::download);
         if (!download->filter.is_without_account)
-            download->remaining = site::load_audience_ids(tx, people);
+            download->remaining = without_test_accounts(tx, site::load_audience_ids(tx, people));
     };
     {
         const auto alone = co_await g.user_limits.acquire_heavy_slot(download->staff.name);
         co_await g.db.snapshot(choose);
     }
+    // The audience's own permission, such as `sales`, shows the names in its courses.
+    auto may = rights_of(who, right::students);
+    may.own.insert(people.courses().begin(), people.courses().end());
+    download->scope = {may.sees_all, {may.own.begin(), may.own.end()}, download->staff.name};
     auto note = [&](db::transaction& tx) {
         nlohmann::json table{{"table", "progress"}};
         if (!download->filter.audience.terms.empty())

@@ -8,7 +8,6 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/money.hpp"
-#include "coursegate/input/url_ids.hpp"
 #include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/display_name.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -80,8 +79,7 @@ std::vector<result_group> find_groups(db::transaction& tx, const visitor& who,
     const auto of_students = rights_of(who, right::students);
     std::vector<found_contact> people;
     if (of_students.is_staff())
-        people = search_contacts(tx, search_scope(who, of_students), request,
-            input::parse_stepik_id(request.query.words, input::stepik_entity::user).value);
+        people = search_contacts(tx, search_scope(who, of_students), request, request.query.words);
     std::ranges::transform(people, std::back_inserter(out.back().rows), row_of_contact);
 
     // A member who sees orders but no students finds them by their buyers' names, too.
@@ -97,8 +95,8 @@ std::vector<result_group> find_groups(db::transaction& tx, const visitor& who,
             of_rows.own.insert(may.own.begin(), may.own.end());
     }
     if (!of_students.sees_all && of_rows.own != of_students.own)
-        std::ranges::copy(search_contacts(tx, search_scope(who, of_rows), request, std::nullopt),
-            std::back_inserter(people));
+        std::ranges::copy(
+            search_contacts(tx, search_scope(who, of_rows), request, ""), std::back_inserter(people));
     for (auto& row : search_rows(tx, kinds, request, people))
         std::ranges::find(out, row.kind, &result_group::kind)->rows.push_back(std::move(row));
 

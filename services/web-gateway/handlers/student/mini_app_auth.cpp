@@ -3,6 +3,7 @@
 #include "domain/errors.hpp"
 #include "domain/sign_in/session.hpp"
 #include "handlers/middleware/api_caller.hpp"
+#include "handlers/middleware/request_body_limits.hpp"
 #include "handlers/middleware/request_session.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
@@ -53,15 +54,32 @@ async::task<http::response> handle_app_request(gateway& g, http::request& reques
     co_return away;
 }
 
+async::task<std::optional<body_sender>> find_app_sender(
+    gateway& g, http::request& request, const page_handler& u)
+{
+    const auto session = co_await authenticate_session(g, app_bearer_token(request), token_source::header);
+    if (!session)
+        co_return std::nullopt;
+    body_sender out;
+    try {
+        out = co_await check_upload(g, request, session->who, u);
+    }
+    catch (const request_error&) {
+        out.refusal = app_error_response(g, 403, reader_of(session->who));
+    }
+    co_return out;
+}
+
 } // namespace
 
-http::handler with_mini_app_auth(gateway& g, page_handler u)
+guarded_handler with_mini_app_auth(gateway& g, page_handler u)
 {
-    return [&g, u](http::request& request) -> async::task<http::response> {
+    const auto serve = [&g, u](http::request& request) -> async::task<http::response> {
         auto out = co_await handle_app_request(g, request, u);
         out.headers.set("Cache-Control", "no-store");
         co_return out;
     };
+    return {serve, [&g, u](http::request& request) { return find_app_sender(g, request, u); }};
 }
 
 async::task<std::optional<visitor>> find_app_visitor_of_link(gateway& g, std::string link_hash)

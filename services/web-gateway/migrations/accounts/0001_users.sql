@@ -110,6 +110,14 @@ create table users (
     links_revoked_at timestamptz, -- see v_link_revocations
     search_key text not null generated always as (search_key(first_name || ' ' || last_name || ' ' || telegram_username
         || case when email like '%.invalid' then '' else ' ' || email end)) stored,
+    guest_course_ids bigint[], -- the courses whose staff have entered this name for a guest of an event
+    email_last_verified_at timestamptz, -- the latest proof; email_verified_at keeps the first
+    -- Where its email arrives, whoever entered the address.
+    delivery_mailbox_id uuid not null generated always as (case when email like '%.invalid' then id
+        else md5(normalize_mailbox(email))::uuid end) stored,
+    -- For readers who may not see the Telegram username. Null if there is none.
+    key_without_username text generated always as (case when telegram_username <> '' then search_key(first_name || ' ' || last_name
+        || case when email like '%.invalid' then '' else ' ' || email end) end) stored,
     constraint users_role_known check (role in ('student', 'author', 'operator')),
     constraint users_locale_known check (locale in ('ru', 'uk', 'en')),
     constraint users_code_whole check ((boom_code_ciphertext is null) = (boom_code_hmac is null)),
@@ -122,6 +130,7 @@ create unique index users_telegram_id_key on users (telegram_id);
 create unique index users_google_sub_key on users (google_sub);
 create index users_by_creator on users (created_by) where created_by is not null;
 create index users_by_words on users using gin (search_key gin_trgm_ops);
+create index users_by_name_and_email on users using gin (coalesce(key_without_username, search_key) gin_trgm_ops);
 -- Used for lookups in the views.
 create index users_by_own_telegram on users ((case when telegram_verified_at is not null then telegram_id end));
 -- Few rows: accounts with an unverified Stepik ID entered by an author.
@@ -133,7 +142,9 @@ create index users_by_email on users (lower(email));
 create unique index users_noted_email_key on users (lower(email), created_by)
     where created_by like 'user/%' and email_verified_at is null and email_sign_in_disabled_at is null;
 create index users_by_mailbox on users (mailbox_id);
+create index users_by_delivery_mailbox on users (delivery_mailbox_id);
 create index users_by_phone on users (phone) where phone is not null;
+create index users_by_phone_ending on users (right(phone, 7)) where phone is not null;
 create index users_by_waiting_stepik_id on users (pending_stepik_user_id) where pending_stepik_user_id is not null;
 create index users_by_joined_to on users (merged_into) where merged_into is not null;
 

@@ -101,11 +101,11 @@ create table invitation_emails (
     requested_at timestamptz not null default now(),
     -- Also set if the email was held back, so that its host does not learn who has blocked them.
     sent_at timestamptz,
-    address_hmac bytea, -- null: no email went out
+    mailbox_id uuid, -- as users.delivery_mailbox_id; null: no email went out
     token uuid not null unique default gen_random_uuid(), -- in the link that blocks; it opens nothing else
     is_refused boolean not null default false
 );
 create index invitation_emails_waiting on invitation_emails (host_id) where sent_at is null;
 create index invitation_emails_by_time on invitation_emails (sent_at);
-create index invitation_emails_by_address on invitation_emails (address_hmac);
+create index invitation_emails_by_mailbox on invitation_emails (mailbox_id);
 create index invitation_emails_by_import on invitation_emails (import_id);

@@ -128,7 +128,23 @@ create or replace view v_merged_accounts as select id as user_id, merged_into fr
 create or replace view v_closed_accounts as
     select id as user_id, merged_into, deleted_at as ended_at from users where deleted_at is not null;
 
-create or replace view v_blocked_senders as select user_id, sender from blocked_senders;
+-- A block belongs to the mailbox, so it holds for every account whose email arrives there. One exception: an author can
+-- sign in to an account that they made with anybody's address, and must not block a rival for the address's owner.
+create or replace view v_blocked_senders as
+    select u.id as user_id, r.sender
+    from blocked_senders r join users blocker on blocker.id = r.user_id join users u using (delivery_mailbox_id)
+    where blocker.mailbox_id <> blocker.id or u.mailbox_id = u.id or not exists (select from audit_log
+        where target = 'user/' || blocker.id and action in ('session.start', 'identity.link') offset 0)
+    union all
+    select u.id, sender from invitation_emails i join users u on u.delivery_mailbox_id = i.mailbox_id, unnest(i.senders) sender
+    where i.is_refused;
+
+-- The topics that a mailbox's owner has turned off, for the other accounts that staff have made with that mailbox.
+create or replace view v_mailbox_muted_topics as
+    select u.id as user_id, topic from users u join users holder using (delivery_mailbox_id), unnest(holder.muted_topics) topic
+    where u.mailbox_id = u.id and holder.id <> u.id and holder.email_verified_at is not null and holder.muted_topics <> '{}';
+
+create or replace view v_mail_bounces as select user_id, address_hash, bounced_at from mail_bounces;
 
 -- What telegram-bot needs for broadcasts.
 create or replace view v_readers as
@@ -140,8 +156,9 @@ create or replace view v_telegram_names as
     select id as user_id, telegram_id, telegram_username from users
     where telegram_verified_at is not null and telegram_id is not null and deleted_at is null;
 
--- Published for search_matches(): the name, the Telegram username and the email address.
-create or replace view v_search_keys as select id as user_id, search_key from users where deleted_at is null;
+-- Published for search_matches(): the name and the email address, which are all that the modules' lists show.
+create or replace view v_search_keys as
+    select id as user_id, coalesce(key_without_username, search_key) as search_key from users where deleted_at is null;
 
 -- For certificates. v_users has the names too, but beside columns that rewards should not read.
 create or replace view v_names as

@@ -14,7 +14,8 @@ create or replace view v_emails as
                  or u.created_by not like 'user/%'
                  or exists (select from user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'admin')
                 then u.created_by end as made_by,
-           u.email_verified_at as verified_at, u.has_duplicate_email
+           u.email_verified_at as verified_at, u.has_duplicate_email,
+           greatest(u.email_verified_at, u.email_last_verified_at) as last_verified_at
     from users u where u.deleted_at is null;
 
 -- Whether `actor` (as the audit log and users.created_by name one) is a person and no admin. Null is nobody.

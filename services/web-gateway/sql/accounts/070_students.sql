@@ -51,16 +51,17 @@ create or replace function creator_has_access(u users) returns boolean language 
         else not accounts.acts_as_author(u.created_by) or accounts.is_student_of_author(u.created_by, u.id) end $$;
 
 -- The contacts of a member of the staff. storage/student_scope.hpp explains the arguments. An author can give a course
--- to any address, so a grant that depends on an entitlement does not count: watching the video accepts the gift.
+-- to any address, so neither a manual grant nor one that depends on an entitlement counts: watching accepts the gift.
 create or replace function students_in_scope(everybody boolean, courses bigint[], creator text) returns setof users
 language sql stable as $$
     select * from accounts.users u where u.deleted_at is null and (everybody
         or exists (select from learning.v_enrollments e where e.stepik_user_id = u.stepik_user_id
             and e.course_id = any (courses) and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids)))
         or exists (select from accounts.v_contacts c where c.user_id = u.id and c.course_id = any (courses))
-        or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses) and g.entitled_by is null)
+        or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses)
+            and g.entitled_by is null and g.cause is distinct from 'manual')
         or exists (select from accounts.lesson_views w where w.user_id = u.id and w.course_id = any (courses))
-        or (u.created_by = creator and accounts.creator_has_access(u))) $$;
+        or ((u.created_by = creator or u.guest_course_ids && courses) and accounts.creator_has_access(u))) $$;
 
 -- Those of `people` who are in the scope. Any daemon may call it, to link names (libs/site's contact_links.hpp).
 create or replace function contacts_among(people uuid[], everybody boolean, courses bigint[], creator text)
@@ -69,6 +70,62 @@ set plan_cache_mode = force_generic_plan as $$
 begin
     return query select u.id, trim(u.first_name || ' ' || u.last_name), u.email
     from accounts.students_in_scope(everybody, courses, creator) u where u.id = any (people);
+end $$;
+
+-- The name of one person, or '' if that is no contact of the reader. Null `courses`: the reader sees everybody.
+create or replace function visible_name(person uuid, courses bigint[], creator text) returns text
+language plpgsql stable security definer set search_path = '' as $$
+declare
+    full_name text := coalesce((select trim(first_name || ' ' || last_name) from accounts.users where id = person), '');
+begin
+    if full_name = '' or courses is null then
+        return full_name;
+    end if;
+    return coalesce((select name from accounts.contacts_among(array[person], false, courses, creator)), '');
+end $$;
+
+-- Whether a contact is more than a buyer or a guest. Only then does the reader see more than the name and the email.
+create or replace function is_own_student(u users, courses bigint[], creator text) returns boolean
+language plpgsql stable set plan_cache_mode = force_generic_plan as $$
+begin
+    return (u.created_by is not distinct from creator and accounts.creator_has_access(u))
+        or exists (select from learning.v_enrollments e where e.stepik_user_id = u.stepik_user_id and e.course_id = any (courses)
+            and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids)))
+        or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses)
+            and g.entitled_by is null and g.cause not in ('manual', 'always'));
+end $$;
+
+-- Whether the reader sees the phone number and the Telegram username. A search must not match what the page hides.
+create or replace function sees_contact_details(u users, courses bigint[], creator text) returns boolean
+language plpgsql stable as $$
+begin
+    return accounts.is_own_student(u, courses, creator) and not accounts.is_unconfirmed_match(u);
+end $$;
+
+-- The people who have this Stepik ID, if the reader may see it.
+create or replace function find_by_stepik_id(stepik_id bigint, everybody boolean, courses bigint[], creator text) returns uuid[]
+language plpgsql stable strict set plan_cache_mode = force_generic_plan as $$
+begin
+    return array(select u.id from accounts.users u
+        where (u.stepik_user_id = stepik_id or not everybody and u.pending_stepik_user_id = stepik_id)
+            and (everybody or accounts.is_own_student(u, courses, creator)));
+end $$;
+
+-- The people whose phone number the reader may see, and ends in the query's seven or more digits. Comparing endings
+-- needs no country: only the prefixes for dialling are dropped, which are zeros, or the 8 and 810 of the former USSR.
+create or replace function find_by_phone(query text, everybody boolean, courses bigint[], creator text) returns uuid[]
+language plpgsql stable strict set plan_cache_mode = force_generic_plan as $$
+declare
+    digits text := regexp_replace(normalize(query, nfkc), '\(0\)|[^0-9]', '', 'g');
+begin
+    if length(digits) < 7 or query like '%@%' then
+        return '{}';
+    end if;
+    if query not like '%+%' then
+        digits := regexp_replace(digits, '^(0+|810(?=\d{11})|80?(?=\d{9}))', '');
+    end if;
+    return array(select u.id from accounts.users u where right(u.phone, 7) = right(digits, 7) and u.phone like '%' || digits
+        and (everybody or accounts.sees_contact_details(u, courses, creator)));
 end $$;
 
 -- Courses in which the person learns, has earned a video by learning, or has bought something. What others only gave

@@ -132,11 +132,7 @@ create or replace view v_problems as
     where former_author_id is not null
       and not exists (select from accounts.user_roles r where (r.user_id, r.course_id) = (c.former_author_id, c.course_id))
     union all
-    select 'emails', null, null, min(created_at), count(*), null, max(problem), null
-    from accounts.mail_queue where state = 'waiting' and problem <> '' having count(*) > 0
-    union all
-    select 'email_budget', null, null, min(held_at), count(*), null, null, null from accounts.mail_queue
-    where state = 'waiting' and source is not null and quota_charged_at is null and held_at is not null having count(*) > 0
+    select kind, null, null, since, n, null, detail, null from accounts.mail_problems
     union all
     select case kind when 'backup' then 'backup' else 'backup_proof' end, null, null, null, null, null, nullif(problem, ''), null
     from accounts.backups where problem <> '' or succeeded_at < now() - interval '26 hours'

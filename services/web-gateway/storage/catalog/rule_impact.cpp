@@ -2,7 +2,6 @@
 
 #include "domain/catalog/rule_impact.hpp"
 
-#include "coursegate/base/text.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/entitlements.hpp"
 #include "coursegate/db/transaction.hpp"
@@ -16,7 +15,7 @@ namespace {
 constexpr int people_batch_size = 2000;
 
 constexpr db::statement select_people_for_preview{"gains.people", R"(
-    with page as (select id, email, first_name, last_name,
+    with page as (select id, email,
         case when stepik_id_scope_course_ids is null or $1 = any (stepik_id_scope_course_ids) then stepik_user_id end as stepik_user_id
       from accounts.users
       where deleted_at is null and ($2::uuid is null or id > $2) order by id limit $3)
@@ -78,7 +77,7 @@ student_status read_student_status(
 } // namespace
 
 rule_impact compute_rule_impact(db::transaction& tx, const course& c, const media_catalog& media,
-    const std::vector<access_rule>& before, const std::vector<access_rule>& after, bool names_everybody,
+    const std::vector<access_rule>& before, const std::vector<access_rule>& after, bool sees_everybody,
     std::size_t limit)
 {
     const auto now = base::now();
@@ -99,20 +98,18 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& c, const medi
                 if (out.lockable.size() <= max_lockable)
                     out.lockable.push_back({db::get<base::uuid>(r, "id"), lesson_id});
             auto gained = newly_unlocked_lessons(sold, old_terms, new_terms, who, now);
-            if (gained.empty())
+            const bool outside = is_outside_course(who);
+            if (gained.empty() || (outside && !sees_everybody))
                 continue;
             ++out.people_count;
             for (const auto id : gained)
                 ++out.per_lesson[id];
-            const bool outside = is_outside_course(who);
             if (outside)
                 ++out.unenrolled_count;
-            if (out.people.size() == limit || (outside && !names_everybody))
+            if (out.people.size() == limit)
                 continue;
             affected_person one;
             one.email = db::get<std::string>(r, "email");
-            one.name = base::trimmed(
-                db::get<std::string>(r, "first_name") + " " + db::get<std::string>(r, "last_name"));
             one.user_id = db::get<base::uuid>(r, "id");
             one.lessons = std::move(gained);
             out.people.push_back(std::move(one));

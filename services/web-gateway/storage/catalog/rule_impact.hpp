@@ -18,7 +18,6 @@ struct affected_person
 {
     base::uuid user_id{};
     std::string email;
-    std::string name;
     std::vector<std::int64_t> lessons;
 };
 
@@ -29,15 +28,15 @@ struct rule_impact
 {
     std::vector<affected_person> people; // the first `limit`, oldest account first
     int people_count = 0;                // all, including outsiders
-    int unenrolled_count = 0;            // people unrelated to the course: counted, not named
+    int unenrolled_count = 0;            // people unrelated to the course
     std::map<std::int64_t, int> per_lesson;
     std::vector<user_lesson> lockable; // unlocked only by the former rule; it ends after max_lockable + 1
 };
 
-// Counts the lessons with a video that would unlock at once, for people with a Boomstream code. With `names_everybody`
-// outsiders are named, too. Reads people in batches of 2,000.
+// Counts the lessons with a video that would unlock at once, for people with a Boomstream code. With `sees_everybody`
+// outsiders count, too: their number is that of the whole school.
 rule_impact compute_rule_impact(db::transaction& tx, const course& c, const media_catalog& media,
-    const std::vector<access_rule>& before, const std::vector<access_rule>& after, bool names_everybody,
+    const std::vector<access_rule>& before, const std::vector<access_rule>& after, bool sees_everybody,
     std::size_t limit);
 
 } // namespace coursegate::web_gateway

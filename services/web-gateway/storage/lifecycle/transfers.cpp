@@ -66,7 +66,8 @@ constexpr db::statement delete_transfer{
     "catalog.delete_transfer", "delete from catalog.transfers where course_id = $1"};
 
 constexpr db::statement update_transferred{"catalog.update_transferred", R"(
-    with marked as (update catalog.courses set transferred_at = now() where course_id = $1)
+    with marked as (update catalog.courses set transferred_at = now() where course_id = $1),
+    guests as (update accounts.users set guest_course_ids = array_remove(guest_course_ids, $1) where $1 = any (guest_course_ids))
     select user_id from accounts.user_roles where course_id = $1 and user_id <> $2)"};
 
 constexpr db::statement delete_expired_transfers{"catalog.purge_transfers",

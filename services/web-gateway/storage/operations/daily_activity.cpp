@@ -6,7 +6,7 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(daily_activity, (), (studied, passed))
 BOOST_DESCRIBE_STRUCT(enrollment_count, (), (people, is_exact))
-BOOST_DESCRIBE_STRUCT(recent_unlock, (), (grant_id, user_id, email, name, lesson_title, state, at))
+BOOST_DESCRIBE_STRUCT(recent_unlock, (), (grant_id, user_id, email, lesson_title, state, at))
 
 namespace {
 
@@ -31,7 +31,6 @@ constexpr db::statement select_days{"accounts.passes_per_day", R"(
 // Looks at a few hundred grants of each course, so the cost does not grow with the school.
 constexpr db::statement select_recent_unlocks{"access.select_recent_unlocks", R"(
     select g.grant_id, g.user_id, g.at, coalesce(u.email, '') as email,
-      concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
       coalesce((select nullif(lesson_title, '') from learning.v_structure s
         where (s.course_id, s.lesson_id) = (g.course_id, g.lesson_id)), g.lesson_id::text) as lesson_title,
       coalesce((select min(case status when 'processing' then 'pending' else 'failed' end)

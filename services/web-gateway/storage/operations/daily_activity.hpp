@@ -36,7 +36,6 @@ struct recent_unlock
     base::uuid grant_id{};
     base::uuid user_id{};
     std::string email;
-    std::string name;
     std::string lesson_title;
     std::string state; // pending, requested, confirmed or failed; also by the status of the lesson's videos
     base::time_point at{};

@@ -26,7 +26,7 @@ constexpr db::statement select_opened{"access.opened_all_the_same", R"(
       where g.user_id = u.id and g.course_id = m.course_id and g.lesson_id = m.lesson_id))"};
 
 constexpr db::statement select_names{"accounts.select_names", R"(
-    select coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
+    select coalesce(u.email, '') as email, accounts.visible_name(u.id, $5, $6) as name,
       coalesce(nullif(s.lesson_title, ''), nullif(m.lesson_id, 0)::text, '') as lesson,
       coalesce(nullif(c.title, ''), nullif(m.course_id, 0)::text, '') as course
     from unnest($1::text[], $2::bigint[], $3::bigint[], $4::bigint[]) with ordinality
@@ -105,7 +105,7 @@ std::set<std::string> handled_after_redrive(
 }
 
 std::vector<subject_names> load_subject_names(
-    db::transaction& tx, const std::vector<failed_message>& messages)
+    db::transaction& tx, const student_scope& scope, const std::vector<failed_message>& messages)
 {
     std::vector<std::string> users;
     std::vector<std::int64_t> people, courses, lessons;
@@ -116,7 +116,8 @@ std::vector<subject_names> load_subject_names(
         lessons.push_back(m.lesson_id.value_or(0));
     }
     std::vector<subject_names> out;
-    for (const auto& r : tx.exec(select_names, users, people, courses, lessons))
+    for (const auto& r : tx.exec(select_names, users, people, courses, lessons,
+             scope.everybody ? std::nullopt : std::optional(scope.courses), scope.creator))
         out.push_back({name_or_email(db::get<std::string>(r, "name"), db::get<std::string>(r, "email")),
             db::get<std::string>(r, "lesson"), db::get<std::string>(r, "course")});
     return out;

@@ -5,6 +5,7 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "storage/student_scope.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -43,7 +44,7 @@ struct subject_names
 };
 // One for each message.
 std::vector<subject_names> load_subject_names(
-    db::transaction& tx, const std::vector<failed_message>& messages);
+    db::transaction& tx, const student_scope& scope, const std::vector<failed_message>& messages);
 
 // Rebuilds messages from the event log, for messages that are no longer dead letters. A message that the log does not
 // have gets only its id.

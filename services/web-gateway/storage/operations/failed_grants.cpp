@@ -4,7 +4,7 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(failed_grant, (), (user_id, email, name, lesson_id, lesson_title, next_attempt_at))
+BOOST_DESCRIBE_STRUCT(failed_grant, (), (user_id, email, lesson_id, lesson_title, next_attempt_at))
 
 namespace {
 
@@ -18,7 +18,7 @@ constexpr db::statement select_groups{"access.failures_by_cause", R"(
       offset $2 limit $3)"};
 
 constexpr db::statement select_failed{"access.failures_of_cause", R"(
-    select g.user_id, coalesce(u.email, '') as email, trim(concat_ws(' ', u.first_name, u.last_name)) as name,
+    select g.user_id, coalesce(u.email, '') as email,
       g.lesson_id, coalesce(s.lesson_title, '') as lesson_title, g.attempts, g.updated_at, g.next_attempt_at
     from access.v_grants g left join accounts.users u on u.id = g.user_id
     left join learning.v_structure s on s.course_id = g.course_id and s.lesson_id = g.lesson_id

@@ -38,7 +38,6 @@ struct failed_grant
 {
     base::uuid user_id{};
     std::string email; // empty: the person is gone
-    std::string name;
     std::int64_t lesson_id = 0;
     std::string lesson_title;
     int attempts = 0;

@@ -7,7 +7,7 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(live_grant, (),
-    (grant_id, user_id, email, name, course_id, course_title, lesson_id, lesson_title, state, provider_reason,
+    (grant_id, user_id, email, course_id, course_title, lesson_id, lesson_title, state, provider_reason,
         revoke_reason, earliest_passed_at, seen_at, queued_at, requested_at, confirmed_at, notified_at,
         updated_at, is_video_broken))
 BOOST_DESCRIBE_STRUCT(latency_percentiles, (), (bar, count, is_sample, p50, p95, p99))
@@ -18,7 +18,7 @@ namespace {
 // search an inner join, which starts from the people if few match, and from the newest grants if many do.
 // Somebody who has not accepted a gift is found only by email.
 constexpr db::statement select_live_grants{"access.watch_grants", R"(
-    select g.*, coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
+    select g.*, coalesce(u.email, '') as email,
       coalesce(c.title, '') as course_title, coalesce(s.lesson_title, '') as lesson_title,
       (select min(notified_at) from telegram.v_notifications n where n.user_id = g.user_id
         and n.course_id = g.course_id and n.lesson_id = g.lesson_id) as notified_at,
@@ -30,9 +30,12 @@ constexpr db::statement select_live_grants{"access.watch_grants", R"(
     left join learning.v_structure s on s.course_id = g.course_id and s.lesson_id = g.lesson_id
     where ($1::bigint[] is null or g.course_id = any ($1)) and ($2::bigint is null or g.course_id = $2)
       and ($3::bigint is null or g.lesson_id = $3) and ($4::text is null or (u.id is not null and (
-        accounts.search_matches(u.search_key, $4)
-          or u.stepik_user_id = case when $4 ~ '^[0-9]{1,18}$' then $4::bigint end)
-        and (g.entitled_by is null or $1 is null or accounts.search_matches(accounts.search_key(u.email), $4)
+        accounts.search_matches(u.search_key, $4) and ($1 is null or u.key_without_username is null
+            or accounts.search_matches(u.key_without_username, $4) or accounts.sees_contact_details(u, $1, ''))
+          or u.id = any ((select accounts.find_by_stepik_id(
+            case when $4 ~ '^[0-9]{1,18}$' then $4::bigint end, $1 is null, coalesce($1, '{}'), ''))::uuid[]))
+        and (g.entitled_by is null and g.cause <> 'manual' or $1 is null
+          or accounts.search_matches(accounts.search_key(u.email), $4)
           or exists (select from accounts.contacts_among(array[u.id], false, $1, '')))))
       and ($5::text is null or g.state = $5) and ($6::text is null or g.cause = $6)
       and ($7::timestamptz is null or g.confirmed_at >= $7) and ($8::timestamptz is null or g.confirmed_at < $8)

@@ -18,7 +18,6 @@ struct live_grant
     base::uuid grant_id{};
     base::uuid user_id{};
     std::string email; // empty: the user is gone
-    std::string name;
     std::int64_t course_id = 0;
     std::string course_title;
     std::int64_t lesson_id = 0;

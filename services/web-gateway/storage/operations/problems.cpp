@@ -7,16 +7,13 @@ namespace {
 
 // Somebody who has not accepted a gift is known only by email. $2 is null for staff who see everybody.
 constexpr db::statement select_students{"accounts.select_students", R"(
-    select coalesce(u.email, '') as email, case when $2::bigint[] is null
-        or exists (select from accounts.contacts_among(array[u.id], false, $2::bigint[], ''))
-        or not exists (select from access.v_grants g where g.user_id = u.id and g.entitled_by is not null)
-      then concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) else '' end as name
+    select coalesce(u.email, '') as email, accounts.visible_name(u.id, $2::bigint[], '') as name
     from unnest($1::uuid[]) with ordinality as f (user_id, ordinal) left join accounts.users u on u.id = f.user_id
     order by f.ordinal)",
     db::keep_plan()};
 
 constexpr db::statement select_problem_students{"catalog.select_problem_students", R"(
-    select user_id, email, concat_ws(' ', nullif(first_name, ''), nullif(last_name, '')) as name
+    select user_id, email
     from (select distinct user_id from catalog.problem_students where course_id = $1 and kind = $2 and user_id > $3
       order by user_id limit $4) p join accounts.users u on u.id = p.user_id order by user_id)",
     db::plan_each_call};
@@ -48,8 +45,7 @@ std::vector<problem_student> list_problem_students(
 {
     std::vector<problem_student> out;
     for (const auto& row : tx.exec(select_problem_students, course_id, kind, after, limit))
-        out.push_back({db::get<base::uuid>(row, "user_id"), db::get<std::string>(row, "name"),
-            db::get<std::string>(row, "email")});
+        out.push_back({db::get<base::uuid>(row, "user_id"), db::get<std::string>(row, "email")});
     return out;
 }
 

@@ -28,7 +28,6 @@ std::vector<staff_problem> list_staff_problems(db::transaction& tx, const site::
 struct problem_student
 {
     base::uuid user_id{};
-    std::string name;
     std::string email;
 };
 // In the order of their IDs, beginning after `after`.

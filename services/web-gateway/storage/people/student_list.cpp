@@ -23,9 +23,11 @@ constexpr db::statement select_people{"accounts.list_people", R"(
       s.lesson_title, s.steps_passed, s.steps_total
     from (select u.id, u.email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
         u.stepik_user_id
-      from accounts.students_in_scope($1, $2, $3) u
-      where ($4::text is null or accounts.search_matches(u.search_key, $4)
-          or u.stepik_user_id = $5 or (not $1 and u.pending_stepik_user_id = $5))
+      from accounts.students_in_scope($1, $9, $3) u
+      where ($4::text is null or accounts.search_matches(u.search_key, $4) and ($1 or u.key_without_username is null
+            or accounts.search_matches(u.key_without_username, $4) or accounts.sees_contact_details(u, $2, $3))
+          or u.id = any ((select accounts.find_by_phone($4, $1, $2, $3))::uuid[])
+          or u.id = any ((select accounts.find_by_stepik_id($5, $1, $2, $3))::uuid[]))
         and ($6::uuid is null or u.id < $6)
         and ($7::uuid[] is null or u.id = any ($7))
         and u.id <> all (array(select t.user_id from accounts.v_test_accounts t))
@@ -39,12 +41,13 @@ constexpr db::statement select_people{"accounts.list_people", R"(
     cross join accounts.course_progress(c.course_id, u.id, n.stepik_user_id) p
     left join lateral (select * from accounts.blocking_lesson(c.course_id, c.stepik_user_id) where c.is_stuck) s on true
     order by u.id desc)",
-    db::keep_plan({1, 2, 4, 7, 8})};
+    db::keep_plan({1, 2, 4, 7, 8, 9})};
 
-constexpr db::statement select_kept_contacts{"accounts.keep_contacts", R"(
-    select id from accounts.students_in_scope($1, $2, $3)
-    where ($4::uuid[] is null or id = any ($4)) and id <> all (array(select t.user_id from accounts.v_test_accounts t)))",
-    db::keep_custom_plan};
+constexpr db::statement select_listed_emails{"accounts.select_listed_emails",
+    "select id, email from accounts.users where id = any ($1::uuid[]) and deleted_at is null"};
+
+constexpr db::statement select_test_accounts{
+    "accounts.select_test_accounts", "select user_id from accounts.v_test_accounts"};
 
 constexpr db::statement count_stopped_strangers{"accounts.count_stopped_without_account", R"(
     select count(*)::int as n from accounts.stopped_students($1) s where s.lesson_id = $2 and not exists (
@@ -137,6 +140,17 @@ std::optional<progress_summary> read_progress_summary(const pqxx::row& r)
     return out;
 }
 
+void add_people_known_by_email(
+    db::transaction& tx, const std::vector<base::uuid>& all, std::vector<student_list_item>& listed)
+{
+    for (const auto& r : tx.exec(select_listed_emails, all))
+        if (const std::optional id = db::get<base::uuid>(r, "id");
+            std::ranges::count(listed, id, &student_list_item::user_id) == 0)
+            listed.push_back(
+                {.user_id = id, .name = "", .email = db::get<std::string>(r, "email"), .is_contact = false});
+    std::ranges::sort(listed, [](const auto& a, const auto& b) { return *b.user_id < *a.user_id; });
+}
+
 } // namespace
 
 std::vector<student_list_item> list_students_without_account(db::transaction& tx,
@@ -152,18 +166,11 @@ std::vector<student_list_item> list_students_without_account(db::transaction& tx
     return out;
 }
 
-std::vector<base::uuid> keep_contacts(
-    db::transaction& tx, const student_scope& scope, const std::vector<base::uuid>& people)
+std::vector<base::uuid> without_test_accounts(db::transaction& tx, std::vector<base::uuid> people)
 {
-    constexpr std::size_t max_lookups = 5000; // for more people, reading all contacts is faster
-    auto found =
-        db::column<base::uuid>(tx.exec(select_kept_contacts, scope.everybody, scope.courses, scope.creator,
-                                   people.size() > max_lookups ? std::nullopt : std::optional(people)),
-            "id");
-    std::sort(found.begin(), found.end());
-    std::erase_if(
-        found, [&](const base::uuid& id) { return !std::binary_search(people.begin(), people.end(), id); });
-    return found;
+    for (const auto& id : db::column<base::uuid>(tx.exec(select_test_accounts), "user_id"))
+        std::erase(people, id);
+    return people;
 }
 
 int count_stopped_without_account(
@@ -186,7 +193,7 @@ std::vector<student_list_item> list_students(db::transaction& tx, const student_
     std::vector<student_list_item> out;
     for (const auto& r : tx.exec(select_people, scope.everybody, courses, scope.creator, pattern,
              input::parse_stepik_id(filter.search, input::stepik_entity::user).value, filter.before,
-             filter.among, filter.limit))
+             filter.among, filter.limit, scope.courses))
     {
         auto p = db::read<student_list_item>(r);
         p.user_id = db::get<base::uuid>(r, "id");
@@ -198,6 +205,8 @@ std::vector<student_list_item> list_students(db::transaction& tx, const student_
         }
         out.push_back(std::move(p));
     }
+    if (filter.among && !pattern && out.size() < filter.among->size())
+        add_people_known_by_email(tx, *filter.among, out);
     return out;
 }
 

@@ -34,6 +34,7 @@ struct student_list_item
     std::string email;
     std::optional<std::int64_t> stepik_user_id{};
     std::optional<progress_summary> progress{}; // nullopt: in no course
+    bool is_contact = true;                     // false: the reader knows only the email
 };
 
 struct student_list_filter
@@ -44,12 +45,11 @@ struct student_list_filter
     int limit = 50;
 };
 
-// `courses`: those whose progress the reader sees; needed even if `scope` is everybody.
+// `courses`: those whose progress the reader sees; needed even if `scope` is everybody. Without a search,
+// `among` is one page, and those of it who are no contacts are listed by their email.
 std::vector<student_list_item> list_students(db::transaction& tx, const student_scope& scope,
     const std::vector<std::int64_t>& courses, const student_list_filter& filter);
-// Those of `people` who are in the scope. Both lists are sorted.
-std::vector<base::uuid> keep_contacts(
-    db::transaction& tx, const student_scope& scope, const std::vector<base::uuid>& people);
+std::vector<base::uuid> without_test_accounts(db::transaction& tx, std::vector<base::uuid> people);
 // The people on Stepik's lists of these courses who have no account here, after the Stepik ID `after`.
 std::vector<student_list_item> list_students_without_account(db::transaction& tx,
     const std::vector<std::int64_t>& courses, std::optional<std::int64_t> after, int limit);

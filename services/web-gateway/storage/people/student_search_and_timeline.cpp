@@ -16,21 +16,21 @@ BOOST_DESCRIBE_STRUCT(timeline_item, (),
 
 namespace {
 
-// is_own: the student is in the scope by more than a grant that somebody gave or sold. maker: created_by, unless it
-// names the asking author and gives no permissions any more.
+// maker: created_by, unless it names the asking author and gives no permissions any more.
 constexpr db::statement select_matching{"accounts.search_students", R"(
     select u.*, u.deleted_at is null as has_code, u.telegram_verified_at is not null as has_linked_telegram,
       exists (select from accounts.user_roles r where r.user_id = u.id) as is_staff,
-      accounts.has_signed_in(u.id) as has_signed_in, e.courses,
-      $1 or u.maker is not distinct from $3 or e.courses <> '{}'
-      or exists (select from access.v_grants g where g.user_id = u.id
-        and g.course_id = any ($2) and g.entitled_by is null and g.cause not in ('manual', 'always')) as is_own
+      accounts.has_signed_in(u.id) as has_signed_in, e.courses
     from (select *, case when u.created_by <> $3 or accounts.creator_has_access(u) then u.created_by end as maker,
-        not $1 and accounts.is_unconfirmed_match(u) as is_only_noted
+        not $1 and accounts.is_unconfirmed_match(u) as is_only_noted, $1 or accounts.is_own_student(u, $2, $3) as is_own
       from accounts.students_in_scope($1, $2, $3) u
-      where ($4::text = '' or accounts.search_matches(u.search_key, $4)
-          or u.stepik_user_id = $5 or (not $1 and u.pending_stepik_user_id = $5))
-        and ($6::uuid is null or u.id = $6) and ($7::bigint is null or u.stepik_user_id = $7 or (not $1 and u.pending_stepik_user_id = $7))
+      where ($4::text = '' or accounts.search_matches(u.search_key, $4) and ($1 or u.key_without_username is null
+            or accounts.search_matches(u.key_without_username, $4) or accounts.sees_contact_details(u, $2, $3))
+          or u.id = any ((select accounts.find_by_phone($4, $1, $2, $3))::uuid[])
+          or u.id = any ((select accounts.find_by_stepik_id($5, $1, $2, $3))::uuid[]))
+        and ($4 = '' or u.id <> all (array(select t.user_id from accounts.v_test_accounts t)))
+        and ($6::uuid is null or u.id = $6)
+        and ($7::bigint is null or u.id = any ((select accounts.find_by_stepik_id($7, $1, $2, $3))::uuid[]))
         and ($8::uuid is null or u.id < $8) order by u.id desc limit $9) u,
       lateral (select array(select e.course_id from learning.v_enrollments e where e.stepik_user_id = u.stepik_user_id
         and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))

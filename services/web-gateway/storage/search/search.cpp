@@ -1,6 +1,7 @@
 #include "storage/search/search.hpp"
 
 #include "coursegate/db/rows.hpp"
+#include "coursegate/input/url_ids.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -28,7 +29,8 @@ constexpr db::statement select_search_terms{"accounts.search_terms", R"(
 // them early, instead of sorting all. OFFSET keeps that order, and keeps the test of the scope a lookup.
 constexpr db::statement select_contacts{"accounts.search_contacts", R"(
     with identified as materialized (select id from accounts.users
-      where id = any ($10::uuid[]) or stepik_user_id = $11 or (not $7 and pending_stepik_user_id = $11))
+      where id = any ($10::uuid[]) or id = any ((select accounts.find_by_stepik_id($11, $7, $8, $9))::uuid[])
+        or id = any ((select accounts.find_by_phone($13, $7, $8, $9))::uuid[]))
     select * from (
       select u.id as user_id, trim(u.first_name || ' ' || u.last_name) as name, u.email,
         case when is_identified then 0 when $6 then 4 else accounts.search_rank(u.search_key, $2, $3, $4) end as rank
@@ -38,8 +40,11 @@ constexpr db::statement select_contacts{"accounts.search_contacts", R"(
           where not $6 and accounts.matches_terms(search_key, $4, $5) and not accounts.matches_terms(search_key, $3, $5)
         union all select id, false from accounts.users where accounts.matches_terms(search_key, $1, $5)
           and ($6 or not accounts.matches_terms(search_key, $4, $5)) offset 0) m
-      cross join lateral (select * from accounts.students_in_scope($7, $8, $9) where id = m.id offset 0) u
-      where is_identified or m.id not in (table identified)
+      cross join lateral (select * from accounts.students_in_scope($7, $8, $9) s where id = m.id
+        and ($7 or is_identified or key_without_username is null or accounts.matches_terms(key_without_username, $1, $5)
+          or $13 <> '' and accounts.sees_contact_details(s, $8, $9)) offset 0) u
+      where (is_identified or m.id not in (table identified))
+        and u.id <> all (array(select t.user_id from accounts.v_test_accounts t))
       limit $12) found
     order by rank, name = '', name collate "und-x-icu", email)",
     db::keep_plan({5, 7, 12})};
@@ -95,10 +100,12 @@ search_request make_search_request(db::transaction& tx, input::search_query quer
 }
 
 std::vector<found_contact> search_contacts(db::transaction& tx, const student_scope& scope,
-    const search_request& request, std::optional<std::int64_t> stepik_user_id)
+    const search_request& request, const std::string& identifier)
 {
-    return db::read_all<found_contact>(exec_search(tx, select_contacts, request, scope.everybody,
-        scope.courses, scope.creator, request.query.ids, stepik_user_id, max_search_results + 1));
+    return db::read_all<found_contact>(
+        exec_search(tx, select_contacts, request, scope.everybody, scope.courses, scope.creator,
+            request.query.ids, input::parse_stepik_id(identifier, input::stepik_entity::user).value,
+            max_search_results + 1, identifier));
 }
 
 std::vector<found_row> search_rows(db::transaction& tx,

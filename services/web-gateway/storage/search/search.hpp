@@ -45,8 +45,9 @@ struct found_contact
     std::string email;
     int rank = 0;
 };
+// `identifier` is compared with Stepik IDs and phone numbers. It is empty for a reader who may not see students.
 std::vector<found_contact> search_contacts(db::transaction& tx, const student_scope& scope,
-    const search_request& request, std::optional<std::int64_t> stepik_user_id);
+    const search_request& request, const std::string& identifier);
 
 // A row of accounts.v_search_results.
 struct found_row

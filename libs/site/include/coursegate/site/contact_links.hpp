@@ -1,4 +1,4 @@
-// Links the names on a staff page to the pages of these contacts.
+// The names on a staff page, and their links to the pages of these contacts.
 #pragma once
 
 #include "coursegate/base/uuid.hpp"
@@ -40,12 +40,23 @@ public:
     // Empty if the reader may not open the page.
     std::string path(const std::optional<base::uuid>& user_id) const;
 
+    // Empty if the person has no name, or is no contact of the reader.
+    std::string name(const base::uuid& user_id) const;
+
     // Sets what the partial {{> contact_link}} shows. An empty `name` becomes the contact's name or email.
     void add_to(
         nlohmann::json& row, const std::optional<base::uuid>& user_id, const std::string& name = {}) const;
 
+    // The same for a list that shows addresses: `email` stands beside a contact's name, and in place of any other.
+    void add_with_email(nlohmann::json& row, const base::uuid& user_id, const std::string& email) const;
+
 private:
-    std::map<base::uuid, std::string> names_;
+    struct contact
+    {
+        std::string name;
+        std::string email;
+    };
+    std::map<base::uuid, contact> contacts_;
 };
 
 } // namespace coursegate::site

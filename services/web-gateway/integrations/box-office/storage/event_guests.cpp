@@ -6,7 +6,6 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/free_order_requested.hpp"
-#include "coursegate/input/mailbox.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/text_validation.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -39,15 +38,8 @@ constexpr db::statement select_guest_ticket{"accounts.ticket_of_guest", R"(
 constexpr db::statement select_account_of_host{
     "accounts.guest_made_by_host", "select from accounts.v_emails where user_id = $1 and made_by = $2"};
 
-// The new account must not be a way around a block that the address's owner has set.
-constexpr db::statement copy_guest_blocks{"accounts.copy_blocks_to_guest", R"(
-    insert into accounts.blocked_senders (user_id, sender)
-    select $1, sender from (
-      select r.sender from accounts.users u join accounts.blocked_senders r on r.user_id = u.id where lower(u.email) = lower($2)
-      union select unnest(senders) from accounts.invitation_emails where address_hmac = $3 and is_refused) blocks
-    where sender in (select 'course/' || $4::bigint
-      union select 'user/' || user_id from accounts.user_roles where role = 'author' and course_id = $4)
-    on conflict do nothing)"};
+constexpr db::statement add_guest_course{"accounts.add_guest_course", R"(
+    update accounts.users set guest_course_ids = array_remove(guest_course_ids, $2::bigint) || $2::bigint where id = $1)"};
 
 base::uuid find_or_create_guest(db::transaction& tx, const base::keyring& keys, const visitor& who, actor by,
     const event_guest& guest, std::int64_t course_id)
@@ -65,12 +57,14 @@ base::uuid find_or_create_guest(db::transaction& tx, const base::keyring& keys, 
         params.locale = who.language;
         params.is_code_given = false;
         account = create_user(tx, keys, by, params).user;
-        tx.exec(copy_guest_blocks, account->id, guest.email,
-            db::bytea_param(keys.hmac("invited_address", input::normalize_mailbox(guest.email))), course_id);
     }
     // Other people name their own accounts: rival authors and certificates show that name, too.
-    if (!tx.exec(select_account_of_host, account->id, scope.creator).empty())
-        set_missing_name(tx, by, account->id, guest.name);
+    if (tx.exec(select_account_of_host, account->id, scope.creator).empty())
+        return account->id;
+    // A member must not learn a name that the author has entered elsewhere.
+    if (scope.creator == who.name() || (account->first_name.empty() && account->last_name.empty()))
+        tx.exec(add_guest_course, account->id, course_id);
+    set_missing_name(tx, by, account->id, guest.name);
     return account->id;
 }
 
