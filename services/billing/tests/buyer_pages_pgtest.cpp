@@ -58,6 +58,10 @@ public:
     }
     void sell_monthly_subscription()
     {
+        sql("insert into learning.stepik_modules (course_id, module_id, position, title) values (5, 51, 1, 'One');"
+            "insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount,"
+            " gradable_steps, first_seen_at) values (5, 501, 51, 1, 'Lesson', 1, 1, now());"
+            "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (5, 501, 1, 'aaaaaaaa')");
         sql("update billing.products set term = 'month'; "
             "update billing.provider_accounts set renewal = 'on' where provider = 'yookassa'");
     }

@@ -256,6 +256,10 @@ TEST_CASE("a bundle renews until its last course is archived", "[lifecycle]")
     subscriber_fixture t;
     t.sql(
         R"(insert into billing.seller_courses (course_id, seller_id) select 6, seller_id from billing.sellers;
+    insert into learning.stepik_modules (course_id, module_id, position, title) values (6, 61, 1, 'One');
+    insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount, gradable_steps, first_seen_at)
+    values (6, 601, 61, 1, 'Lesson', 1, 1, now());
+    insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (6, 601, 1, 'cccccccc');
     insert into billing.product_contents (product_id, course_id) select product_id, 6 from billing.products where title = 'month')");
     t.id = t.subscribe("month");
     t.sql(pause_course + ", archived_at = now() where course_id = 5");

@@ -6,7 +6,7 @@ import time
 
 from support.renewal_year import changes
 from support.renewal_year.model import ALL_GOODS, Model, Person, Subscription
-from support.renewal_year.oracle import STEP, TOLERANCE, Oracle
+from support.renewal_year.oracle import GRACE, STEP, TOLERANCE, Oracle
 from support.renewals import DAY, HOUR, PRICES
 from support.world import wait
 
@@ -208,6 +208,7 @@ class Year:
                 lost.append((change, s))
         self.log(f"a backup, after which these end: {', '.join(str(s) for _, s in lost)}")
         self.shop.back_up()
+        ends = self._paid_ends()
         for change, s in lost:
             change(self, s)
         self._judge()
@@ -217,7 +218,7 @@ class Year:
         self.shop.restore(is_database_readable=True)
         self.shop.settle()
         self.shop.reconcile()
-        self._recover()
+        self._recover(ends)
 
     def _outage(self):
         self.log("everything is down for eight days")
@@ -225,9 +226,17 @@ class Year:
         for _ in range(4):
             self._move_clock()
         self.shop.start_daemons()
-        self._recover()
+        self._recover(self._paid_ends())
 
-    def _recover(self):
+    def _paid_ends(self):
+        return [(s, s.paid_until, s.charged_at) for s in self.model.live() if not s.is_held and self.model.is_usable(s)]
+
+    def _recover(self, ends):
+        """`ends` are as billing knows them. It makes up for the time since their grace has run out."""
+        start = self.shop.now() - GRACE
+        for s, end, charged_at in ends:
+            if s.is_live and end < start and s.anchor < start:
+                s.anchor, s.periods = start, int(s.charged_at != charged_at)
         for s in self.model.live():
             s.excused_until = self.shop.now()
         self._judge()
