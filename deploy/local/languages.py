@@ -18,7 +18,7 @@ ENGLISH, RUSSIAN = Language("en"), Language("ru")
 
 
 def language_of(environment):
-    """As in POSIX, the first variable that is not empty decides."""
-    locale = next(filter(None, map(environment.get, ("LC_ALL", "LC_MESSAGES", "LANG"))), "")
+    """As in POSIX, the first variable that is not empty decides. A container gets its host's as DEMO_LOCALE."""
+    locale = next(filter(None, map(environment.get, ("DEMO_LOCALE", "LC_ALL", "LC_MESSAGES", "LANG"))), "")
     code = locale.partition(".")[0].partition("_")[0]
     return Language(code) if code in CODES else ENGLISH

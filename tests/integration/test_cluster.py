@@ -251,8 +251,8 @@ def run_scenario(world):
 @pytest.fixture
 def cluster(monkeypatch):
     """Replaces the test servers by three machines."""
-    if os.geteuid() != 0:
-        pytest.skip("machines with their own networks need root")
+    if subprocess.run(["unshare", "--net", "true"], capture_output=True, timeout=60).returncode != 0:
+        pytest.skip("machines with their own networks need root, outside a container")
     subprocess.run([ROOT / "deploy/local/install", "run", "cluster"], check=True, timeout=900)
     script = ROOT / "deploy/cluster/servers"
     try:

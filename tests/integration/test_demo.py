@@ -65,11 +65,14 @@ class Demo:
         )
         self.pid = int(started.stdout)
 
+    def has_ended(self):
+        return not pathlib.Path(f"/proc/{self.pid}").exists()
+
     def wait_for_output(self, pattern, limit=900):
         """Returns the first match. Raises Failed with the whole output if the demo exits or never prints it."""
 
         def poll():
-            has_ended = not pathlib.Path(f"/proc/{self.pid}").exists()
+            has_ended = self.has_ended()
             found = re.search(pattern, self.output.read_text())
             if not found and has_ended:
                 raise Failed(f"the demo ended:\n{self.output.read_text()}")

@@ -19,13 +19,14 @@ sys.path.append(str(pathlib.Path(__file__).resolve().parents[1]))
 from build import PROGRAMS, Build, check_disk_space  # noqa: E402
 from supervisor import Supervisor  # noqa: E402
 from channels import NEWS  # noqa: E402
+from container import reserve_public_port, shell_hints  # noqa: E402
 from courses import say  # noqa: E402
 from sign_in_links import serve_sign_in_links  # noqa: E402
 from fault_drill import FaultDrill  # noqa: E402
 from history import add_history  # noqa: E402
 from module_samples import seed_modules  # noqa: E402
 from people import ANN, AUTHOR, MARIA  # noqa: E402
-from processes import DemoError, print_line, step, reserve_port  # noqa: E402
+from processes import DemoError, print_line, step  # noqa: E402
 from school import set_up_school  # noqa: E402
 from system import System  # noqa: E402
 import services  # noqa: E402
@@ -64,11 +65,11 @@ More to see, as described in docs/development/demo.md:
 Try out:
   fault injection             {sandbox}/#tab=world   break a component, and watch the alerts and recovery
   deploy/demo ctl status      and the rest of the commands in docs/operations/installation.md
-  kill -9 a daemon            {daemons}
+  kill -9 a daemon            {kill}{daemons}
   the API                     curl -H "Authorization: Bearer {token}" {site}/v1/courses
   metrics, readiness          http://127.0.0.1:PORT/metrics, /ready: {metrics}
   logs                        {logs}
-From now on each grant is printed here. Ctrl-C or `kill {pid}` stops everything.
+From now on each grant is printed here. Ctrl-C or `{stop}` stops everything.
 
 The demo is running. Begin here, as author@example.org:
 
@@ -120,7 +121,7 @@ def serve_links(system, pages):
     """Returns the base URL of the sample users' sign-in links. No module runs yet, so every start checks that the people
     whom the modules' samples use exist without any module."""
     accounts = {name: system.find_user(person["email"]) for name, person in PEOPLE.items()}
-    port = reserve_port(8070)
+    port = reserve_public_port(8070)
     serve_sign_in_links(port, accounts, system.sign_in_link, pages)
     return f"http://127.0.0.1:{port}"
 
@@ -139,8 +140,7 @@ def print_links(system, entrance, pages):
             site=system.resolve_placeholder("url", "web-gateway"),
             mailbox=system.mailbox,
             token=system.secret("ADMIN_API_TOKEN"),
-            logs=LOGS,
-            pid=os.getpid(),
+            **shell_hints(LOGS),
             show=pages["show"]() if "show" in pages else None,
             news=NEWS,
             daemons=", ".join(f"{d.process.pid} {d.name}" for d in system.daemons),

@@ -4,6 +4,7 @@ import subprocess
 import threading
 
 import services
+from container import reserve_public_port
 from processes import Daemon, spawn_process, reserve_port
 
 MEDIA = services.ROOT / "services" / "stage" / "media"
@@ -14,7 +15,8 @@ class Media:
 
     def __init__(self, folder, token):
         self.folder, self.token = folder / "media", token
-        self.gate_port, self.origin_port, self.edge_port, self.rtmp_port = map(reserve_port, (8103, 8104, 8105, 1935))
+        self.gate_port, self.origin_port = map(reserve_port, (8103, 8104))
+        self.edge_port, self.rtmp_port = map(reserve_public_port, (8105, 1935))
         self.rtmp_inner_port, self.rtmp_health_port = map(reserve_port, (1937, 1938))
         edge, rtmp = f"http://127.0.0.1:{self.edge_port}", f"rtmp://127.0.0.1:{self.rtmp_port}/live"
         self.for_program = {

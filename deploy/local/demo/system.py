@@ -9,6 +9,7 @@ import subprocess
 import time
 
 import services
+from container import CONTAINER, reserve_public_port
 from inbox import start_mailbox
 from live_stream import Media
 from processes import Daemon, DemoError, call, run_process, print_line, reserve_port
@@ -67,8 +68,8 @@ class System:
         self.ports = {}
         for program, wanted in services.setting_by_program("PORT").items():
             wanted = int(program == "web-gateway" and os.environ.get("PORT") or wanted)
-            self.ports[program] = reserve_port(wanted)
-            if self.ports[program] != wanted:
+            self.ports[program] = reserve_public_port(wanted, is_site=program == "web-gateway")
+            if self.ports[program] != wanted and not CONTAINER:
                 print_line(f"port {wanted} ({program}) is in use; using {self.ports[program]} instead")
         self.inner_ports = {
             program: reserve_port(int(wanted))
@@ -185,7 +186,7 @@ class System:
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("PG") and name != "PORT"}
         mail = {}
         if not inherited.get("SMTP_URL"):
-            smtp, page = reserve_port(8025), reserve_port(8026)
+            smtp, page = reserve_port(8025), reserve_public_port(8026)
             start_mailbox(smtp, page)
             mail = {"SMTP_URL": f"smtp://127.0.0.1:{smtp}/demo.example.org", "MAIL_FROM": "school@example.org"}
             self.mailbox = (
@@ -211,7 +212,7 @@ class System:
                 own.update(for_program.get(program, {}))
                 if number > 1:
                     own.pop("MEDIA_DIR", None)  # one instance runs ffmpeg
-                own.update(HOST="127.0.0.1", ADMIN_PORT=str(reserve_port(port)), MODULES=",".join(self.modules))
+                own.update(HOST="127.0.0.1", ADMIN_PORT=str(reserve_public_port(port)), MODULES=",".join(self.modules))
                 for setting, ports in (
                     ("PORT", self.ports),
                     ("INTERNAL_PORT", self.inner_ports),
