@@ -1,4 +1,4 @@
-"""tests/lint/compatibility on a copy of the real migrations, event schemas and API description, frozen as version 1.0.0."""
+"""tests/lint/compatibility on a copy of the files that it reads, frozen as version 1.0.0."""
 import re
 import shutil
 import subprocess
@@ -12,6 +12,11 @@ COPIED = (
     "tests/lint/compatibility",
     "tests/contract/sql-signatures.txt",
     "proto-schemas/*/*",
+    "deploy/monitoring/alerts.yml",
+    "deploy/package/make",
+    "deploy/production/compose.yaml",
+    "docs/reference/settings.md",
+    "libs/runtime/src/daemon.cpp",
     "libs/slices/migrations/*",
     "services/*/*.json",
     "services/*/openapi.yaml",
@@ -23,6 +28,8 @@ EVENT = "services/billing/events/refund_succeeded.v1.schema.json"
 MIGRATIONS = "services/guest-list/migrations/guests"
 SIGNATURES = "tests/contract/sql-signatures.txt"
 SLICE = "services/box-office/slice.json"
+GRANT_SLICE = "services/boomstream-grant/slice.json"
+GUEST_SLICE = "services/guest-list/slice.json"
 COURSE_FIELD = "course_id: {type: integer, format: int64, minimum: 1}"
 
 
@@ -83,6 +90,16 @@ def test_each_incompatible_change_is_named(tree):
         (SLICE, '"order_id uuid"]', '"order_id uuid", "note text"]', "extension point tickets.v_tips was changed"),
         (SLICE, '"view": "tickets.v_streams"', '"view": "tickets.v_live"', "point tickets.v_streams was removed"),
         (SLICE, '"schemas": [', '"schemas": ["seats", ', "the first schema of box-office was changed"),
+        (GRANT_SLICE, '"boomstream-grant.passes"', '"boomstream-grant.a"', "queue boomstream-grant.passes was removed"),
+        (GUEST_SLICE, "account_linked.v1", "order_paid.v1", "binding of guest-list.accounts to account_linked.v1"),
+        (GUEST_SLICE, '"entitlement_changed.v1", ', "", "right of guest-list to publish entitlement_changed.v1"),
+        (GUEST_SLICE, '"accounts.v_emails", ', "", "right of guest-list to read accounts.v_emails"),
+        ("services/monitor/slice.json", '"service": "monitor"', '"service": "watch"', "the daemon monitor was removed"),
+        ("docs/reference/settings.md", "| `LOG_LEVEL`", "| `VERBOSITY`", "the setting LOG_LEVEL was removed"),
+        ("libs/runtime/src/daemon.cpp", "_build_info", "_version", "the metric coursegate_build_info was removed"),
+        ("deploy/monitoring/alerts.yml", "alert: DaemonDown", "alert: Down", "the alert DaemonDown was removed"),
+        ("deploy/package/make", "/coursegate-backup.timer", "/nightly.timer", "the unit coursegate-backup.timer was"),
+        ("deploy/production/compose.yaml", "\nvolumes:\n  postgres:", "\nvolumes:\n  db:", "Compose volume postgres"),
         ("services/billing/events/order_paid.v1.schema.json", "", None, "order_paid.v1.schema.json was removed"),
         (EVENT, '"required": ["refund_id", ', '"required": [', "refund_succeeded.v1: `required`"),
         (EVENT, '"currency": {', '"unit": {', "refund_succeeded.v1.currency was removed"),
@@ -128,6 +145,7 @@ def test_additions_pass_and_must_be_frozen_for_a_release(tree):
     edit(tree, API, COURSE_FIELD, f"{COURSE_FIELD.replace('1}', '0}')}\n                note: {{type: string}}")
     edit(tree, API, "required: [course_id, email]", "required: [email]")
     edit(tree, "services/stage/openapi.yaml", "  peak_db:", "  loudest_db:")  # a field of a beta operation
+    edit(tree, GUEST_SLICE, '"queues": [', '"queues": [{"name": "guest-list.orders", "bindings": ["order_paid.v1"]}, ')
     edit(tree, API, "summary: List guests", "summary: List all guests")
     result = lint(tree)
     assert result.returncode == 0, result.stderr

@@ -1,5 +1,4 @@
-"""The Debian package on a bare machine. COURSEGATE_BEFORE names the .deb of the previous release."""
-import os
+"""The Debian package on a bare machine. test_upgrade_guide.py upgrades it."""
 import time
 
 import pytest
@@ -8,8 +7,6 @@ from support.debian_machines import debian_machines
 from support.world import ROOT
 
 pytestmark = [pytest.mark.long("packages"), pytest.mark.optimised, pytest.mark.timeout(20 * 60)]
-
-BEFORE = os.environ.get("COURSEGATE_BEFORE")
 
 
 def assert_daemons_are_isolated(machine):
@@ -55,24 +52,3 @@ def test_installation_works_within_five_minutes_and_survives_a_reboot():
 
         machine.reboot()
         machine.wait_ready(90)
-
-
-@pytest.mark.skipif(not BEFORE, reason="COURSEGATE_BEFORE names no previous release")
-def test_videos_open_during_a_downgrade_and_an_upgrade():
-    with debian_machines() as boot:
-        machine = boot("learn")
-        machine.install()
-        machine.start_sandbox()
-        machine.set_up()
-        machine.wait_ready()
-        machine.assert_videos_open()
-
-        machine.upload(BEFORE, "/root/before.deb")
-        for package in ("before.deb", "coursegate_*.deb"):
-            machine.install(f"--allow-downgrades --reinstall /root/{package}")
-            machine.run("coursegate-ctl upgrade --check")
-            machine.assert_videos_open()  # the daemons have not been restarted yet
-            machine.run("coursegate-ctl upgrade")
-            machine.wait_ready()
-            machine.assert_videos_open()
-        assert_daemons_are_isolated(machine)

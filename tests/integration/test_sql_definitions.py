@@ -1,9 +1,7 @@
 """The views, functions and triggers of services/*/sql, in a database with all modules."""
 import concurrent.futures
-import re
 
 from support import slices
-from support.external_commands import run
 from support.world import ROOT, eventually, services
 
 SIGNATURES = ROOT / "tests/contract/sql-signatures.txt"
@@ -30,11 +28,6 @@ def test_the_list_of_signatures_is_current(world, request):
     assert found == SIGNATURES.read_text().splitlines(), hint
 
 
-def dump_schema(world):
-    dump = run("pg_dump", "--schema-only", world.database_url())
-    return re.sub(r"^\\(un)?restrict .*", "", dump, flags=re.M).splitlines()  # these lines have a random key
-
-
 def test_all_definitions_are_applied_again_while_videos_are_granted(world):
     world.start_all()
     for daemon in set(services.daemons()) - set(world.processes) - {"stage"}:  # stage needs a media server
@@ -42,7 +35,7 @@ def test_all_definitions_are_applied_again_while_videos_are_granted(world):
     lessons = [lesson for lesson, steps in world.connect_course() if steps > 0][:4]
     world.attach_videos(lessons)
     students = world.enrol(10)
-    fresh = dump_schema(world)
+    fresh = world.dump_schema()
     world.sql("create or replace function accounts.has_signed_in(person uuid) returns boolean return false")
     for schema in SCHEMAS:
         world.sql(f"update {schema}.schema_migrations set sha256 = 'of an earlier version' where name ~ '^sql/'")
@@ -56,5 +49,5 @@ def test_all_definitions_are_applied_again_while_videos_are_granted(world):
             world.gateway("GET", "/v1/grants")
     assert "applied accounts/sql/" in upgrade.result().stdout
     eventually(120, "every video is granted", lambda: world.grants() == len(lessons) * len(students))
-    assert dump_schema(world) == fresh
+    assert world.dump_schema() == fresh
     world.assert_no_errors_logged()

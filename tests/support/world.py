@@ -259,7 +259,7 @@ class World:
                 self.start(daemon, instance, **env)
 
     def program(self, name):
-        return self.bin / name if self.bin else program(name)
+        return self.bin / name if self.bin and name != "sandbox" else program(name)
 
     def keep_queues(self, amqp_url):
         """Starts `coursegate-ctl keep-queues`, instead of the one that runs."""
@@ -476,6 +476,11 @@ class World:
         """The next sql() connects again."""
         if self._connection:
             self._connection.close()
+
+    def dump_schema(self):
+        """The lines that define the database's objects and privileges."""
+        dump = subprocess.check_output(["pg_dump", "--schema-only", self.database_url()], text=True, timeout=600)
+        return re.sub(r"^\\(un)?restrict .*", "", dump, flags=re.M).splitlines()  # these lines have a random key
 
     def database_connections(self):
         """How many connections the daemons hold."""

@@ -1,0 +1,38 @@
+#include "storage/upgrade_state.hpp"
+
+#include "coursegate/db/transaction.hpp"
+
+namespace coursegate::ctl {
+namespace {
+
+constexpr db::statement find_archive_check{
+    "ctl.find_archive_check", "select where to_regproc('accounts.wal_archive_error') is not null"};
+constexpr db::statement select_backup_problem{"ctl.backup_problem", R"(
+    select case when exists (select from accounts.wal_archive_error()) then 'the WAL archive is failing'
+      when exists (select from accounts.backups where problem <> '') then 'the last backup or its test restore failed'
+      when succeeded_at < now() - interval '26 hours' then 'the last backup is more than a day old'
+      else '' end as problem
+    from accounts.backups where kind = 'backup')"};
+
+constexpr db::statement select_database_time{"ctl.database_time",
+    R"(select to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') as time)"};
+
+} // namespace
+
+std::string backup_problem(db::session& owner)
+{
+    return owner.transact([](db::transaction& tx) -> std::string {
+        if (!tx.exec(find_archive_check).empty()) // the first migration may have been interrupted
+            if (const auto rows = tx.exec(select_backup_problem); !rows.empty())
+                return db::get<std::string>(rows[0], "problem");
+        return "Coursegate has made no backup";
+    });
+}
+
+std::string database_time(db::session& owner)
+{
+    return owner.transact(
+        [](db::transaction& tx) { return db::get<std::string>(tx.exec(select_database_time)[0], "time"); });
+}
+
+} // namespace coursegate::ctl

@@ -1,0 +1,16 @@
+// What `upgrade` reads before it migrates. These statements run on the schema of every earlier release.
+#pragma once
+
+#include "coursegate/db/pool.hpp"
+
+#include <string>
+
+namespace coursegate::ctl {
+
+// Why the database could not be restored to its present state; empty if it could.
+std::string backup_problem(db::session& owner);
+
+// By the database's clock, in whole seconds, as `restore --to` accepts it.
+std::string database_time(db::session& owner);
+
+} // namespace coursegate::ctl
