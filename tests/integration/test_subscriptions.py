@@ -9,6 +9,7 @@ from support.fault_injection import inject_faults, wait_for_injected_faults
 from support.subscriptions import (
     SUBSCRIPTION,
     assert_moved_once,
+    can_watch,
     change_to_single,
     end_grace_periods,
     expire_claims,
@@ -36,12 +37,6 @@ def lessons(world):
 
 def sign_in(world, user):
     return world.visitor(world.gateway("GET", f"/v1/users/{user}")["email"])
-
-
-def can_watch(site, lesson, part=1):
-    """Presses "Watch" and follows the frame to the sandbox's player."""
-    page = site.send(f"/lessons/{lesson}", f"/lessons/{lesson}/watch", part=str(part))
-    return 'data-state="plays"' in site.get("/play/" + re.search(r"play(?:/|&#x2F;)([0-9a-f]{64})", page)[1])
 
 
 def assert_only_unlocked(world, lessons, user, wanted):

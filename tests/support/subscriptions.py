@@ -1,4 +1,6 @@
 """Steps that the tests of single subscriptions and of the move from a group share."""
+import re
+
 from support.world import COURSE, call, eventually
 
 SUBSCRIPTION = f"/v1/courses/{COURSE}/subscription"
@@ -11,6 +13,12 @@ def live_buyers(world, subscription):
 def plays(world, lesson, code):
     """Whether the sandbox's player plays the video of this lesson for this code."""
     return call(world.sandbox_url, "GET", f"/V{lesson}/config?id_recovery={code}")[1]["mediaData"] is not None
+
+
+def can_watch(site, lesson, part=1):
+    """Presses "Watch" and follows the frame to the sandbox's player."""
+    page = site.send(f"/lessons/{lesson}", f"/lessons/{lesson}/watch", part=str(part))
+    return 'data-state="plays"' in site.get("/play/" + re.search(r"play(?:/|&#x2F;)([0-9a-f]{64})", page)[1])
 
 
 def pass_lessons(world, lessons, students=1):

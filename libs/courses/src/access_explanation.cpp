@@ -146,6 +146,10 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
     case stage::video_unavailable:
         return texts_for_unavailable_video(t);
     case stage::being_decided:
+        if (t.provider && !t.provider->ok)
+            return {
+                say("The video for “{lesson}” is waiting for a connection to Boomstream. The author can see this problem."),
+                say("The video will unlock automatically when the connection is restored.")};
         return {say("All set. The video for “{lesson}” is about to unlock."),
             say("Reload the page in a minute.")};
     }

@@ -41,7 +41,8 @@ action_kind action_for_locked(const visible_lesson& lesson)
 bool is_seconds_away(const visible_lesson& lesson)
 {
     const auto& provider = lesson.t.provider;
-    return lesson.at == stage::requested || lesson.at == stage::being_decided ||
+    return lesson.at == stage::requested ||
+           (lesson.at == stage::being_decided && (!provider || provider->ok)) ||
            (lesson.at == stage::pending && (!provider || (provider->ok && !provider->is_paused)));
 }
 

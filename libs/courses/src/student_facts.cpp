@@ -300,8 +300,9 @@ private:
 
 bool waits_for_provider(const student_lesson& l)
 {
-    return std::any_of(
-        l.grants.begin(), l.grants.end(), [](const trail_grant& g) { return g.state == "pending"; });
+    return std::any_of(l.grants.begin(), l.grants.end(), [](const trail_grant& g) {
+        return g.state == "pending" || (g.state == "confirmed" && g.videos.empty() && !g.has_group_code);
+    });
 }
 
 void read_home_items(const pqxx::row& r, student_facts& out)

@@ -90,7 +90,10 @@ async::task<void> load_lookup_key(db::pool& db, const slice& s, base::keyring& k
     const auto box = co_await db.transact(keep);
     auto key = keys.decrypt(owner, box);
     if (!key.has_value())
-        throw base::bad_configuration("SECRET_KEY does not match this database: " + key.error().detail);
+        throw base::bad_configuration(
+            "SECRET_KEY does not match this database: " + key.error().detail +
+            ". Put the previous key back. If it is lost, run coursegate-ctl discard-secrets "
+            "(docs/operations/lost-secret-key.md)");
     keys.set_lookup_key(std::move(*key));
 }
 

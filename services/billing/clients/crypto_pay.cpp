@@ -211,7 +211,7 @@ std::optional<webhook_event> crypto_pay::parse_webhook(
 {
     const auto signature = base::to_lower(n.headers.get("crypto-pay-api-signature").value_or(""));
     const auto right = base::to_hex(base::hmac_sha256(base::sha256(a.secret.expose()), n.body));
-    if (!base::equal_in_constant_time(signature, right))
+    if (a.secret.empty() || !base::equal_in_constant_time(signature, right))
         return std::nullopt;
     const auto body = nlohmann::json::parse(n.body, nullptr, false);
     webhook_event out;

@@ -19,6 +19,7 @@
 #include "storage/free_videos.hpp"
 #include "storage/grant_requests.hpp"
 #include "storage/group_subscription_migration.hpp"
+#include "storage/lost_codes.hpp"
 #include "storage/provider_call_queue.hpp"
 #include "storage/video_metadata.hpp"
 
@@ -148,6 +149,7 @@ struct on_course_connected
             const int marked = mark_course_dirty(tx, event.course_id);
             delete_obsolete_findings(tx, event.course_id);
             schedule_key_probe_now(tx, event.course_id);
+            request_lost_code_audit(tx, event.course_id);
             request_video_checks(tx, event.course_id);
             retry_blocked_calls(tx, event.course_id);
             retry_group_migrations(tx, event.course_id);

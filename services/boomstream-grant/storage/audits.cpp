@@ -10,6 +10,7 @@
 #include "storage/dirty_students.hpp"
 #include "storage/external_buyers.hpp"
 #include "storage/grant_events.hpp"
+#include "storage/lost_codes.hpp"
 #include "storage/secret_encryption.hpp"
 #include "storage/student_locks.hpp"
 
@@ -73,7 +74,7 @@ constexpr db::statement select_local_buyers{"access.select_local_buyers", R"(
       -- An expiry that has not been sent to Boomstream is also skipped: it has its own call.
       case when course_id <> $3 or extend then '-infinity' when own.access_until is null then $4::timestamptz
         else least($4, ends_at) end as ends_at -- with an own end, the end that reconcile() has given the buyer
-    from buyers left join accounts.v_student_expiries own using (user_id, course_id) where subscription_code = $1 and hash_ciphertext is not null)"};
+    from buyers left join accounts.v_student_expiries own using (user_id, course_id) where subscription_code = $1 and hash_ciphertext <> '')"};
 
 // Marks missing buyers as gone, so that each is added again with the student's current code. The grants stay
 // confirmed and move to the new buyer.
@@ -240,6 +241,8 @@ std::vector<finding> compare_buyer_list(db::transaction& tx, const base::keyring
 {
     const auto ours = load_local_buyers(tx, keys, subscription, course, requested_at);
     auto out = compare_buyers(ours, listed);
+    if (!listed.empty() && recover_lost_codes(tx, keys, subscription, out))
+        out = compare_buyers(load_local_buyers(tx, keys, subscription, course, requested_at), listed);
     record_activations(tx, ours, listed);
     save_external_buyers(tx, keys, course.course_id, subscription, out);
     return out;

@@ -26,6 +26,10 @@ async::task<base::result<base::secret>> token_refresh::access_token(
         if (tokens->is_unreadable)
             co_return base::fail(
                 stepik_errc::unreadable_key, "could not decrypt student token with SECRET_KEY");
+        if (tokens->access.empty()) { // after coursegate-ctl discard-secrets
+            co_await store_.discard_tokens_and_notify(*tokens);
+            co_return base::fail(stepik_errc::not_connected, "the student's token was discarded");
+        }
         if (!tokens->is_expiring && !(tokens->access == rejected))
             co_return tokens->access;
         const bool is_claimed = co_await store_.claim_refresh(*tokens);

@@ -83,8 +83,9 @@ async::task<std::optional<stored_tokens>> token_store::find(std::int64_t stepik_
         const auto id = std::to_string(stepik_user_id);
         const char* const table = out->refresh_count > 0 ? refreshed_table : sign_in_table;
         const auto decrypt = [&](const char* column) {
-            const auto token = keys_.decrypt({table, column, id}, db::get_bytes(rows[0], column));
-            out->is_unreadable |= !token.has_value();
+            const auto box = db::get_bytes(rows[0], column);
+            const auto token = keys_.decrypt({table, column, id}, box);
+            out->is_unreadable |= !token.has_value() && !box.empty();
             return token.has_value() ? *token : base::secret();
         };
         out->access = decrypt("access_token_ciphertext");

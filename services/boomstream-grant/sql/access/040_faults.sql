@@ -36,9 +36,12 @@ create or replace view v_delayed_students as
 
 -- The rows of `refused` name their student, so that readers count each student once.
 create or replace view v_problems as
-    select 'boomstream' as kind, course_id, null::uuid as user_id, null::timestamptz as since, pending_new_grants + pending_backfill_grants as n,
+    select 'boomstream' as kind, course_id, null::uuid as user_id, null::timestamptz as since,
+           -- A confirmed grant may wait for a new code, too.
+           greatest(pending_new_grants + pending_backfill_grants,
+                    (select count(*)::int from v_waiting_buyers w where w.course_id = h.course_id)) as n,
            null::bigint as people, case when reasons is null then problem end as detail, reasons
-    from v_provider_health where not ok
+    from v_provider_health h where not ok
     union all
     select kind, course_id, null, min(since), count(*), count(distinct user_id), mode() within group (order by reason), null
     from (table failing_calls union all table late_calls) c

@@ -16,12 +16,14 @@ namespace {
 
 constexpr int max_key_number = 255;
 
-constexpr db::statement select_last_key{
-    "tickets.last_key", "select coalesce(max(number), 0) as number from tickets.keys"};
+// coursegate-ctl discard-secrets empties a private key. Its public key still verifies tickets.
+constexpr db::statement select_last_key{"tickets.last_key", R"(
+    select coalesce(max(number), 0) as number,
+      coalesce(bool_or(compromised_at is null and private_key_ciphertext <> ''), false) as can_sign from tickets.keys)"};
 
 // An offline scanner may not know a new key, so a ticket keeps the key that it was issued with.
 constexpr db::statement select_key_at_issue_time{"tickets.key_of_day", R"(
-    select number, private_key_ciphertext from tickets.keys where compromised_at is null
+    select number, private_key_ciphertext from tickets.keys where compromised_at is null and private_key_ciphertext <> ''
     order by case when created_at <= $1 then number end desc nulls last, number limit 1)"};
 
 constexpr db::statement select_accepted_keys{"tickets.public_keys",
@@ -48,8 +50,9 @@ void add_signing_key(db::transaction& tx, const base::keyring& keys, int number)
 
 void ensure_signing_key(db::transaction& tx, const base::keyring& keys)
 {
-    if (db::get<int>(tx.exec(select_last_key)[0], "number") == 0)
-        add_signing_key(tx, keys, 1);
+    const auto last = tx.exec(select_last_key)[0];
+    if (!db::get<bool>(last, "can_sign"))
+        add_signing_key(tx, keys, db::get<int>(last, "number") + 1);
 }
 
 int rotate_signing_key(

@@ -42,8 +42,9 @@ void generate_signing_key(db::transaction& tx, const base::keyring& keys, int nu
 signing_key current_signing_key(db::transaction& tx, const base::keyring& keys)
 {
     auto rows = tx.exec(select_newest_key);
-    if (rows.empty()) {
-        generate_signing_key(tx, keys, 1);
+    // coursegate-ctl discard-secrets empties a private key. Its public key still verifies certificates.
+    if (rows.empty() || db::get_bytes(rows[0], "private_key_ciphertext").empty()) {
+        generate_signing_key(tx, keys, db::get_first<int>(rows, "number").value_or(0) + 1);
         rows = tx.exec(select_newest_key);
     }
     const int number = db::get<int>(rows[0], "number");

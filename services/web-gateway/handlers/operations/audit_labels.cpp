@@ -56,6 +56,7 @@ constexpr auto audit_action_labels = std::to_array<std::pair<std::string_view, s
     {"second_factor.codes", say("Recovery codes generated")},
     {"second_factor.recover", say("Recovery code used")},
     {"second_factor.disable", say("Two-factor authentication disabled")},
+    {"secrets.discard", say("Secrets discarded after the encryption key was lost")},
     {"second_factor.reset", say("Two-factor authentication reset")},
     {"second_factor.bot", say("Bot staff commands enabled")},
     {"grant.grant", say("Access granted manually")},

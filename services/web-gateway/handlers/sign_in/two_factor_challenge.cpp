@@ -42,13 +42,13 @@ http::response render_challenge_page(
 struct second_factor_attempt
 {
     bool is_valid = false;
+    bool is_secret_lost = false;
     std::optional<std::chrono::seconds> wait{};
 };
 
-bool verify_second_factor(
-    db::transaction& tx, const gateway& g, const visitor& who, const actor& by, const std::string& entered)
+bool verify_second_factor(db::transaction& tx, const gateway& g, const visitor& who, const actor& by,
+    const std::optional<second_factor>& factor, const std::string& entered)
 {
-    const auto factor = load_second_factor(tx, g.keys, who.user_id);
     if (!factor || !factor->since)
         return true; // disabled a moment ago
     if (const auto step =
@@ -73,7 +73,11 @@ second_factor_attempt attempt_second_factor(db::transaction& tx, const gateway& 
     out.wait = lockout_remaining(s.failures, s.now);
     if (out.wait)
         return out;
-    out.is_valid = verify_second_factor(tx, g, who, by, entered);
+    const auto factor = load_second_factor(tx, g.keys, who.user_id);
+    out.is_secret_lost = factor && factor->secret.empty();
+    if (out.is_secret_lost) // anybody could compute the codes of an empty secret
+        return out;
+    out.is_valid = verify_second_factor(tx, g, who, by, factor, entered);
     if (out.is_valid)
         record_second_factor_passed(tx, who.session_id);
     else
@@ -106,6 +110,11 @@ async::task<http::response> two_factor_challenge_form(gateway& g, http::request&
     const auto done = co_await g.db.transact(body);
     if (done.is_valid)
         co_return http::response::redirect(resume_path);
+    if (done.is_secret_lost)
+        co_return render_challenge_page(g, who,
+            g.pages.text(who.language,
+                say("The site can no longer check your codes. Ask the site administrator to reset your two-factor authentication.")),
+            422);
     log_failed_sign_in(g, request, "second_factor", done.wait ? "must_wait" : "wrong", who.email);
     if (done.wait)
         co_return with_retry_after(*done.wait,

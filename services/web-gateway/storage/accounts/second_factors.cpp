@@ -67,12 +67,14 @@ std::optional<second_factor> load_second_factor(
     if (rows.empty())
         return std::nullopt;
     const auto row = base::to_string(user_id);
-    auto secret = keys.decrypt(encryption_context(row), db::get_bytes(rows[0], "secret_ciphertext"));
-    if (!secret.has_value())
+    const auto box = db::get_bytes(rows[0], "secret_ciphertext");
+    auto secret = keys.decrypt(encryption_context(row), box);
+    if (!secret.has_value() && !box.empty()) // coursegate-ctl discard-secrets leaves it empty
         throw std::runtime_error(
             "the two-factor secret of " + row + " could not be decrypted with SECRET_KEY");
     second_factor out;
-    out.secret = std::move(*secret);
+    if (secret.has_value())
+        out.secret = std::move(*secret);
     out.since = db::get_optional<base::time_point>(rows[0], "confirmed_at");
     out.bot_unlocked_until = db::get_optional<base::time_point>(rows[0], "bot_unlocked_until");
     out.recovery_codes = db::get<int>(rows[0], "recovery_codes");
