@@ -8,6 +8,7 @@
 #include "clients/subprocess.hpp"
 #include "commands/command.hpp"
 #include "commands/provisioning.hpp"
+#include "domain/instances.hpp"
 
 #include "coursegate/slices/enabled_modules.hpp"
 
@@ -24,8 +25,11 @@ const std::string queue_keeper = "keep-queues";
 
 } // namespace
 
-setting_values settings_for(const std::string& daemon, setting_values all)
+setting_values settings_for(const std::string& instance, setting_values all)
 {
+    const auto daemon = daemon_of_instance(instance);
+    all["ADMIN_PORT_" + daemon_setting_suffix(daemon)] =
+        setting_or_empty(all, "ADMIN_PORT_" + daemon_setting_suffix(instance));
     std::vector<std::string> asked;
     if (daemon == queue_keeper) {
         asked = {"AMQP_URL", "AMQP_PREFIX", "AMQP_CA_FILE", "MODULES"};
@@ -56,7 +60,7 @@ int run_divide_settings(runtime::environment&, const std::vector<std::string>& a
     // The origin and the edge of live streams support --help as daemons do.
     daemons.insert(daemons.end(), {queue_keeper, "origin", "edge"});
     if (args.positional().size() != 2 ||
-        std::find(daemons.begin(), daemons.end(), args.positional()[0]) == daemons.end())
+        std::find(daemons.begin(), daemons.end(), daemon_of_instance(args.positional()[0])) == daemons.end())
         throw usage_error(
             fmt::format("expected DAEMON FILE, where DAEMON is one of: {}", fmt::join(daemons, ", ")));
 

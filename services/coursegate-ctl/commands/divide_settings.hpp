@@ -11,6 +11,6 @@ namespace coursegate::ctl {
 // secret that NAME_FILE names is read here and returned as NAME, so the daemon's user needs no right to the
 // file. Throws base::bad_configuration if such a file can't be read, or if NAME is set as well; runtime_error
 // if the daemon's --help fails.
-setting_values settings_for(const std::string& daemon, setting_values all);
+setting_values settings_for(const std::string& instance, setting_values all);
 
 } // namespace coursegate::ctl

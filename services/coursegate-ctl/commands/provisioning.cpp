@@ -9,6 +9,7 @@
 #include "commands/server_limits.hpp"
 #include "commands/server_logins.hpp"
 #include "domain/generated_settings.hpp"
+#include "domain/instances.hpp"
 #include "domain/shared_logins.hpp"
 
 #include "coursegate/amqp/queue_inspector.hpp"
@@ -36,7 +37,9 @@ const std::vector<described_setting> operators_settings{
     {{"MIGRATE_DATABASE_URL"}, "coursegate-ctl", "PostgreSQL URL of the database owner"},
     {{"AMQP_URL"}, "coursegate-ctl", "RabbitMQ URL of an administrator"},
     {{"GATEWAY_URL", "GATEWAY_TOKEN"}, "coursegate-ctl",
-        "URL and token of the web-gateway API (ADMIN_API_TOKEN is accepted)"}};
+        "URL and token of the web-gateway API (ADMIN_API_TOKEN is accepted)"},
+    {{"INSTANCES_STEPIK_SYNC", "INSTANCES_BOOMSTREAM_GRANT"}, "coursegate-ctl",
+        "number of instances on this machine, which the command scale sets (default: 1)"}};
 
 // A command needs each list several times, and each time would start the daemon.
 const std::vector<declared_setting>& cached_declared_settings(const std::string& daemon)
@@ -137,13 +140,15 @@ void create_broker_users(const setting_values& all)
     fmt::print("broker: {} users created\n", daemons.size() + 1);
 }
 
+} // namespace
+
 std::string prometheus_targets(const setting_values& all)
 {
     auto targets = nlohmann::json::array();
-    for (const auto& daemon : enabled_daemon_names())
-        if (const auto port = all.find("ADMIN_PORT_" + daemon_setting_suffix(daemon)); port != all.end())
+    for (const auto& name : instance_names(all, enabled_daemon_names()))
+        if (const auto port = all.find("ADMIN_PORT_" + daemon_setting_suffix(name)); port != all.end())
             targets.push_back({{"targets", nlohmann::json::array({"127.0.0.1:" + port->second})},
-                {"labels", {{"daemon", daemon}}}});
+                {"labels", {{"daemon", daemon_of_instance(name)}}}});
     if (const auto site = all.find("APP_URL"); site != all.end())
     { // the blackbox exporter requests it as a browser does
         const auto page = site->second + "/login";
@@ -153,8 +158,6 @@ std::string prometheus_targets(const setting_values& all)
     }
     return targets.dump(1) + "\n";
 }
-
-} // namespace
 
 std::string database_login_error(const setting_values& own, const std::string& service)
 {
@@ -384,6 +387,9 @@ bool restart_daemons()
     for (const auto& daemon : all_daemon_names()) // a disabled module's unit stops, and skips its start
         if (daemon != "web-gateway")
             others.push_back("coursegate@" + daemon + ".service");
+    for (const auto& daemon : scalable_daemons)
+        others.push_back("coursegate@" + daemon + "-*.service");
+    run_program({"systemctl", "daemon-reload"});       // the number of instances may have changed
     constexpr std::chrono::minutes restart_timeout{5}; // a unit has two minutes to stop
     // The gateway goes first, because the other daemons' pages rely on what it sends.
     run_program(gateway, {}, restart_timeout);
@@ -395,6 +401,8 @@ bool restart_daemons()
 
 std::string admin_url(const setting_values& all, const std::string& daemon)
 {
+    if (daemon != daemon_of_instance(daemon) && !all.contains("ADMIN_PORT_" + daemon_setting_suffix(daemon)))
+        return {}; // containers of one daemon share its host name
     for (const auto& [name, host] :
         {std::pair<std::string, std::string>{"ADMIN_PORT_" + daemon_setting_suffix(daemon), "127.0.0.1"},
             {"ADMIN_PORT", daemon}}) // the second is for containers, which each have their own address

@@ -28,6 +28,9 @@ void require_valid_settings(const setting_values& all); // throws runtime_error 
 // programs other than the daemons.
 std::string render_documented_settings(const setting_values& all, std::vector<described_setting> first = {});
 
+// The text of targets.json: every instance of the enabled daemons, and the site.
+std::string prometheus_targets(const setting_values& all);
+
 // Writes the settings file and targets.json, and calls prepare_servers(). New logins are saved before the servers
 // learn them. A changed MODULES is saved only afterwards, so that the daemons can still start if the migration is
 // rejected. After an interruption it is safe to run again.

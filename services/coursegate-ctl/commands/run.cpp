@@ -7,6 +7,7 @@
 
 #include "clients/settings_store.hpp"
 #include "clients/subprocess.hpp"
+#include "domain/instances.hpp"
 
 #include <fmt/format.h>
 
@@ -25,7 +26,7 @@ int run_start_daemon(runtime::environment&, const std::vector<std::string>& toke
     auto daemons = all_daemon_names();
     daemons.emplace_back("keep-queues");
     if (args.positional().size() != 1 ||
-        std::find(daemons.begin(), daemons.end(), args.positional()[0]) == daemons.end())
+        std::find(daemons.begin(), daemons.end(), daemon_of_instance(args.positional()[0])) == daemons.end())
         throw usage_error(fmt::format("expected a daemon name: {}", fmt::join(daemons, ", ")));
     const auto& daemon = args.positional()[0];
 
@@ -37,7 +38,7 @@ int run_start_daemon(runtime::environment&, const std::vector<std::string>& toke
         environment.push_back(line.data());
     environment.push_back(nullptr);
 
-    auto command_line = daemon_command_line(daemon);
+    auto command_line = daemon_command_line(daemon_of_instance(daemon));
     std::vector<char*> argv;
     for (auto& word : command_line)
         argv.push_back(word.data());

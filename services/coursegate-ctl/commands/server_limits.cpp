@@ -3,6 +3,7 @@
 #include "commands/provisioning.hpp"
 #include "commands/server_logins.hpp"
 #include "domain/connection_budget.hpp"
+#include "domain/instances.hpp"
 #include "domain/shared_logins.hpp"
 #include "storage/database_allowance.hpp"
 
@@ -60,6 +61,8 @@ int running_daemons(const amqp::settings& broker)
     return consumers == 0 ? 0 : consumers + without_queue;
 }
 
+} // namespace
+
 void print_or_throw(const std::string& server, const limits_report& report)
 {
     if (!report.shortage.empty())
@@ -67,8 +70,6 @@ void print_or_throw(const std::string& server, const limits_report& report)
     for (const auto& note : report.notes)
         fmt::print("{}: {}\n", server, note);
 }
-
-} // namespace
 
 limits_report check_database_limits(const setting_values& all, int instances)
 {
@@ -100,7 +101,7 @@ limits_report check_broker_limits(const setting_values& all, connection_probe pr
     const auto broker = runtime::read_broker_settings(env, "coursegate-ctl");
     env.throw_if_errors();
     const auto topology = slices::full_topology();
-    const auto daemons = static_cast<int>(enabled_daemon_names().size());
+    const auto daemons = static_cast<int>(instance_names(all, enabled_daemon_names()).size());
     const int queues = amqp::queue_count(topology);
     const int connections = broker_connections_needed(daemons, instances);
 

@@ -28,6 +28,9 @@ enum class connection_probe
 limits_report check_database_limits(const setting_values& all, int instances = 1);
 limits_report check_broker_limits(const setting_values& all, connection_probe probe, int instances = 1);
 
+// Prints the notes, or throws std::runtime_error for a shortage.
+void print_or_throw(const std::string& server, const limits_report& report);
+
 // Lowers DATABASE_CONNECTIONS in `all` until the pools fit, and prints the notes. Throws std::runtime_error for
 // a shortage that remains, or a transaction pooler. It leaves the servers as they were.
 void fit_to_servers(setting_values& all, int instances = 1);

@@ -3,9 +3,12 @@
 #include "commands/modules.hpp"
 #include "commands/unrouted_events.hpp"
 
+#include "clients/settings_store.hpp"
+#include "domain/instances.hpp"
 #include "storage/encryption_key_usage.hpp"
 #include "storage/system_state.hpp"
 
+#include "coursegate/amqp/capacity.hpp"
 #include "coursegate/amqp/queue_inspector.hpp"
 #include "coursegate/amqp/topology_guard.hpp"
 #include "coursegate/runtime/settings.hpp"
@@ -80,6 +83,9 @@ void print_status(const nlohmann::json& s)
     for (const auto& o : s["outboxes"])
         fmt::print("outbox {:<12} {} waiting, oldest {:.0f} s\n", o["schema"].get<std::string>(),
             o["waiting"].get<std::int64_t>(), o["oldest_seconds"].get<double>());
+    for (const auto& i : s["instances"])
+        fmt::print("instances of {}: {} connected, {} configured here\n", i["daemon"].get<std::string>(),
+            i["connected"].get<int>(), i["configured"].get<int>());
     for (const auto& q : s["queues"])
         fmt::print("queue {:<26} {:>6} ready {:>6} dead{}\n", q["name"].get<std::string>(),
             q["ready"].get<std::uint64_t>(), q["dead_letter_count"].get<std::uint64_t>(),
@@ -101,6 +107,19 @@ void print_status(const nlohmann::json& s)
     for (const auto& m : s["missed"])
         fmt::print("    NOT OK: {} × {}, not delivered to {}\n", m["count"].get<int>(),
             m["event"].get<std::string>(), m["queues"].get<std::string>());
+}
+
+// Each instance consumes its daemon's first queue once, wherever it runs.
+void add_instances(nlohmann::json& state, const amqp::settings& broker)
+{
+    for (const auto& daemon : scalable_daemons) {
+        amqp::topology first;
+        first.queues.push_back(slices::find(daemon).queues.front());
+        const int connected = amqp::consumer_count(broker, first);
+        const int configured = instance_count(environment_settings(), daemon);
+        state["instances"].push_back(
+            {{"daemon", daemon}, {"connected", connected}, {"configured", configured}});
+    }
 }
 
 // Adds the broker's facts to `state`. Returns whether the broker is in order. Throws base::dependency_down.
@@ -157,13 +176,14 @@ int run_status(runtime::environment& env, const std::vector<std::string>& argv)
         const auto boxes = count_encrypted_secrets(session, std::string(keys.expose()));
         state["sealed_by_old_keys"] = boxes.with_old_key + boxes.undecryptable;
     }
-    for (const auto* const list : {"queues", "missing", "missed"})
+    for (const auto* const list : {"instances", "queues", "missing", "missed"})
         state[list] = nlohmann::json::array();
     state["unrouted"] = 0;
     state["broker"] = "";
     bool ok = found.broken.empty() && found.faults.empty();
     try {
         ok = add_broker_status(state, broker) && ok;
+        add_instances(state, broker);
     }
     catch (const base::dependency_down& e) { // still print the outboxes: they show the backlog
         state["broker"] = e.what();

@@ -1,7 +1,6 @@
 #include "domain/connection_budget.hpp"
 
-#include <charconv>
-#include <stdexcept>
+#include "domain/instances.hpp"
 
 namespace coursegate::ctl {
 namespace {
@@ -15,14 +14,7 @@ constexpr int brief_broker_connections = 5; // three for a command, and two for 
 
 int pool_size(const setting_values& all, const std::string& name, int fallback)
 {
-    const auto text = setting_or_empty(all, name);
-    if (text.empty())
-        return fallback;
-    int out = 0;
-    const auto* const end = text.data() + text.size();
-    if (std::from_chars(text.data(), end, out).ptr != end || out < 1 || out > max_pool_size)
-        throw std::runtime_error(name + " must be a number from 1 to " + std::to_string(max_pool_size));
-    return out;
+    return count_setting(all, name, fallback, max_pool_size);
 }
 
 } // namespace
@@ -34,7 +26,7 @@ int database_connections_needed(
     int each = 0;
     for (const auto& one : daemons) {
         const int size = pool_size(all, pool_setting + "_" + daemon_setting_suffix(one.daemon), common);
-        each += size + one.extra_connections(size);
+        each += instance_count(all, one.daemon) * (size + one.extra_connections(size));
     }
     return instances * each + command_database_connections;
 }

@@ -1,5 +1,6 @@
 #include "domain/generated_settings.hpp"
 
+#include "domain/instances.hpp"
 #include "domain/shared_logins.hpp"
 
 #include "coursegate/base/encoding.hpp"
@@ -138,7 +139,9 @@ std::vector<std::string> generate_missing_settings(
             else if (name == "MEDIA_TOKEN")
                 add(name, generate_password);
             else if (name == "ADMIN_PORT")
-                add(own, [&] { return next_unassigned_port(all, name, first_admin_port); });
+                for (const auto& instance : instance_names(all, {daemon}))
+                    add(name + "_" + daemon_setting_suffix(instance),
+                        [&] { return next_unassigned_port(all, name, first_admin_port); });
             else if (name == "INTERNAL_PORT")
                 add(own, [&] { return next_unassigned_port(all, name, first_inner_port); });
         }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <charconv>
 #include <set>
 #include <stdexcept>
 #include <utility>
@@ -72,6 +73,18 @@ std::string setting_or_empty(const setting_values& all, const std::string& name)
 {
     const auto found = all.find(name);
     return found == all.end() ? std::string() : found->second;
+}
+
+int count_setting(const setting_values& all, const std::string& name, int fallback, int max)
+{
+    const auto text = setting_or_empty(all, name);
+    if (text.empty())
+        return fallback;
+    int out = 0;
+    const auto* const end = text.data() + text.size();
+    if (std::from_chars(text.data(), end, out).ptr != end || out < 1 || out > max)
+        throw std::runtime_error(name + " must be a number from 1 to " + std::to_string(max));
+    return out;
 }
 
 std::string daemon_setting_suffix(std::string_view daemon)

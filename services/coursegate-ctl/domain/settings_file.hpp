@@ -45,5 +45,7 @@ setting_values select_daemon_settings(
 void build_daemon_lists(setting_values& all, const std::vector<std::string>& daemons);
 
 std::string setting_or_empty(const setting_values& all, const std::string& name);
+// Throws std::runtime_error unless the setting is empty or a number from 1 to `max`.
+int count_setting(const setting_values& all, const std::string& name, int fallback, int max);
 
 } // namespace coursegate::ctl

@@ -36,3 +36,10 @@ TEST_CASE("pools never grow, and a daemon keeps its own size")
     CHECK_THROWS_WITH(database_connections_needed({{"DATABASE_CONNECTIONS", "2x"}}, core(), 1),
         "DATABASE_CONNECTIONS must be a number from 1 to 64");
 }
+
+TEST_CASE("each added instance needs its own pool")
+{
+    CHECK(largest_fitting_pool({{"INSTANCES_STEPIK_SYNC", "2"}}, core(), 1, 22) == 3);
+    CHECK_THROWS_WITH(database_connections_needed({{"INSTANCES_STEPIK_SYNC", "0"}}, core(), 1),
+        "INSTANCES_STEPIK_SYNC must be a number from 1 to 32");
+}
