@@ -11,6 +11,7 @@
 #include "commands/server_logins.hpp"
 #include "domain/container_settings.hpp"
 #include "storage/database_allowance.hpp"
+#include "storage/lost_secrets.hpp"
 
 #include "coursegate/db/pool.hpp"
 #include "coursegate/slices/enabled_modules.hpp"
@@ -111,6 +112,10 @@ int run_container_setup(runtime::environment&, const std::vector<std::string>& a
         throw std::runtime_error(fmt::format("nothing was changed:\n{}", fmt::join(errors, "\n")));
     require_valid_settings(all);
     require_working_logins(all);
+    {
+        db::session owner{owner_settings(all)};
+        require_matching_key(owner, all.at("SECRET_KEY"));
+    }
     require_room_for_redeploy(all);
     prepare_servers(all);
 

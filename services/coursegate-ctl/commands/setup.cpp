@@ -14,6 +14,7 @@
 #include "clients/json_api_client.hpp"
 #include "clients/settings_store.hpp"
 #include "clients/subprocess.hpp"
+#include "domain/domain_change.hpp"
 #include "domain/generated_settings.hpp"
 #include "domain/shared_logins.hpp"
 
@@ -298,6 +299,7 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
         throw std::runtime_error("this container sets itself up: see docs/operations/container-platforms.md");
     lock_settings_file();
     auto all = read_settings_file();
+    const auto old_url = all["APP_URL"];
     if (args.has("--site"))
         all["APP_URL"] = args.value("--site");
     for (const auto& [flag, name] :
@@ -336,7 +338,8 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
         ask_for_modules(all["MODULES"]);
     enable_configured_modules(all);
     complete_settings(all, args.has("--separate-logins"));
-    fmt::print("settings: {}\n", settings_path());
+    // The list comes first, because a repeated run no longer knows the old address.
+    fmt::print("{}settings: {}\n", domain_change_checklist(old_url, all), settings_path());
     apply_installation_settings(all);
     const bool runs =
         are_daemons_started() && restart_daemons(); // apply these settings before any account is created
