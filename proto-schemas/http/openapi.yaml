@@ -35,7 +35,7 @@ info:
       the limit and what to do.
     * **Dry run.** A write with `"dry_run": true` in its body changes nothing. It returns an error, or 200 and
       `{"dry_run": true, "changes": [{"action", "target", "before", "after"}]}` as the audit log would record it.
-      Operations that document the field return more detail. Redriving dead letters supports only its own preview.
+      Operations that document the field return more detail. A dry run of a redrive only checks the request.
     * **Pagination.** A list that accepts `limit` and `cursor` returns `next_cursor`, which is `null` on the last page.
       A stable list without them is complete, and states its size in `x-bound`. A beta list may gain pagination.
     * **Times** are ISO 8601 in UTC. **IDs** of courses, modules, lessons, steps and students are Stepik IDs. You can
@@ -5122,11 +5122,12 @@ paths:
                 from: {type: string, format: date-time}
                 to: {type: string, format: date-time}
                 discard: {type: boolean, description: Permanently delete the messages instead of requeuing them.}
+                dry_run: {type: boolean, description: Only check the request and the permission.}
                 reason: {$ref: '#/components/schemas/Reason'}
             example: {reason: the daemon understands them now}
       responses:
         '200':
-          description: The messages were deleted.
+          description: The messages were deleted, or none in a dry run.
           content:
             application/json:
               schema:

@@ -97,6 +97,13 @@ void save_settings_file(const std::string& text)
     write_atomically(settings_path(), text, 0600);
 }
 
+void require_writable_settings()
+{
+    const auto copy = settings_path() + ".trial";
+    write_atomically(copy, read_settings_text(), 0600);
+    std::filesystem::remove(copy);
+}
+
 void save_daemon_settings(const std::string& path, const setting_values& part)
 {
     write_atomically(std::filesystem::absolute(path), update_settings_text("", part), 0600);

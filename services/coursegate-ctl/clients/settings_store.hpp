@@ -21,6 +21,9 @@ void export_settings_to_env();
 // Takes a lock that lasts until this process ends. Throws runtime_error if another command has it.
 void lock_settings_file();
 
+// Throws runtime_error unless a copy of the file can be written beside it.
+void require_writable_settings();
+
 // Changes values in the file, and saves it as save_settings_file() does.
 void update_settings_file(const setting_values& changes);
 

@@ -1,7 +1,9 @@
 // backup, restore: runs the script beside this program, with the settings that we have read.
 #include "commands/command.hpp"
 
+#include "clients/settings_store.hpp"
 #include "clients/subprocess.hpp"
+#include "domain/container_settings.hpp"
 
 #include <fmt/format.h>
 
@@ -15,6 +17,13 @@ namespace {
 
 int exec_backup_script(std::vector<std::string> argv)
 {
+    // Only the first word is repeated, because the others may be secrets.
+    const auto command =
+        "coursegate-ctl backup" + (argv.empty() ? "" : " " + argv[0]) + (argv.size() > 1 ? " …" : "");
+    if (const auto advice = advice_for_deployment(environment_settings(), command); advice != command)
+        throw std::runtime_error(fmt::format(
+            "this container does not have the database's files. Fix: {} (docs/operations/backups.md)",
+            advice));
     argv.insert(argv.begin(), daemon_path("backup"));
     if (::access(argv.front().c_str(), F_OK) != 0)
         throw std::runtime_error(

@@ -67,11 +67,13 @@ int run_container_setup(runtime::environment& env, const std::vector<std::string
 int run_migrate(runtime::environment& env, const std::vector<std::string>& argv);
 int run_dump(runtime::environment& env, const std::vector<std::string>& argv);
 int run_load(runtime::environment& env, const std::vector<std::string>& argv);
+int run_scale(runtime::environment& env, const std::vector<std::string>& argv);
 int run_backup(runtime::environment& env, const std::vector<std::string>& argv);
 int run_restore(runtime::environment& env, const std::vector<std::string>& argv);
 int run_legacy_import(runtime::environment& env, const std::vector<std::string>& argv);
 int run_rotate_keys(runtime::environment& env, const std::vector<std::string>& argv);
 int run_rotate_logins(runtime::environment& env, const std::vector<std::string>& argv);
+int run_discard_secrets(runtime::environment& env, const std::vector<std::string>& argv);
 int run_keep_queues(runtime::environment& env, const std::vector<std::string>& argv);
 int run_definitions(runtime::environment& env, const std::vector<std::string>& argv);
 int run_ready(runtime::environment& env, const std::vector<std::string>& argv);

@@ -219,6 +219,11 @@ int run_dead_letters(runtime::environment& env, const std::vector<std::string>& 
         return list_queues(api, queue, which, args.has("--json"));
 
     if (!really) {
+        if (changes) { // a token that may list messages may not always change them
+            auto trial = which;
+            trial.update({{"reason", args.value("--reason", "dry run")}, {"dry_run", true}});
+            api.post(queue_api_path(queue), trial);
+        }
         const auto found = fetch_dead_letters(api, queue, which, limit);
         if (args.has("--json")) {
             fmt::print("{}\n", found.dump(2));

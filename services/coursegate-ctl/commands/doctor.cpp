@@ -14,6 +14,7 @@
 #include "domain/connection_budget.hpp"
 #include "domain/container_settings.hpp"
 #include "domain/generated_settings.hpp"
+#include "domain/instances.hpp"
 #include "domain/shared_logins.hpp"
 #include "storage/database_diagnostics.hpp"
 #include "storage/encryption_key_usage.hpp"
@@ -296,7 +297,7 @@ void check_daemon(diagnostics& x, const std::string& daemon, std::vector<std::st
 void check_daemons(diagnostics& x)
 {
     std::vector<std::string> waiting;
-    for (const auto& daemon : enabled_daemon_names())
+    for (const auto& daemon : instance_names(x.all, enabled_daemon_names()))
         check_daemon(x, daemon, waiting);
     if (!waiting.empty())
         x.add_finding(fmt::format("{} cannot work without the {}", fmt::join(waiting, ", "),
@@ -328,7 +329,8 @@ void check_operations(diagnostics& x, db::session& owner)
         if (const auto boxes = count_encrypted_secrets(owner, keys); boxes.undecryptable > 0)
             x.add_finding(
                 fmt::format("SECRET_KEY cannot decrypt {} secrets in the database", boxes.undecryptable),
-                "append the previous key (SECRET_KEY=current,old) and restart", "settingsmissing");
+                "append the previous key (SECRET_KEY=current,old) and restart; if it is lost, run coursegate-ctl discard-secrets",
+                "settingsmissing");
     const auto state = read_system_state(owner);
     x.has_read_faults = true;
     for (const auto& course : state.readiness)

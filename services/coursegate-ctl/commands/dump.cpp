@@ -1,5 +1,7 @@
 // dump and load: everything that Coursegate keeps as lines of JSON, for another machine or another version.
 #include "commands/command.hpp"
+#include "commands/migration_rights.hpp"
+#include "commands/module_queues.hpp"
 
 #include "clients/progress_line.hpp"
 #include "storage/dump.hpp"
@@ -60,10 +62,11 @@ int run_load(runtime::environment& env, const std::vector<std::string>& argv)
     const auto& path = args.positional()[0];
     const auto owner = read_owner_settings(env);
     const auto key = env.secret("SECRET_KEY", "key that decrypts the secrets in the dump");
-    runtime::read_broker_settings(
-        env, "coursegate-ctl"); // for `migrate`: report missing settings before anything happens
+    const auto broker = runtime::read_broker_settings(env, "coursegate-ctl");
     runtime::read_modules(env);
     env.throw_if_errors();
+    require_migration_rights(env); // `migrate` follows, and must not fail after the data is replaced
+    require_no_leftover_work(broker);
     load_options order;
     order.replaces = args.has("--replace");
     order.is_dry_run = args.has("--dry-run");

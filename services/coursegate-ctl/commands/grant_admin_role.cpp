@@ -20,6 +20,12 @@ std::string create_sign_in_link(json_api& gateway, const std::string& url, const
     return made["url"].is_null() ? url + made["path"].get<std::string>() : made["url"].get<std::string>();
 }
 
+void assign_admin_role(json_api& gateway, const std::string& id, bool is_dry)
+{
+    gateway.put("/v1/users/" + id + "/roles",
+        {{"role", "admin"}, {"reason", "coursegate-ctl admin"}, {"dry_run", is_dry}});
+}
+
 } // namespace
 
 // Three calls, each safe to repeat. If the second call fails, the person is a user without the role; running
@@ -39,10 +45,16 @@ int run_admin(runtime::environment& env, const std::vector<std::string>& argv)
     const auto& users = known["users"];
     const bool is_new = users.empty(), is_dry = args.has("--dry-run");
     nlohmann::json out{{"email", email}, {"is_new", is_new}, {"dry_run", is_dry}};
-    if (!is_dry) {
+    if (is_dry && is_new) {
+        gateway.post("/v1/users", {{"email", email}, {"dry_run", true}});
+        // The account does not exist yet, so another one shows whether this token may assign roles.
+        if (const auto others = gateway.get("/v1/users?limit=1")["users"]; !others.empty())
+            assign_admin_role(gateway, others[0]["id"].get<std::string>(), true);
+    }
+    else {
         const auto& user = is_new ? gateway.post("/v1/users", {{"email", email}}) : users[0];
         const auto id = user["id"].get<std::string>();
-        gateway.put("/v1/users/" + id + "/roles", {{"role", "admin"}, {"reason", "coursegate-ctl admin"}});
+        assign_admin_role(gateway, id, is_dry);
         if (is_new)
             out["url"] = create_sign_in_link(gateway, url, id);
     }

@@ -7,6 +7,7 @@
 #include "commands/migrate.hpp"
 
 #include "commands/command.hpp"
+#include "commands/migration_rights.hpp"
 #include "commands/module_queues.hpp"
 #include "commands/server_logins.hpp"
 
@@ -145,8 +146,10 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& argv)
             print_newer_version(plan);
         return 0;
     }
-    if (args.has("--dry-run"))
+    if (args.has("--dry-run")) {
+        require_migration_rights(env);
         return print_migration_plan(plan, broker, args.has("--json"));
+    }
     const auto removed = slices::remove_disabled_modules(session);
 
     const auto topology = slices::full_topology();

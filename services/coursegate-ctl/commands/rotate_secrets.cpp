@@ -5,6 +5,7 @@
 // encrypted, and the old key is removed. After an interruption it is safe to run the command again: the settings file
 // records the progress.
 #include "commands/command.hpp"
+#include "commands/migration_rights.hpp"
 #include "commands/provisioning.hpp"
 
 #include "clients/progress_line.hpp"
@@ -15,6 +16,7 @@
 #include "domain/shared_logins.hpp"
 #include "storage/database_allowance.hpp"
 #include "storage/encryption_key_usage.hpp"
+#include "storage/lost_secrets.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/db/pool.hpp"
@@ -44,7 +46,50 @@ setting_values require_file_setting(const char* secret)
         throw std::runtime_error(
             fmt::format("{} is not set in {}; see docs/operations/rotating-secrets.md for manual rotation",
                 secret, settings_path()));
+    require_writable_settings();
     return all;
+}
+
+// `name` is DATABASE_URL or AMQP_URL.
+void require_daemon_logins(const setting_values& all, const std::string& name)
+{
+    for (const auto& daemon : enabled_daemon_names()) {
+        const auto own = name + "_" + daemon_setting_suffix(daemon);
+        if (!all.contains(own))
+            continue;
+        const auto error = name == "AMQP_URL" ? broker_login_error(all, own, daemon)
+                                              : database_login_error({{name, all.at(own)}}, daemon);
+        if (!error.empty())
+            throw std::runtime_error(own + ": " + error);
+    }
+}
+
+// The daemons re-encrypt the secrets, so they must come back after each restart.
+void require_restartable_daemons(const setting_values& all)
+{
+    if (has_systemd_units() && !are_daemons_started())
+        throw std::runtime_error("the daemons are stopped; run systemctl start coursegate.target first");
+    if (!all.contains("MIGRATE_DATABASE_URL"))
+        return; // their other settings are kept elsewhere
+    enable_configured_modules(all);
+    require_valid_settings(all);
+    require_daemon_logins(all, "DATABASE_URL");
+    require_daemon_logins(all, "AMQP_URL");
+}
+
+// A later rejection would leave the servers with passwords that nobody has.
+void require_rotatable_logins(const setting_values& all, bool makes_roles, bool makes_broker_users)
+{
+    require_migratable(all);
+    require_valid_settings(all);
+    auto env = environment_of(all);
+    require_migration_rights(env);
+    if (!makes_roles)
+        require_daemon_logins(all, "DATABASE_URL");
+    if (!makes_broker_users)
+        require_daemon_logins(all, "AMQP_URL");
+    else if (const auto done = run_program({"rabbitmqctl", "-q", "await_startup"}); done.code != 0)
+        throw std::runtime_error("rabbitmqctl cannot manage the broker: " + done.output);
 }
 
 void wait_for_reencryption(db::session& owner, const std::string& list)
@@ -68,12 +113,13 @@ void wait_for_reencryption(db::session& owner, const std::string& list)
 }
 
 // Re-encrypted secrets reach the WAL archive within a minute, but the settings are saved only with a backup.
-void back_up_new_key()
+void back_up_new_key(bool is_dry_run)
 {
     const auto script = daemon_path("backup");
     if (::access(script.c_str(), F_OK) != 0)
         return;
-    const auto done = run_program({script, "--if-configured"}, {}, std::chrono::hours(12));
+    const auto done = run_program(
+        {script, is_dry_run ? "--check-if-configured" : "--if-configured"}, {}, std::chrono::hours(12));
     if (done.code != 0)
         throw std::runtime_error(fmt::format(
             "{}the new key could not be backed up, so it is not in use yet; repair the backups, then run this command again",
@@ -128,7 +174,11 @@ int run_rotate_keys(runtime::environment& env, const std::vector<std::string>& a
     const auto settings = require_file_setting("SECRET_KEY");
     auto list = settings.at("SECRET_KEY");
     auto fresh = settings.contains(new_key_setting) ? settings.at(new_key_setting) : std::string();
+    require_matching_key(session, list);
+    require_database_rights(owner, {}, {});
+    require_restartable_daemons(settings);
     if (args.has("--dry-run")) {
+        back_up_new_key(true);
         const auto all = count_encrypted_secrets(session, list).all;
         if (args.has("--json"))
             fmt::print("{}\n", nlohmann::json{{"dry_run", true}, {"secrets", all}}.dump());
@@ -151,7 +201,7 @@ int run_rotate_keys(runtime::environment& env, const std::vector<std::string>& a
         restart_daemons();
     }
     if (!list.starts_with(fresh)) {
-        back_up_new_key();
+        back_up_new_key(false);
         auto others = "," + list + ","; // a restore may have added another key meanwhile
         others.erase(others.find("," + fresh + ","), fresh.size() + 1);
         list = fresh + others.substr(0, others.size() - 1);
@@ -185,6 +235,7 @@ int run_rotate_logins(runtime::environment& env, const std::vector<std::string>&
         !is_login_shared(all, database_logins) && read_allowance(owner_settings(all)).can_create_roles;
     if (!makes_roles)
         fmt::print(stderr, "the database logins are managed elsewhere, so their passwords are unchanged\n");
+    require_rotatable_logins(all, makes_roles, makes_broker_users);
     const auto token = generate_password();
     for (const auto& [name, value] : all) {
         if (value.empty() || name.ends_with("_FILE"))
@@ -213,7 +264,6 @@ int run_rotate_logins(runtime::environment& env, const std::vector<std::string>&
                 fmt::join(names.get<std::vector<std::string>>(), "\n"));
         return 0;
     }
-    require_migratable(all); // a later rejection would leave the broker with passwords that nobody has
     for (const auto& [name, value] : fresh)
         all[name] = value;
     {

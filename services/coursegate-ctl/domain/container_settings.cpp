@@ -18,6 +18,33 @@ bool is_given(setting_values& all, const std::string& name)
     return !all[name].empty() || !all[name + "_FILE"].empty();
 }
 
+// The commands for Compose run in deploy/production.
+std::string tool_advice_for_compose(const std::string& advice)
+{
+    if (advice.starts_with("coursegate-ctl setup"))
+        return "correct .env, then run docker compose up -d; after a change of broker logins, also docker compose restart rabbitmq";
+    const std::pair<std::string, std::string> prefixes[] = {{"coursegate-ctl backup", "./backup"},
+        {"coursegate-ctl restore", "./backup restore"}, {"coursegate-ctl scale", "./scale"},
+        {"coursegate-ctl ", "docker compose run --rm ctl "},
+        {"rabbitmq", "docker compose exec rabbitmq rabbitmq"},
+        {"runuser -u postgres -- psql", "docker compose exec postgres psql -U coursegate"}};
+    for (const auto& [package, compose] : prefixes)
+        if (advice.starts_with(package))
+            return compose + advice.substr(package.size());
+    return advice;
+}
+
+std::string tool_advice_for_platform(const std::string& advice)
+{
+    if (advice.starts_with("coursegate-ctl backup") || advice.starts_with("coursegate-ctl restore"))
+        return "use the backups of your database provider, and keep a copy of SECRET_KEY";
+    if (advice.starts_with("coursegate-ctl scale"))
+        return "change the number of containers on your platform";
+    if (advice.starts_with("coursegate-ctl setup"))
+        return "correct the environment variables, and redeploy";
+    return advice;
+}
+
 } // namespace
 
 setting_values derive_container_settings(
@@ -99,8 +126,11 @@ std::string advice_for_deployment(setting_values all, const std::string& advice)
     const bool is_single = is_given(all, "TOKEN_SECRET");
     const bool is_image =
         is_single || is_given(all, "ADMIN_PORT"); // On a host, each daemon has its own port.
-    if (!is_image || (program != "systemctl" && program != "journalctl"))
+    if (!is_image)
         return advice;
+    if (program != "systemctl" && program != "journalctl")
+        return is_single || is_given(all, "KUBERNETES_SERVICE_HOST") ? tool_advice_for_platform(advice)
+                                                                     : tool_advice_for_compose(advice);
 
     // The servers and the proxy may be a provider's, so no command is right for all.
     if (unit == "postgresql")

@@ -2,6 +2,8 @@
 
 #include "coursegate/db/rows.hpp"
 
+#include <stdexcept>
+
 namespace coursegate::ctl {
 
 BOOST_DESCRIBE_STRUCT(
@@ -20,12 +22,39 @@ constexpr db::statement select_allowance{"ctl.allowance", R"(
         from pg_database where datname = current_database()) d
     where rolname = session_user)"};
 
+// $1 lists our schemas, and $2 the daemons' roles.
+constexpr db::statement select_missing_right{"ctl.missing_right", R"(
+    select 'the database is read-only' as problem where current_setting('transaction_read_only')::boolean
+    union all select format('%s may not create schemas in this database', current_user)
+      where not has_database_privilege(current_database(), 'create')
+    union all select format('%s does not own %s.%s', current_user, nspname, relname)
+      from pg_class join pg_namespace n on n.oid = relnamespace
+      where nspname = any ($1::text[]) and relkind in ('r', 'v') and not pg_has_role(relowner, 'usage')
+    union all select format('%s does not own the schema %s', current_user, nspname) from pg_namespace
+      where nspname = any ($1::text[]) and not pg_has_role(nspowner, 'usage')
+    union all select format('%s may not create the role %s', current_user, name) from unnest($2::text[]) name, pg_roles
+      where rolname = current_user and not (rolsuper or rolcreaterole) and name not in (select rolname from pg_roles)
+    union all select format('role %s has too many privileges for a daemon', rolname) from pg_roles
+      where rolname = any ($2::text[]) and (rolsuper
+        or rolname <> current_user and (rolcreaterole or rolcreatedb or rolreplication or rolbypassrls))
+    limit 1)"};
+
 } // namespace
 
 database_allowance read_allowance(const db::settings& owner)
 {
     return db::session{owner}.transact(
         [](db::transaction& tx) { return db::read<database_allowance>(tx.exec(select_allowance)[0]); });
+}
+
+void require_database_rights(
+    const db::settings& owner, const std::vector<std::string>& schemas, const std::vector<std::string>& roles)
+{
+    db::session{owner}.transact([&](db::transaction& tx) {
+        if (const auto problem =
+                db::get_first<std::string>(tx.exec(select_missing_right, schemas, roles), "problem"))
+            throw std::runtime_error("database: " + *problem);
+    });
 }
 
 } // namespace coursegate::ctl

@@ -20,4 +20,8 @@ struct database_allowance
 // Opens a session of its own. Throws db::unavailable.
 database_allowance read_allowance(const db::settings& owner);
 
+// Throws std::runtime_error unless the database is writable, and the owner may set up these schemas and roles.
+void require_database_rights(const db::settings& owner, const std::vector<std::string>& schemas,
+    const std::vector<std::string>& roles);
+
 } // namespace coursegate::ctl

@@ -234,8 +234,10 @@ try {
             tx.exec_script(fmt::format("drop schema {} cascade", schema));
         db::migrate(tx, migrations);
         const auto rows = fill_tables(tx, file, order.on_progress);
-        if (order.is_dry_run)
+        if (order.is_dry_run) {
+            db::migrate(tx, slices::migrations()); // the rows of an earlier version must survive this, too
             throw dry_run_rollback{rows};
+        }
         return rows;
     });
 }

@@ -96,4 +96,10 @@ TEST_CASE("advice fits the deployment")
              "systemctl restart coursegate.target", "journalctl -u caddy -n 50"})
         CHECK(advice_for_deployment(single, advice).find("ctl") == std::string::npos);
     CHECK(advice_for_deployment(single, "coursegate-ctl migrate") == "coursegate-ctl migrate");
+    CHECK(advice_for_deployment(compose, "coursegate-ctl migrate") == "docker compose run --rm ctl migrate");
+
+    const std::string backup = "coursegate-ctl backup setup /mnt/backups";
+    CHECK(advice_for_deployment(compose, backup) == "./backup setup /mnt/backups");
+    for (const auto& platform : {single, kubernetes})
+        CHECK(advice_for_deployment(platform, backup).find("database provider") != std::string::npos);
 }

@@ -133,11 +133,14 @@ async::task<http::response> redrive_route(gateway& g, api_call& c)
     auto which =
         read_dead_letter_filter(&body_reader::optional_text, body, body.optional_integer("course"), student);
     const bool forgets = body.optional_flag("discard").value_or(false);
+    const bool is_dry = body.optional_flag("dry_run").value_or(false);
     c.by.why = body.reason();
     body.reject_unread_fields();
     if (student)
         which.people = co_await require_matching_people(g, c, *student);
     const auto found = co_await search_dead_letters(g, queue, which);
+    if (is_dry)
+        co_return http::response::json(200, {{"discarded", 0}, {"has_more", found.more}});
     if (forgets) {
         co_await discard_dead_letters(g, c.by, queue, which, found);
         co_return http::response::json(200, {{"discarded", found.messages.size()}, {"has_more", found.more}});
