@@ -5,7 +5,7 @@
 #   REPLICATION_PASSWORD=…        two more secrets: openssl rand -hex 24
 #   BROKER_COOKIE=…
 #
-#   docker compose up -d --scale stepik-sync=3 --scale boomstream-grant=2
+#   docker compose up -d && ./scale stepik-sync 3 && ./scale boomstream-grant 2
 #
 # After an update restart the brokers one by one, each when the one before it serves again: `docker compose restart rabbitmq-1`, then `rabbitmq-2`,
 # then `rabbitmq-3`. (`rabbitmq` is HAProxy here.)
@@ -16,7 +16,7 @@
 #   docker compose up -d {etcd,postgres,rabbitmq}-{1,2,3} postgres rabbitmq
 #   docker compose run --rm -T ctl load /dev/stdin <coursegate.jsonl
 #
-# backup.yaml supports a single machine only. Replicas copy mistakes too, so take a nightly dump here.
+# ./backup supports a single machine only. Replicas copy mistakes too, so take a nightly dump here.
 #
 # On one machine, this survives the failure of any server. To survive a machine failure, run each numbered set of
 # servers, and a set of daemons, on its own machine in one network (`docker swarm`, or their names in extra_hosts).

@@ -1,7 +1,7 @@
 # Prometheus, Alertmanager and Grafana beside deploy/production/compose.yaml, in whose folder you run:
 #
 #   cp ../monitoring/alertmanager.yml .     then set the receivers in it
-#   docker compose up -d                    first add this file to the end of COMPOSE_FILE in .env: COMPOSE_FILE=compose.yaml:../monitoring/compose.yaml
+#   docker compose up -d                    first add this file to the end of COMPOSE_FILE in .env (docs/operations/alerting.md)
 #
 # .env needs a GRAFANA_PASSWORD for its user admin, too. All three listen on this machine only: ssh -L
 # 3000:127.0.0.1:3000 tunnels to Grafana.

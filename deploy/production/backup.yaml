@@ -1,34 +1,49 @@
-# Backups by pgBackRest, beside compose.yaml. In .env: COMPOSE_FILE=compose.yaml:backup.yaml. Then
-#
-#   docker compose up -d --build postgres
-#   docker compose exec postgres backup setup /backups      # asks for `docker compose restart postgres` once; then run it again
-#   docker compose exec -T postgres backup nightly          # each night, by the machine's cron
-#
-# Point-in-time restore, by the container's clock (UTC). The first line says what is lost, and changes nothing. The
-# second saves the cancellations of subscriptions once nobody can add one, and the fifth repeats them. The fourth prints
-# the .env of that time, if yours has changed since: if its SECRET_KEY differs, append it (SECRET_KEY=current,old) before
-# the last line. If PostgreSQL does not start, begin with the third line.
-#   docker compose exec postgres backup restore --to 14:05
-#   docker compose stop && docker compose up -d --wait postgres && docker compose exec postgres backup restore --to 14:05
-#   docker compose stop && docker compose run --rm postgres backup restore --to 14:05 --yes
-#   docker compose run --rm postgres cat /etc/pgbackrest/settings.restored
-#   docker compose up -d --wait postgres && docker compose exec postgres backup cancellations
-#   docker compose up -d
+# Adds pgBackRest to compose.yaml. `./backup setup` enables this file: see docs/operations/backups.md.
+# It must also be valid alone, because a new server has no .env until that is read from a backup.
 services:
   postgres:
-    image: coursegate-postgres
+    image: &image coursegate-postgres:18.6
+    pull_policy: never
     build:
       context: ../package
       dockerfile_inline: |
         FROM postgres:18.6
-        RUN apt-get update && apt-get install -y --no-install-recommends pgbackrest && rm -rf /var/lib/apt/lists/*
-        COPY --chmod=755 backup /usr/local/bin/backup
-    environment: {PGUSER: coursegate, BACKUP_SCRATCH: /backups, BACKUP_SERVER_HOST: postgres, COURSEGATE_SETTINGS: /production/.env}
+        RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates pgbackrest && rm -rf /var/lib/apt/lists/*
+    environment: &environment
+      PGUSER: coursegate
+      BACKUP_SERVER_HOST: postgres
+      BACKUP_STEP_SECONDS: ${BACKUP_STEP_SECONDS-}
+      COURSEGATE_SETTINGS: /production/.env
     volumes:
-      - backups:/backups
-      - backup-settings:/etc/pgbackrest
-      - .:/production:ro # mount the folder: a mounted file would go stale when replaced
+      - postgres:/var/lib/postgresql/data
+      - postgres-socket:/var/run/postgresql
+      - ./backups/config:/etc/pgbackrest
+      - ${BACKUP_FOLDER:-./backups/unused}:${BACKUP_FOLDER:-/unused}
+      # These are folders, because a mounted file would go stale when it is replaced.
+      - .:/production:ro
+      - ../package:/scripts:ro
+
+  # backs up each night, and after each change of .env
+  backup:
+    image: *image
+    pull_policy: never
+    command: ["/scripts/backup", "schedule"]
+    environment: *environment
+    volumes_from: [postgres]
+    init: true
+    stop_signal: SIGTERM
+    restart: unless-stopped
+    read_only: true
+    tmpfs: [/tmp]
+    cap_drop: [ALL]
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, SETGID, SETUID]
+    security_opt: ["no-new-privileges:true"]
+    cpu_shares: 256 # the site has priority
+    mem_limit: ${SERVER_MEMORY:-2g}
+    pids_limit: 1024
+    ulimits: {core: 0}
+    logging: {driver: local}
 
 volumes:
-  backups:
-  backup-settings:
+  postgres:
+  postgres-socket:

@@ -1,5 +1,5 @@
-# Coursegate in production, on one machine with Docker. "For a real course" in README.md has the commands that install it.
-# The module stage also needs an image with nginx and ffmpeg:
+# Coursegate in production, on one machine with Docker. docs/operations/installation.md has the commands that install it.
+# The module stage also needs an image with nginx and ffmpeg. Load that of the release, or build it in a clone:
 #
 #   docker build -t coursegate-media --target media -f ../docker/Dockerfile ../..
 #
@@ -14,11 +14,7 @@
 #   docker compose run --rm ctl migrate && docker compose up -d     if migrate refuses, the site keeps running
 #   docker compose rm -sf NAME                                      for each module that you removed; with stage also origin and edge
 #
-# To upgrade, take this folder's files from the new version and set its images in .env. Then run
-#
-#   docker compose run --rm ctl upgrade --check
-#   docker compose up -d && docker compose restart rabbitmq     RabbitMQ reads only at its start which events each daemon may send
-#
+# docs/operations/upgrading.md has the commands for an upgrade and a rollback.
 # If Compose says that a variable is missing, a new daemon needs logins. ./write-env adds them, and keeps the rest.
 #
 # A change of .env takes effect with `docker compose up -d`; `restart` keeps the old values. Settings that
@@ -116,6 +112,7 @@ x-logins: &logins
   DATABASE_URL_WEBHOOK_SENDER: "${DATABASE_URL_WEBHOOK_SENDER:?.env}"
   AMQP_URL_WEBHOOK_SENDER: "${AMQP_URL_WEBHOOK_SENDER:?.env}"
   AMQP_PREFIX: "${AMQP_PREFIX-}"
+  AMQP_CA_FILE: "${AMQP_CA_FILE-}"
   MODULES: "${MODULES-}"
 
 services:
@@ -141,6 +138,7 @@ services:
       BOOMSTREAM_DEADLINE_SECONDS: "${BOOMSTREAM_DEADLINE_SECONDS-}"
       BOOMSTREAM_AUDIT_MAX_REPAIRS: "${BOOMSTREAM_AUDIT_MAX_REPAIRS-}"
       BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS: "${BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS-}"
+    deploy: {replicas: "${INSTANCES_BOOMSTREAM_GRANT:-1}"}
 
   stepik-sync:
     <<: *daemon
@@ -163,6 +161,7 @@ services:
       STEPIK_REQUESTS_PER_SECOND: "${STEPIK_REQUESTS_PER_SECOND-}"
       STEPIK_CONCURRENCY: "${STEPIK_CONCURRENCY-}"
       STEPIK_SWEEP_SECONDS: "${STEPIK_SWEEP_SECONDS-}"
+    deploy: {replicas: "${INSTANCES_STEPIK_SYNC:-1}"}
 
   telegram-bot:
     <<: *daemon
@@ -508,14 +507,14 @@ services:
     <<: *server
     image: postgres:18.6
     read_only: true
-    tmpfs: [/tmp, /var/run/postgresql]
+    tmpfs: [/tmp]
     environment:
       LANG: C.UTF-8 # the encoding and locale of a new database, as with the Debian package
       POSTGRES_USER: coursegate
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?.env}
       POSTGRES_DB: coursegate
       PGDATA: /var/lib/postgresql/data # the volume; from version 18 on, the image's default is outside it
-    volumes: ["postgres:/var/lib/postgresql/data"]
+    volumes: ["postgres:/var/lib/postgresql/data", "postgres-socket:/var/run/postgresql"] # ./backup uses the socket
     healthcheck:
       <<: *seldom
       test: ["CMD", "bash", "-c", *after_a_rest, "check", "pg_isready -h 127.0.0.1 -U coursegate -d coursegate"]
@@ -564,6 +563,7 @@ services:
     environment:
       AMQP_URL: ${AMQP_URL:?.env}
       AMQP_PREFIX: ${AMQP_PREFIX-}
+      AMQP_CA_FILE: ${AMQP_CA_FILE-}
       MODULES: ${MODULES-}
     command: ["coursegate-ctl", "keep-queues"]
     healthcheck: {disable: true}
@@ -582,9 +582,10 @@ services:
       <<: *seldom
       test: ["CMD", "bash", "-c", *after_a_rest, "check", "curl -fsS -m 10 --noproxy 127.0.0.1 http://127.0.0.1:8104/ready"]
 
-  # authorizes and serves viewers: --scale edge=3
+  # authorizes and serves viewers
   edge:
     <<: *media
+    deploy: {replicas: "${INSTANCES_EDGE:-1}"}
     profiles: [stage, all]
     command: ["edge"]
     environment:
@@ -612,6 +613,12 @@ services:
       GATEWAY_TOKEN: ${ADMIN_API_TOKEN:?.env}
       SECRET_KEY: ${SECRET_KEY:?.env}
       # doctor checks these, too
+      DATABASE_CONNECTIONS: ${DATABASE_CONNECTIONS-}
+      INSTANCES_STEPIK_SYNC: ${INSTANCES_STEPIK_SYNC-}
+      INSTANCES_BOOMSTREAM_GRANT: ${INSTANCES_BOOMSTREAM_GRANT-}
+      OUTBOUND_PROXY_URL: ${OUTBOUND_PROXY_URL-}
+      OUTBOUND_PROXY_BYPASS: ${OUTBOUND_PROXY_BYPASS-}
+      TELEGRAM_PROXY_URL: ${TELEGRAM_PROXY_URL-}
       APP_URL: ${APP_URL:?.env}
       TELEGRAM_API_URL: ${TELEGRAM_API_URL-}
       TELEGRAM_BOT_TOKEN: ${TELEGRAM_BOT_TOKEN-}
@@ -633,6 +640,7 @@ services:
 
 volumes:
   postgres:
+  postgres-socket:
   rabbitmq:
   broker-config:
   caddy:

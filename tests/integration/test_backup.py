@@ -45,6 +45,14 @@ insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, ti
 insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal)
   select show_id, show_id, show_id, show_id, 1 from tickets.shows;
 """
+# Completes those rows, with keys as discard-secrets leaves them.
+DISCARDED_KEYS = """
+delete from access.grants;
+insert into tickets.keys (number, public_key, private_key_ciphertext) values (1, 'public', '');
+insert into rewards.keys (number, public_pem, private_key_ciphertext) values (1, 'public', '');
+insert into rewards.certificate_versions (certificate_id, version, document, credential_id, key_number, jws)
+  select certificate_id, 1, '{}', gen_random_uuid(), 1, 'signed' from rewards.certificates;
+"""
 SUBSCRIPTION = """
 set local session_replication_role = replica; -- without its order and its payment
 insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at)
@@ -97,6 +105,14 @@ def assert_verification_finds_inconsistent_rows():
         "select kind, problem = '', succeeded_at is not null from accounts.backups where kind <> 'archive' order by kind"
     )
     assert states.split() == ["backup|t|t", "proof|f|t"]
+
+
+def test_verification_accepts_discarded_private_keys(installation):
+    sql(INCONSISTENT_ROWS + DISCARDED_KEYS)
+    assert "certificates: 0 0 0 1" in run(BACKUP, "verify")
+    sql("update tickets.keys set public_key = ''; update rewards.keys set public_pem = ''")
+    errors = attempt(BACKUP, "verify").stderr
+    assert "tickets lack their signing key" in errors and "UNSIGNED lacks" in errors
 
 
 def test_restore_repeats_the_cancellation_of_a_subscription(installation):
@@ -293,9 +309,11 @@ def test_a_new_key_is_backed_up_before_it_encrypts(installation, monkeypatch):
     monkeypatch.setenv("MIGRATE_DATABASE_URL", f"postgresql:///coursegate?host={installation.folder}&user=owner")
     installation.settings.write_text(f"SECRET_KEY={'A' * 43}=\n")
     run(ctl, "rotate-keys")
+    run(ctl, "rotate-keys", "--dry-run")
     with_both_keys = installation.settings.read_text()
     installation.repository.chmod(0)
-    assert "could not be backed up" in attempt(ctl, "rotate-keys").stderr
+    for options in ["--dry-run"], []:
+        assert "could not be backed up" in attempt(ctl, "rotate-keys", *options).stderr
     assert installation.settings.read_text() == with_both_keys
     installation.repository.chmod(0o750)
     run(ctl, "rotate-keys")

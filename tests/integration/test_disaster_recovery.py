@@ -1,15 +1,12 @@
 """An operator rotates logins and keys, backs up to S3, and restores to a point in time. Then the machine is lost,
 and another one takes over with nothing but the package and a copy of one file. Videos unlock after each step."""
-import ipaddress
 import re
-import subprocess
-import types
 
 import pytest
 
 from support.debian_machines import debian_machines
-from support.external_commands import make_certificate, require_docker, run
-from support.world import free_port
+from support.external_commands import run
+from support.s3_server import s3_server
 
 pytestmark = [pytest.mark.long("packages"), pytest.mark.optimised, pytest.mark.timeout(30 * 60)]
 
@@ -18,21 +15,8 @@ BACKUP_CONFIG = "/etc/pgbackrest/coursegate.conf"
 
 @pytest.fixture
 def s3(tmp_path):
-    """An S3 server that containers can reach."""
-    require_docker()
-    # An engine that has just been installed reports no gateway, so we take the subnet's first address.
-    subnet = run("docker", "network", "inspect", "-f", "{{(index .IPAM.Config 0).Subnet}}", "bridge")
-    address = str(ipaddress.ip_network(subnet)[1])
-    port = free_port()
-    make_certificate("s3.test", tmp_path / "key.pem", tmp_path / "s3.pem")
-    run("npm", "install", "--prefix", tmp_path / "npm", "--no-audit", "--no-fund", "s3rver@3.7.1")
-    command = (
-        f"npm/node_modules/.bin/s3rver --directory s3 --address {address} --port {port} --key key.pem --cert s3.pem"
-        " --no-vhost-buckets --configure-bucket backups --silent"
-    )
-    with subprocess.Popen(command.split(), cwd=tmp_path) as server:
-        yield types.SimpleNamespace(address=address, port=port, certificate=tmp_path / "s3.pem")
-        server.kill()
+    with s3_server(tmp_path) as server:
+        yield server
 
 
 def new_machine(boot, name, s3):

@@ -33,6 +33,7 @@ APP_URL=https://localhost
 COURSEGATE_IMAGE=coursegate:local
 COURSEGATE_IMAGE_MEDIA=coursegate-media:local
 RTMP_PORT={free_port()}
+INSTANCES_EDGE=2
 RECORDING_MIN_FREE_PERCENT=0
 HTTP_PORT={free_port()}
 HTTPS_PORT={free_port()}
@@ -134,17 +135,18 @@ def assert_least_privilege(site):
 
 
 def start_and_check(site):
-    site.compose("up", "-d", "--scale", "edge=2")
+    site.compose("up", "-d")
     assert_site_responds(site)
     assert_videos_open(site)
     assert "https://localhost/login/link" in site.ctl("admin", "--email", "olga@example.org")
+    assert len(site.compose("ps", "-q", "edge").split()) == 2
     assert_stream_works(site)
     assert_least_privilege(site)
     assert_proxy_logs_no_secret(site)
 
     site.compose("rm", "-sf", "caddy")
     site.use_nginx()
-    site.compose("up", "-d", "--scale", "edge=2")
+    site.compose("up", "-d")
     assert_site_responds(site)
     assert_stream_works(site)
 
