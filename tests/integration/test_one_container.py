@@ -1,8 +1,10 @@
 """The one-container image in Docker, against a managed database and broker. Render itself is not involved."""
 import base64
 import concurrent.futures
+import re
 import socket
 
+import pika
 import pytest
 
 from support.external_commands import attempt, require_docker, run
@@ -109,6 +111,24 @@ def test_an_enabled_module_runs_behind_the_gateway(platform):
     platform.servers.limit_database(40)
     platform.deploy(MODULES="billing")
     eventually(60, "billing responds", lambda: call(platform.gateway_url, "GET", "/v1/sellers", token=TOKEN)[0] == 200)
+
+
+def test_an_idle_core_publishes_as_many_messages_as_the_guide_says(platform):
+    guide = (ROOT / "docs/operations/container-platforms.md").read_text()
+    documented = int(re.search(r"publishes\s+about\s+(\d+)\s+million", guide)[1])
+    seconds = 120  # a multiple of both probe intervals
+    platform.deploy(STEPIK_SWEEP_SECONDS=0, AMQP_PREFIX="idle")
+    platform.connect_course()
+    with pika.BlockingConnection(pika.URLParameters(platform.servers.amqp_url)) as connection:
+        connection.sleep(20)  # the events of the new course are not counted
+        channel = connection.channel()
+        channel.queue_declare("copies", exclusive=True)
+        channel.queue_bind("copies", "idle.events", "#")
+        connection.sleep(seconds)
+        count = channel.queue_declare("copies", passive=True).method.message_count
+    millions = count / seconds * 30 * 86400 / 1e6
+    print(f"{millions:.1f} million messages a month, on {platform.servers.broker_connections()} connections")
+    assert millions == pytest.approx(documented, rel=0.2)
 
 
 def test_the_costliest_images_fit_into_the_container(platform):

@@ -3,7 +3,6 @@
 They run in a terminal, where Enter answers every question. Only the domain is replaced, and the settings point to the
 sandbox. Nothing is compiled if COURSEGATE_PACKAGES names ready packages.
 """
-import os
 import re
 import shlex
 import subprocess
@@ -15,16 +14,15 @@ import pytest
 from support.debian_machines import bare_machines
 from support.external_commands import attempt, require_compose, require_docker, run
 from support.free_courses import SIGN_IN
+from support.installations import DOMAIN, PRESS_ENTER, compose_project, in_terminal, wait_for_page
 from support.node import run_node
 from support.packages import add_to_build_context, debian_release, ready_packages
 from support.programs import program
-from support.world import COURSE, call, eventually, free_port
+from support.world import COURSE, call, free_port
 
 pytestmark = [pytest.mark.long("readme"), pytest.mark.optimised]
 
-DOMAIN = "learn.localhost"  # Caddy asks no public authority for its certificate
 PLAYER_HOST = "player.localhost"  # an HTTPS page may embed it without HTTPS
-PRESS_ENTER = "while echo; do sleep 1; done"  # a program may discard what was typed before its question
 COMMAND_SECONDS = 60 * 60
 
 
@@ -43,10 +41,6 @@ def sandbox():
             process.kill()
 
 
-def wait_for_page(url, *options):
-    eventually(120, url, lambda: attempt("curl", "-kfs", "--max-time", 30, *options, url).returncode == 0, every=0.5)
-
-
 def sandbox_settings(sandbox):
     player = f"http://{PLAYER_HOST}:{urllib.parse.urlsplit(sandbox).port}"
     return {"STEPIK_URL": sandbox, "BOOMSTREAM_URL": sandbox, "BOOMSTREAM_PLAY_URL": player, **SIGN_IN}
@@ -57,11 +51,6 @@ def readme_commands(clone, introduction):
     section = (clone / "README.md").read_text().split("\n## For a real course\n")[1].split("\n## ")[0]
     block = re.search(rf"{introduction}.*?^```sh\n(.*?)^```", section, re.MULTILINE | re.DOTALL)[1]
     return block.replace("learn.example.org", DOMAIN).splitlines()
-
-
-def in_terminal(*commands):
-    """A shell command that runs these in one terminal, and stops at the first failure."""
-    return shlex.join(["script", "-qec", shlex.join(["bash", "-exc", "\n".join(commands)]), "/dev/null"])
 
 
 def assert_video_plays(output, proxy, sandbox):
@@ -118,19 +107,7 @@ def test_docker(clone, sandbox):
     if ready_packages():
         commands[0] += " " + shlex.join(add_to_build_context(ready_packages(), clone))
     folder = clone / "deploy/production"
-    env = {  # Compose prefers these to .env
-        **{name: value for name, value in os.environ.items() if re.match(r"PATH$|HOME$|DOCKER_", name)},
-        **sandbox_settings(sandbox),
-        "COMPOSE_PROJECT_NAME": f"coursegate-readme-{os.getpid()}",
-        "HTTP_PORT": str(free_port()),
-        "HTTPS_PORT": str(free_port()),
-    }
-    try:
+    with compose_project(folder, **sandbox_settings(sandbox)) as env:
         output = run("sh", "-c", in_terminal(*commands), cwd=clone, env=env, timeout=COMMAND_SECONDS)
         assert_video_plays(output, f"127.0.0.1:{env['HTTPS_PORT']}", sandbox)
-    except BaseException:
-        print(attempt("docker", "compose", "logs", "--tail", 20, cwd=folder, env=env).stdout)
-        raise
-    finally:
-        attempt("docker", "compose", "down", "-v", "--remove-orphans", cwd=folder, env=env)
     assert_settings_are_kept(folder)

@@ -1,4 +1,5 @@
 # Coursegate on Kubernetes: three PostgreSQL, three RabbitMQ, and as many of each daemon as there is work for.
+# These manifests were never run on a cluster.
 #
 #   (umask 077; docker run --rm coursegate coursegate-ctl settings --compose >.env)     all settings, with new secrets; APP_URL is the site's address
 #   kubectl apply -k .
