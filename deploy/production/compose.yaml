@@ -566,7 +566,9 @@ services:
       AMQP_CA_FILE: ${AMQP_CA_FILE-}
       MODULES: ${MODULES-}
     command: ["coursegate-ctl", "keep-queues"]
-    healthcheck: {disable: true}
+    # It has no port to ask, but `up --wait` of Compose 2.33 fails on a disabled check. This one only shows that it runs.
+    healthcheck:
+      test: ["CMD", "sh", "-c", "[ ! -e /dev/shm/started ] || sleep 1800; : >/dev/shm/started"]
 
   # ingests, segments and records live streams
   origin:

@@ -12,7 +12,7 @@ import urllib.parse
 import pytest
 
 from support.debian_machines import bare_machines
-from support.external_commands import attempt, require_compose, require_docker, run
+from support.external_commands import attempt, docker_host_address, require_compose, require_docker, run
 from support.free_courses import SIGN_IN
 from support.installations import DOMAIN, PRESS_ENTER, compose_project, in_terminal, wait_for_page
 from support.node import run_node
@@ -30,8 +30,7 @@ COMMAND_SECONDS = 60 * 60
 def sandbox():
     """The URL of a sandbox that both the containers and the browser can reach."""
     require_docker()
-    host = run("docker", "run", "--rm", "--add-host=host:host-gateway", "debian:12-slim", "getent", "ahostsv4", "host")
-    host, port = host.split()[0], free_port()
+    host, port = docker_host_address(), free_port()
     url = f"http://{host}:{port}"
     with subprocess.Popen([program("sandbox")], env={"HOST": host, "PORT": str(port), "LOG_LEVEL": "error"}) as process:
         try:

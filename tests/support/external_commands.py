@@ -40,3 +40,9 @@ def require_compose():
 def make_certificate(host, key, certificate):
     request = f"req -x509 -newkey rsa:2048 -nodes -days 2 -subj /CN={host} -addext subjectAltName=DNS:{host}"
     run("openssl", *request.split(), "-keyout", key, "-out", certificate)
+
+
+def docker_host_address():
+    """The address at which containers reach this machine. A new engine does not list it as its network's gateway."""
+    lookup = ["--add-host=host:host-gateway", "debian:12-slim", "getent", "ahostsv4", "host"]
+    return run("docker", "run", "--rm", *lookup).split()[0]

@@ -6,7 +6,7 @@ import urllib.parse
 
 import yaml
 
-from support.external_commands import attempt, run
+from support.external_commands import attempt, docker_host_address, run
 from support.managed_servers import ManagedServers
 from support.world import BOT_TOKEN, FAST_SETTINGS, ROOT, TOKEN, World, call, eventually, free_port
 
@@ -72,7 +72,7 @@ class Platform(World):
             self.servers = cleanup.enter_context(ManagedServers())
             cleanup.callback(self._stop_all)
             self.start("sandbox")
-            self.host = run("docker", "network", "inspect", "-f", "{{(index .IPAM.Config 0).Gateway}}", "bridge")
+            self.host = docker_host_address()
             self.settings = {**self._blueprint_settings(), **self._sandbox_settings()}
             self._cleanup = cleanup.pop_all()
         return self
