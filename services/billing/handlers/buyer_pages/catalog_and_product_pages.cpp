@@ -435,7 +435,8 @@ async::task<http::response> render_product_page(
         part.image = ctx.site_url + picture;
     if (view.is_sold_out)
         part.scripts.push_back(ctx.pages.asset_path("waitlist.js"));
-    const bool is_refused = view.refusal.has_value() || !entered.error.empty();
+    const bool is_only_warned = view.refusal == order_error::blocked && !entered.refusal;
+    const bool is_refused = (view.refusal && !is_only_warned) || !entered.error.empty();
     const bool is_too_much =
         view.refusal == order_error::too_many_codes || view.refusal == order_error::too_many_orders;
     co_return to_response(part, is_too_much ? 429 : is_refused ? 422 : 200);
