@@ -45,7 +45,7 @@ await inBrowser('live-money', async ({ signedIn, inMiniApp, checkPage }) => {
 
   await author.getByLabel('Скидка, %').fill('20');
   await button(author, 'Показать предложение').click();
-  await card(viewer, /Весь курс\s+4\s000\s₽.*5\s000\s₽\s+До конца скидки (30|29):\d\d/).waitFor();
+  await card(viewer, /Весь курс\s+4\s000\s₽.*5\s000\s₽[^]*До конца скидки (30|29):\d\d/).waitFor();
   const [tab] = await Promise.all([viewer.waitForEvent('popup'), viewer.getByRole('link', { name: 'Купить' }).click()]);
   await tab.waitForURL(`**/shop/*?from=${params.source}&code=LIVE-*`);
   await tab.getByRole('button', { name: /4\s000\s₽/ }).first().waitFor();

@@ -179,7 +179,8 @@ await onEachScreen(site, async (page, screen) => {
 
   if (screen === 'phone') {
     await page.goto(`${site}${students.reviews}`);
-    await page.getByRole('button', { name: /^Buy for/ }).click();
+    await page.getByRole('link', { name: /^One month for/ }).click();
+    await page.getByRole('button', { name: /^One month for/ }).click();
     await atYooKassa();
     await page.getByRole('button', { name: /^Pay .*700/ }).click();
     await page.getByRole('link', { name: 'Go to “Homework review”' }).click();

@@ -30,7 +30,9 @@ def read_calendar(url):
 def check_access_expiry(world, author):
     """Needs a purchase that ends."""
     world.sql("update catalog.courses set title = %s", TITLE)
-    user = world.gateway("POST", "/v1/users", {"email": "spring@example.org", "locale": "en"})["id"]
+    ((stepik_id, user),) = world.enrol(1)  # a manual grant alone would not make a contact
+    enrollment = "select 1 from learning.v_enrollments where stepik_user_id = %s"
+    eventually(60, "the enrollment is known", lambda: world.sql(enrollment, stepik_id))
     ((lesson,),) = world.sql("select lesson_id from access.v_grants limit 1")
     world.gateway(
         "POST", "/v1/grants", {"user": user, "course": COURSE, "lesson": lesson, "reason": "the spring group"}

@@ -107,7 +107,8 @@ def test_limited_seats_through_holds_renewals_and_late_payments(school):
 
     # A hold lasts ten minutes, whatever payment method is chosen later.
     box_office.set_up_provider(school, "transfer", details="Счёт 40802", receipts="seller")
-    assert 'value="transfer' not in bob.get(f"/shop/{basic}") and 'value="transfer' in bob.get(f"/shop/{g.tariff()}")
+    assert 'value="transfer' not in bob.get(f"/shop/{basic}?plan=once")
+    assert 'value="transfer' in bob.get(f"/shop/{g.tariff()}?plan=once")
     bobs, eves = g.order(bob, basic), g.order(eve, plus, "stripe USD 500")
     assert_refused("/pay: 400", bob.send, f"/purchases/{bobs}", f"/purchases/{bobs}/pay", payment_method="transfer")
     world.visitor(box_office.SELLER).send(
