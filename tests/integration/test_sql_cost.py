@@ -13,9 +13,9 @@ from support.world import COURSE, DAEMONS, World, eventually
 
 STUDENTS = 1000  # enough for a scan of their progress, grants or buyers to exceed the bounds
 REPEATS = 30  # each of a pool's four connections plans a statement six times before it keeps the plan
-# A grant takes 57 statements and about 640 buffers. On a slow machine the event log writes its events one by one, which
-# adds up to six statements. The plans are three deletions from outboxes, and libpqxx's SELECT 1 before five pipelines.
-MAX_PER_GRANT = Cost(statements=63, plans=8, buffers=800)
+# A grant takes 60 statements and about 660 buffers, with the event log's writes counted as one batch.
+# The plans are three deletions from outboxes, and libpqxx's SELECT 1 before five pipelines.
+MAX_PER_GRANT = Cost(statements=60, plans=8, buffers=800)
 MAX_PER_DASHBOARD = Cost(statements=2, plans=0, buffers=60)
 # Each request has another contact and other words, so a plan that is kept only for equal arguments does not pass.
 # The plans that remain are those of small statements and functions. Buffers vary with the last vacuum.
@@ -89,7 +89,9 @@ def test_one_grant(school):
     """Counts everything from the request to check a student to the grant's entry in the event log."""
     world, newcomers = school
     lesson = first_lesson(world)
-    assert_within(MAX_PER_GRANT, *cost_of(world, lambda one: pass_and_await_grant(world, one, lesson), newcomers))
+    event_log = ("insert into accounts.event_log", "select pg_notify")
+    measured = cost_of(world, lambda one: pass_and_await_grant(world, one, lesson), newcomers, batched=event_log)
+    assert_within(MAX_PER_GRANT, *measured)
 
 
 def test_one_dashboard(school):

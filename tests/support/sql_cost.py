@@ -23,12 +23,13 @@ def _totals(world, with_functions):
     return {row[:3]: Cost(*row[3:]) for row in rows}
 
 
-def cost_of(world, operation, arguments, with_functions=False):
+def cost_of(world, operation, arguments, with_functions=False, batched=()):
     """Calls `operation` with each argument. Returns the Cost of one call, and a text that lists its statements.
 
     Each statement counts with its minimum over the calls. That leaves out timers, retries and the first plans of a
     connection, which all depend on how busy the machine is, and keeps what every call does.
-    `with_functions` adds the plans of statements inside functions.
+    `with_functions` adds the plans of statements inside functions. Statements that begin with one of `batched` count
+    once, because the clock decides how many batches there are.
     """
     samples, before = [], _totals(world, with_functions)
     for argument in arguments:
@@ -38,5 +39,6 @@ def cost_of(world, operation, arguments, with_functions=False):
         before = after
     minima = {key: Cost(*map(min, zip(*(sample.get(key, FREE) for sample in samples)))) for key in before}
     costs = {key: cost for key, cost in minima.items() if cost != FREE}
+    costs |= {key: cost._replace(statements=1) for key, cost in costs.items() if key[2].lstrip().startswith(batched)}
     lines = [f"{role} {cost} {' '.join(query.split())[:100]}" for (role, _, query), cost in costs.items()]
     return Cost(*map(sum, zip(FREE, *costs.values()))), "\n".join(sorted(lines))
