@@ -198,9 +198,9 @@ claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, co
         out.next_check = ahead - claim_lookahead - reply_lookahead;
         return out;
     }
-    const auto claim = [&](std::size_t most, std::size_t most_others, bool only_notifications) {
+    const auto claim = [&](std::size_t max_total, std::size_t max_others, bool only_notifications) {
         for (const auto& r :
-            tx.exec(claim_messages, bot, claim_owner, most, most_others, of_chat.burst_window().count(),
+            tx.exec(claim_messages, bot, claim_owner, max_total, max_others, of_chat.burst_window().count(),
                 of_group.burst_window().count(), send_claim_duration.count(), only_notifications))
         {
             out.messages.push_back(db::read<outgoing_message>(r));

@@ -112,7 +112,7 @@ create table users (
         || case when email like '%.invalid' then '' else ' ' || email end)) stored,
     guest_course_ids bigint[], -- the courses whose staff have entered this name for a guest of an event
     email_last_verified_at timestamptz, -- the latest proof; email_verified_at keeps the first
-    -- Where its email arrives, whoever entered the address.
+    -- Where its email arrives, even if staff entered the address.
     delivery_mailbox_id uuid not null generated always as (case when email like '%.invalid' then id
         else md5(normalize_mailbox(email))::uuid end) stored,
     -- For readers who may not see the Telegram username. Null if there is none.
