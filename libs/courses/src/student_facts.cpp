@@ -18,8 +18,8 @@ namespace {
 // What is known of the lessons comes in arrays: one element, or one row of numbers, for each. Times are in
 // microseconds; 0 is none. `lent` is 0 where a grant stays, 1 where it is lent, 2 where that has ended.
 //
-// The planner does not look into a list that a SELECT makes. Else a short one would seem cheaper than the plan it
-// keeps for lists, and it would plan again each time, which takes ten times as long as the rest.
+// Planning takes ten times as long as running. By default PostgreSQL would plan six times on each new connection,
+// and the pool opens those just when the site gets busy.
 constexpr db::statement select_students{"student.courses", R"(
     with heads as materialized (
       select c.course_id, c.title, c.state, c.default_subscription, c.contact, c.archived_at, ends.access_until, reserved_since,
@@ -90,7 +90,8 @@ constexpr db::statement select_students{"student.courses", R"(
         from accounts.v_playback_positions where user_id = u.user_id and course_id = c.course_id) seen
       where e.course_id is not null or open is not null or not_open is not null or entitlements is not null
         or own.access_until is not null) s on true
-    where u.user_id = any (array(select unnest($1::uuid[]))) order by u.user_id, s.course_id)"};
+    where u.user_id = any (array(select unnest($1::uuid[]))) order by u.user_id, s.course_id)",
+    db::keep_plan()};
 
 // A statement of its own, so that lesson pages do not pay for the modules' views.
 const std::string students_at_home_sql = R"(
@@ -100,7 +101,7 @@ const std::string students_at_home_sql = R"(
       ) as home_items
     from ()" + std::string(select_students.sql) +
                                          ") s order by user_id, course_id";
-const db::statement select_students_at_home{"student.home", students_at_home_sql};
+const db::statement select_students_at_home{"student.home", students_at_home_sql, db::keep_plan()};
 
 // message_to_student: what the student may read about the last request that unlocked or closed the lesson manually.
 constexpr db::statement select_manual{"student.manual", R"(
