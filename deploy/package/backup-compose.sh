@@ -7,6 +7,7 @@ save_plan() { # FOLDER that was saved with the database
   [[ -s $settings || -s $1/coursegate.env ]] || die "the backup has no settings: put your copy of .env beside compose.yaml"
   [[ ! -s $settings ]] || install -m 600 "$settings" "$plan/settings"
   [[ ! -s $1/coursegate.env ]] || settings=$plan/settings restore_settings "$1" >/dev/null
+  applied_migrations "$1/coursegate.env" >"$plan/migrations"
   declare -p to data timeline chosen_timeline archive from system_id >"$plan/target"
   chown -R --reference="$plan" "$plan"
 }

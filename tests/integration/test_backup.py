@@ -324,3 +324,17 @@ def test_a_new_key_is_backed_up_before_it_encrypts(installation, monkeypatch):
     installation.settings.unlink()
     installation.restore()
     assert installation.settings.read_text() == with_both_keys
+
+
+@core_only
+@pytest.mark.parametrize(
+    "change, error", [("version = '99.0.0'", "Install 99.0.0 for the restore"), ("sha256 = 'other'", "was edited")]
+)
+def test_restore_refuses_a_backup_that_this_version_cannot_migrate(installation, monkeypatch, change, error):
+    monkeypatch.setenv("COURSEGATE_CTL", str(program("coursegate-ctl")))
+    wait(1)  # the script compares whole seconds with the end of the backup
+    before = past_moment()
+    sql(f"update learning.schema_migrations set {change}")
+    assert error in refusal()
+    assert error in refusal("--yes")
+    assert "will be restored" in run(BACKUP, "restore", "--to", before)

@@ -1,6 +1,7 @@
 #include "coursegate/db/migrations.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/db/migration_history.hpp"
 #include "coursegate/db/schema_changes.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/log/log.hpp"
@@ -95,12 +96,6 @@ std::set<std::string> migrated_schemas(transaction& tx, const std::vector<migrat
     return out;
 }
 
-struct migration_history
-{
-    std::map<std::string, std::string> hashes; // by "schema/name"
-    std::string newest_version;
-};
-
 migration_history read_history(transaction& tx, const std::vector<migration>& all)
 {
     migration_history out;
@@ -109,42 +104,10 @@ migration_history read_history(transaction& tx, const std::vector<migration>& al
         const auto select = fmt::format(
             "select name, sha256, coalesce(to_jsonb(m) ->> 'version', '') as version from {}.schema_migrations m",
             quote_schema(schema));
-        for (const auto& row : tx.exec(statement{"db.migrations_applied", select, db::plan_each_call})) {
-            out.hashes.emplace(schema + "/" + get<std::string>(row, "name"), get<std::string>(row, "sha256"));
-            if (const auto version = get<std::string>(row, "version");
-                is_newer_version(version, out.newest_version))
-                out.newest_version = version;
-        }
+        for (const auto& row : tx.exec(statement{"db.migrations_applied", select, db::plan_each_call}))
+            out.add(schema + "/" + get<std::string>(row, "name"), get<std::string>(row, "sha256"),
+                get<std::string>(row, "version"));
     }
-    return out;
-}
-
-migration_state compare_with_applied(transaction& tx, const std::vector<migration>& all)
-{
-    auto history = read_history(tx, all);
-    const auto hashes = migration_hashes(all);
-    const bool is_newer = is_newer_version(history.newest_version);
-    migration_state out;
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        const auto path = all[i].schema + "/" + all[i].name;
-        const auto found = history.hashes.extract(path);
-        if ((found && found.mapped() == hashes[i]) || (is_newer && all[i].is_repeatable()))
-            continue;
-        if (found && !all[i].is_repeatable())
-            out.conflicts.push_back(path + " was edited");
-        else if (is_newer)
-            out.conflicts.push_back(
-                fmt::format("{} can be applied only by version {}", path, history.newest_version));
-        else
-            out.pending.push_back(path);
-    }
-    if (is_newer) {
-        out.newer_version = history.newest_version;
-        return out;
-    }
-    for (const auto& [path, hash] : history.hashes)
-        if (!path.substr(path.find('/') + 1).starts_with(migration::repeatable_prefix))
-            out.conflicts.push_back(path + " no longer exists");
     return out;
 }
 
@@ -161,7 +124,7 @@ migration_state begin_migration(transaction& tx, const std::vector<migration>& a
 {
     require_unicode(tx);
     lock_migrations(tx);
-    auto state = compare_with_applied(tx, all);
+    auto state = compare_migrations(read_history(tx, all), all);
     state.require_no_conflicts();
     if (!state.newer_version.empty())
         return state;
@@ -235,9 +198,44 @@ void migration_state::require_no_conflicts() const
         fmt::join(listed, ", "), others == 0 ? "" : fmt::format(", and {} more", others)));
 }
 
+void migration_history::add(const std::string& path, const std::string& sha256, const std::string& version)
+{
+    hashes.emplace(path, sha256);
+    if (is_newer_version(version, newest_version))
+        newest_version = version;
+}
+
+migration_state compare_migrations(migration_history history, const std::vector<migration>& all)
+{
+    const auto hashes = migration_hashes(all);
+    const bool is_newer = is_newer_version(history.newest_version);
+    migration_state out;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        const auto path = all[i].schema + "/" + all[i].name;
+        const auto found = history.hashes.extract(path);
+        if ((found && found.mapped() == hashes[i]) || (is_newer && all[i].is_repeatable()))
+            continue;
+        if (found && !all[i].is_repeatable())
+            out.conflicts.push_back(path + " was edited");
+        else if (is_newer)
+            out.conflicts.push_back(
+                fmt::format("{} can be applied only by version {}", path, history.newest_version));
+        else
+            out.pending.push_back(path);
+    }
+    if (is_newer) {
+        out.newer_version = history.newest_version;
+        return out;
+    }
+    for (const auto& [path, hash] : history.hashes)
+        if (!path.substr(path.find('/') + 1).starts_with(migration::repeatable_prefix))
+            out.conflicts.push_back(path + " no longer exists");
+    return out;
+}
+
 migration_state compare_migrations(session& owner, const std::vector<migration>& all)
 {
-    return owner.transact([&](transaction& tx) { return compare_with_applied(tx, all); });
+    return owner.transact([&](transaction& tx) { return compare_migrations(read_history(tx, all), all); });
 }
 
 std::vector<applied> migrate(session& owner, const std::vector<migration>& all)

@@ -5,12 +5,16 @@
 #include "clients/subprocess.hpp"
 #include "domain/container_settings.hpp"
 
+#include "coursegate/db/migration_history.hpp"
+#include "coursegate/slices/enabled_modules.hpp"
+
 #include <fmt/format.h>
 
 #include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
+#include <iostream>
 
 namespace coursegate::ctl {
 namespace {
@@ -36,6 +40,26 @@ int exec_backup_script(std::vector<std::string> argv)
     throw std::runtime_error(fmt::format("could not start {}: {}", argv.front(), std::strerror(errno)));
 }
 
+// A restore ends with a migration, which must not refuse once the database is overwritten. So the script first sends
+// us the backup's migrations, as lines of "SCHEMA/NAME SHA256 VERSION".
+int check_backup_migrations()
+{
+    db::migration_history history;
+    for (std::string path, sha256, version; std::cin >> path >> sha256 >> version;)
+        history.add(path, sha256, version);
+    if (history.hashes.empty())
+        throw std::runtime_error("the backup has no Coursegate database. Choose another time with --to");
+    slices::set_enabled(slices::all_modules());
+    const auto state = db::compare_migrations(history, slices::migrations());
+    if (!state.newer_version.empty())
+        throw std::runtime_error(
+            fmt::format("version {0} has migrated the database in this backup, and this is version {1}. "
+                        "Install {0} for the restore, or choose a time before the upgrade with --to",
+                state.newer_version, COURSEGATE_VERSION));
+    state.require_no_conflicts();
+    return 0;
+}
+
 } // namespace
 
 int run_backup(runtime::environment&, const std::vector<std::string>& argv)
@@ -45,6 +69,8 @@ int run_backup(runtime::environment&, const std::vector<std::string>& argv)
 
 int run_restore(runtime::environment&, const std::vector<std::string>& argv)
 {
+    if (argv == std::vector<std::string>{"--check-migrations"})
+        return check_backup_migrations();
     auto all = argv;
     all.insert(all.begin(), "restore");
     return exec_backup_script(std::move(all));
