@@ -118,7 +118,8 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& argv)
     owner.url = env.secret("MIGRATE_DATABASE_URL", "PostgreSQL URL of the database owner");
     owner.application_name = "coursegate-ctl";
     owner.statement_timeout = std::chrono::minutes(10);
-    const auto broker = runtime::read_broker_settings(env, "coursegate-ctl");
+    auto broker = runtime::read_broker_settings(env, "coursegate-ctl");
+    broker.connect_timeout = std::chrono::minutes(1); // it may still be importing the daemons' users
     runtime::read_modules(env);
     std::vector<slices::role_setting> roles;
     for (const auto& slice : slices::enabled_slices()) {
