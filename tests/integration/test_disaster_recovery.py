@@ -21,6 +21,8 @@ def s3(tmp_path):
 
 def new_machine(boot, name, s3):
     machine = boot(name, "postgresql rabbitmq-server pgbackrest")
+    # The image's own cluster would give both machines the same system identifier.
+    machine.run("v=$(ls /etc/postgresql) && pg_dropcluster --stop $v main && pg_createcluster --start $v main")
     machine.install()
     machine.start_sandbox()
     machine.run(f"echo '{s3.address} s3.test' >>/etc/hosts")
