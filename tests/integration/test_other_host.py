@@ -159,7 +159,7 @@ def test_the_tests_see_edits_and_leave_reports(host):
     host.assert_nothing_is_left()
 
 
-@pytest.mark.parametrize("name", ["db_pgtest '[lease]'", "newcomer_passes_a_lesson"])
+@pytest.mark.parametrize("name", ["db_pgtest '[plans]'", "newcomer_passes_a_lesson"])
 def test_the_tests_have_their_servers_and_a_browser(host, name):
     assert " passed, 0 failed" in host.run(f"{host.test_command} --only {name}")
     host.assert_nothing_is_left()
