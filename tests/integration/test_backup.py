@@ -338,3 +338,14 @@ def test_restore_refuses_a_backup_that_this_version_cannot_migrate(installation,
     assert error in refusal()
     assert error in refusal("--yes")
     assert "will be restored" in run(BACKUP, "restore", "--to", before)
+
+
+@core_only
+def test_preview_names_the_deleted_accounts_that_will_return(installation):
+    add_person("anna")
+    wait(1)  # the script compares whole seconds with the end of the backup
+    before = past_moment()
+    user = sql("update accounts.users set deleted_at = now() returning id")
+    columns = "actor, action, target, request_id"
+    sql(f"insert into accounts.audit_log ({columns}) values ('environment', 'user.delete', 'user/{user}', '')")
+    assert f"users erase {user} " in run(BACKUP, "restore", "--to", before)
