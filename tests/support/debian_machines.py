@@ -40,7 +40,7 @@ class DebianMachine:
         image = f"coursegate-machine:{release}"
         run("docker", "build", "-t", image, "-", input=dockerfile)
         run("docker", "run", "-d", "--name", self.container, "--hostname", self.name, *CONTAINER_OPTIONS, image)
-        self.wait_for("systemctl is-system-running", 30)
+        self.wait_for("systemctl is-system-running", 120)
 
     def run(self, script, **options):
         return run("docker", "exec", "-i", self.container, "sh", "-c", script, **options)
