@@ -234,7 +234,7 @@ def test_a_lost_response_disproves_nothing_and_leaves_nothing(world, probe, meth
 
 
 def test_the_button_survives_a_crash_and_the_last_result_is_shown(world, probe):
-    world.gateway("PUT", f"/v1/courses/{COURSE}", {**KEYS, "default_subscription": "SBXVIDEO"})
+    world.gateway("PUT", f"/v1/courses/{COURSE}", {**KEYS, "title": "Sample", "default_subscription": "SBXVIDEO"})
     user = world.gateway("POST", "/v1/users", {"email": "author@example.org", "locale": "en"})["id"]
     world.gateway("PUT", f"/v1/users/{user}/roles", {"role": "author", "course_id": COURSE})
     author, page = world.visitor("author@example.org"), f"/admin/courses/{COURSE}"
@@ -255,6 +255,7 @@ def test_the_button_survives_a_crash_and_the_last_result_is_shown(world, probe):
 
     world.control("PUT", "/settings", {"false_assumption": ""})
     probe.run("--yes", MIGRATE_DATABASE_URL=world.database_url())
+    assert re.search(r"^S13 .*Requires a manual test", probe.output, re.M)
     assert ": passed" in author.get(page)
     assert f"ok      probe\n        course {COURSE}: 24 passed, 0 failed" in world.ctl("doctor", check=False).stdout
 

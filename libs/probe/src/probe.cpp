@@ -24,8 +24,8 @@ async::task<result> run(settings s)
     const auto ex = co_await async::this_executor();
     session current{ex, std::move(s)};
     if (!current.given.ask)
-        current.skip_assumptions(
-            {"S2", "S6", "S7", "S8", "B9"}, "Requires a manual test: run coursegate-ctl probe --person.");
+        current.skip_assumptions({"S2", "S6", "S7", "S8", "S13", "B9"},
+            "Requires a manual test: run coursegate-ctl probe --person.");
 
     stepik_checks at_stepik{ex, current};
     co_await run_until_interrupted(current, 'S', at_stepik.run());
