@@ -111,6 +111,10 @@ void check_settings(diagnostics& x)
     auto all = read_settings_file();
     if (all.empty())
         return; // containers get their settings from the environment, and compose.yaml checks them
+    for (const auto& [name, value] : all)
+        if (!is_known_setting(name)) // not a problem, because a rollback leaves newer settings
+            x.notes["settings"].push_back(
+                "warning: unknown setting " + name + " is ignored; check its spelling");
     if (const auto missing = generate_missing_settings(all, settings_by_daemon()); !missing.empty())
         x.add_finding(fmt::format("missing: {}", fmt::join(missing, ", ")), "coursegate-ctl upgrade",
             "settingsmissing");
@@ -299,6 +303,9 @@ void check_daemons(diagnostics& x)
     std::vector<std::string> waiting;
     for (const auto& daemon : instance_names(x.all, enabled_daemon_names()))
         check_daemon(x, daemon, waiting);
+    // keep-queues has no port to ask.
+    if (has_systemd_units() && run_program({"systemctl", "is-active", "coursegate@keep-queues"}).code != 0)
+        x.add_finding("keep-queues is not running", "systemctl restart coursegate@keep-queues", "daemondown");
     if (!waiting.empty())
         x.add_finding(fmt::format("{} cannot work without the {}", fmt::join(waiting, ", "),
                           x.is_database_up ? "broker" : "database"),

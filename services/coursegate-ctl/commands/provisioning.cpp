@@ -222,6 +222,25 @@ std::map<std::string, std::vector<std::string>> settings_by_daemon()
     return out;
 }
 
+bool is_known_setting(const std::string& name)
+{
+    const auto is = [&](const std::string& known) { return name == known || name == known + "_FILE"; };
+    for (const auto& own : operators_settings)
+        if (std::ranges::any_of(own.names, is))
+            return true;
+    for (const auto& daemon : scalable_daemons) // further instances keep their ports after scaling down
+        if (name.starts_with("ADMIN_PORT_" + daemon_setting_suffix(daemon) + "_"))
+            return true;
+    auto programs = all_daemon_names();
+    programs.insert(programs.end(), {"origin", "edge"}); // of the package coursegate-media
+    std::erase_if(programs, [](const auto& one) { return !std::filesystem::exists(daemon_path(one)); });
+    for (const auto& daemon : programs)
+        for (const auto& one : cached_declared_settings(daemon))
+            if (is(one.name) || is(one.name + "_" + daemon_setting_suffix(daemon)))
+                return true;
+    return false;
+}
+
 std::vector<std::string> validate_settings(const setting_values& all)
 {
     auto joined = all;

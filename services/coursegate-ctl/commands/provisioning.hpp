@@ -18,6 +18,8 @@ void enable_configured_modules(const setting_values& all);
 std::vector<std::string> enabled_daemon_names();                      // the core and the enabled modules
 std::vector<std::string> all_daemon_names();                          // disabled modules, too
 std::map<std::string, std::vector<std::string>> settings_by_daemon(); // by daemon, from its --help
+// Whether coursegate-ctl or any daemon, even a disabled one, reads this setting.
+bool is_known_setting(const std::string& name);
 
 // The daemons' validation errors for these settings, without duplicates. `all` must include what
 // generate_missing_settings() adds.

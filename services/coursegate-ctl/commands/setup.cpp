@@ -30,7 +30,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <functional>
-#include <map>
 #include <memory>
 #include <sstream>
 #include <stdexcept>
@@ -165,17 +164,6 @@ bool has_all_keys(const std::string& list, const std::string& before)
     return true;
 }
 
-using names_by_daemon = std::map<std::string, std::vector<std::string>>;
-
-bool is_known_setting(const std::string& name, const names_by_daemon& asked)
-{
-    for (const auto& [daemon, names] : asked)
-        for (const auto& one : names)
-            if (name == one || name == one + "_" + daemon_setting_suffix(daemon) || name == one + "_FILE")
-                return true;
-    return name == "MIGRATE_DATABASE_URL" || name == "GATEWAY_URL"; // coursegate-ctl's own
-}
-
 setting_values parse_assignments(const std::vector<std::string>& given)
 {
     setting_values out;
@@ -188,10 +176,10 @@ setting_values parse_assignments(const std::vector<std::string>& given)
     return out;
 }
 
-void apply_overrides(setting_values& all, const setting_values& given, const names_by_daemon& asked)
+void apply_overrides(setting_values& all, const setting_values& given)
 {
     for (const auto& [name, value] : given) {
-        if (!is_known_setting(name, asked))
+        if (!is_known_setting(name))
             throw usage_error("unknown setting " + name);
         if (name == "SECRET_KEY" && !has_all_keys(value, all[name]))
             throw usage_error(
@@ -313,8 +301,7 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
         env; // read again, so that the bot's token is checked through a proxy given with --set
     http::set_default_proxies(runtime::read_outbound_proxies(env));
     env.throw_if_errors();
-    if (!given.empty())
-        apply_overrides(all, given, settings_by_daemon()); // of all modules, because none is chosen yet
+    apply_overrides(all, given);
     all["MODULES"] = with_required_modules(args.value("--modules", all["MODULES"]));
     if (all["APP_URL"].empty())
         all["APP_URL"] = "http://127.0.0.1:8080";

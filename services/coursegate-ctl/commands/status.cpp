@@ -57,6 +57,12 @@ std::string bound_queue_names(const amqp::topology& t, const std::string& event)
     return out;
 }
 
+bool is_stopped(const nlohmann::json& s, const std::string& daemon)
+{
+    return std::any_of(s["instances"].begin(), s["instances"].end(),
+        [&](const auto& i) { return i["daemon"] == daemon && i["connected"] == 0; });
+}
+
 void print_status(const nlohmann::json& s)
 {
     if (const auto paused = s["writes_paused"].get<std::string>(); !paused.empty())
@@ -64,15 +70,18 @@ void print_status(const nlohmann::json& s)
     for (const auto& c : s["courses"]) {
         fmt::print("course {}\n", c["course_id"].get<std::int64_t>());
         fmt::print("  stepik      {}, last full sync {}, page {} of {}\n",
-            c["stepik_ok"].get<bool>() ? "ok" : "NOT OK", c.value("last_good_sweep_at", "never"),
-            c["pages_done"].get<int>(), c["pages_expected"].get<int>());
+            c["stepik_ok"].get<bool>() && !is_stopped(s, "stepik-sync") ? "ok" : "NOT OK",
+            c.value("last_good_sweep_at", "never"), c["pages_done"].get<int>(),
+            c["pages_expected"].get<int>());
         for (const auto& problem : c["stepik_ok"].get<bool>()
                                        ? c["problems"]
                                        : nlohmann::json::array()) // otherwise they are printed as problems
             fmt::print("              {}\n", problem.get<std::string>());
         fmt::print("  boomstream  {}, waiting: {} fresh, {} backfill\n",
-            c["provider_ok"].get<bool>() ? "ok" : "not verified yet", c["pending_new_grants"].get<int>(),
-            c["pending_backfill_grants"].get<int>());
+            is_stopped(s, "boomstream-grant") ? "NOT OK"
+            : c["provider_ok"].get<bool>()    ? "ok"
+                                              : "not verified yet",
+            c["pending_new_grants"].get<int>(), c["pending_backfill_grants"].get<int>());
         for (const auto& g : s["grants"])
             if (g["course_id"] == c["course_id"])
                 fmt::print("  grants      {:<10} {}\n", g["state"].get<std::string>(),
@@ -119,6 +128,8 @@ void add_instances(nlohmann::json& state, const amqp::settings& broker)
         const int configured = instance_count(environment_settings(), daemon);
         state["instances"].push_back(
             {{"daemon", daemon}, {"connected", connected}, {"configured", configured}});
+        if (connected == 0)
+            state["broken"].push_back(daemon + " is not processing its queues; run coursegate-ctl doctor");
     }
 }
 
@@ -180,7 +191,7 @@ int run_status(runtime::environment& env, const std::vector<std::string>& argv)
         state[list] = nlohmann::json::array();
     state["unrouted"] = 0;
     state["broker"] = "";
-    bool ok = found.broken.empty() && found.faults.empty();
+    bool ok = found.faults.empty();
     try {
         ok = add_broker_status(state, broker) && ok;
         add_instances(state, broker);
@@ -189,6 +200,7 @@ int run_status(runtime::environment& env, const std::vector<std::string>& argv)
         state["broker"] = e.what();
         ok = false;
     }
+    ok = ok && state["broken"].empty();
     state["ok"] = ok;
     if (args.has("--json"))
         fmt::print("{}\n", state.dump(2));

@@ -2,6 +2,7 @@
 #include "commands/module_queues.hpp"
 #include "domain/settings_file.hpp"
 
+#include "coursegate/amqp/consumer.hpp"
 #include "coursegate/amqp/publisher.hpp"
 #include "coursegate/amqp/queue_inspector.hpp"
 #include "coursegate/amqp/topology_guard.hpp"
@@ -141,6 +142,39 @@ struct running_site
 constexpr auto work = "stepik-sync.work";
 constexpr auto dead = "stepik-sync.work.dead";
 
+// Stands in for the daemons whose instances `status` counts.
+struct idle_workers
+{
+    explicit idle_workers(const terminal& t) : copies(loop.get_executor(), t.broker.settings(), t.wanted)
+    {
+        for (const auto* daemon : {"stepik-sync", "boomstream-grant"})
+            subscriptions.on_any(slices::find(daemon).queues.front().name, daemon,
+                [](events::message_context&) -> async::task<events::verdict> {
+                    co_return events::verdict::ack();
+                });
+        consumer.emplace(loop.get_executor(), t.broker.settings(), t.wanted, subscriptions, copies);
+        auto start = [&]() -> async::task<void> {
+            co_await copies.start();
+            co_await consumer->start();
+        };
+        testkit::run(loop, start);
+    }
+
+    ~idle_workers()
+    {
+        auto stop = [&]() -> async::task<void> {
+            co_await consumer->stop();
+            co_await copies.stop();
+        };
+        testkit::run(loop, stop);
+    }
+
+    boost::asio::io_context loop;
+    amqp::publisher copies;
+    events::subscriptions subscriptions;
+    std::optional<amqp::consumer> consumer;
+};
+
 } // namespace
 
 TEST_CASE("migrate brings an empty system up, and a second run finds nothing to do")
@@ -214,6 +248,8 @@ TEST_CASE("status reports problems by exit code and output")
         CHECK(parsed["ok"] == (code == 0));
         return parsed;
     };
+    CHECK(status(3)["broken"].size() == 2); // stepik-sync and boomstream-grant are stopped
+    std::optional<idle_workers> workers(std::in_place, t);
     auto s = status(0);
     const auto alone =
         t.run_ctl({"status"}, database.url(), {{"AMQP_URL", "amqp://nobody:none@127.0.0.1:1"}});
@@ -253,6 +289,7 @@ TEST_CASE("status reports problems by exit code and output")
     for (const auto& q : s["queues"])
         CHECK(q["dead_letter_count"] == (q["name"] == work ? 1 : 0));
     t.inspect().drain(t.queue_name(dead), 1);
+    workers.reset();
     amqp::delete_topology(t.broker.settings(), single_queue_topology(work));
     s = status(3);
     CHECK(s["missing"].dump().find(t.queue_name("events")) != std::string::npos);
