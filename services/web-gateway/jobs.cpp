@@ -1,5 +1,6 @@
 #include "jobs.hpp"
 
+#include "handlers/catalog/course_title_sync.hpp"
 #include "handlers/catalog/subscription_type_sync.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/operations/backup_age.hpp"
@@ -12,6 +13,7 @@
 #include "purge.hpp"
 #include "storage/accounts/api_keys.hpp"
 #include "storage/accounts/security_alerts.hpp"
+#include "storage/catalog/course_titles.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/subscriptions.hpp"
 #include "storage/lifecycle/course_copies.hpp"
@@ -21,6 +23,7 @@
 #include "coursegate/metrics/metrics.hpp"
 
 #include <chrono>
+#include <memory>
 
 namespace coursegate::web_gateway {
 namespace {
@@ -67,6 +70,8 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
         co_await db.transact(body);
     });
     daemon.run_when(type_check_is_due, "subscription types", [&g] { return sync_subscription_types(g); });
+    daemon.run_when(course_is_untitled, "course-titles",
+        [&g, next = std::make_shared<next_title_lookups>()] { return sync_course_title(g, *next); });
     for (const auto& timer : enabled_integrations(g).timers)
         daemon.run_when(timer.condition, timer.name, timer.tick);
     daemon.run_when(import_is_running, "imports", [&g] { return process_imports(g); });

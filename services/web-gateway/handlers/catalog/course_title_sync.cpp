@@ -1,0 +1,24 @@
+#include "handlers/catalog/course_title_sync.hpp"
+
+#include "storage/catalog/course_titles.hpp"
+
+namespace coursegate::web_gateway {
+
+async::task<void> sync_course_title(gateway& g, next_title_lookups& next)
+{
+    auto load = [&](db::transaction& tx) { return untitled_course_applications(tx, g.keys); };
+    const auto applications = co_await g.db.snapshot(load);
+    const auto now = std::chrono::steady_clock::now();
+    for (const auto& app : applications) {
+        if (next[app.course_id] > now)
+            continue;
+        next[app.course_id] = now + std::chrono::minutes(10);
+        const auto found = co_await g.checks.stepik.check_keys(app);
+        auto store = [&](db::transaction& tx) { set_missing_title(tx, app.course_id, found.title); };
+        if (!found.title.empty())
+            co_await g.db.transact(store);
+        co_return;
+    }
+}
+
+} // namespace coursegate::web_gateway

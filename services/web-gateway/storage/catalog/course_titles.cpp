@@ -1,0 +1,35 @@
+#include "storage/catalog/course_titles.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr db::statement update_missing_title{"catalog.set_missing_title",
+    "update catalog.courses set title = left($2, 200), updated_at = now() where course_id = $1 and title = ''"};
+
+} // namespace
+
+const db::due_condition course_is_untitled{
+    std::chrono::seconds(5), "exists (select from catalog.courses where title = '' and state = 'connected')"};
+
+std::vector<stepik::application> untitled_course_applications(db::transaction& tx, const base::keyring& keys)
+{
+    std::vector<stepik::application> out;
+    for (const auto& c : list_courses(tx)) {
+        if (!c.title.empty() || c.state != "connected")
+            continue;
+        if (const auto secret = load_course_keys(tx, keys, c.id).stepik_client_secret) {
+            auto& app = out.emplace_back();
+            app.course_id = c.id;
+            app.client_id = c.stepik_client_id;
+            app.client_secret = *secret;
+        }
+    }
+    return out;
+}
+
+void set_missing_title(db::transaction& tx, std::int64_t course_id, const std::string& title)
+{
+    tx.exec(update_missing_title, course_id, title);
+}
+
+} // namespace coursegate::web_gateway
