@@ -86,7 +86,8 @@ constexpr db::statement restore_grants{"access.restore_grants", R"(
     where grant_id = any($1::uuid[]) and state = 'revoked')"};
 
 constexpr db::statement update_causes{"access.update_causes", R"(
-    update grants g set cause = t.cause, entitled_by = nullif(t.entitled_by, ''), updated_at = now()
+    update grants g set cause = t.cause, entitled_by = nullif(t.entitled_by, ''), updated_at = now(),
+      adopted_at = case when g.entitled_by is not null and t.entitled_by = '' then clock_timestamp() else g.adopted_at end
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, cause, entitled_by) where g.grant_id = t.grant_id)"};
 
 constexpr db::statement change_media{"access.change_media", R"(

@@ -50,7 +50,8 @@ create table fixture.v_grants (grant_id uuid, user_id uuid, course_id bigint, le
     earliest_passed_at timestamptz, latest_passed_at timestamptz, seen_at timestamptz, queued_at timestamptz,
     requested_at timestamptz, request_deadline timestamptz, confirmed_at timestamptz, revoked_at timestamptz, revoked_by text,
     revoke_reason text, end_date timestamptz, buyer_ref text, updated_at timestamptz, entitled_by text,
-    has_lapsed boolean not null default false, videos text[] not null default '{}', has_group_code boolean not null default true);
+    has_lapsed boolean not null default false, videos text[] not null default '{}', has_group_code boolean not null default true,
+    held_since timestamptz not null default now());
 create table fixture.v_entitlements (slice text, user_id uuid, course_id bigint, lesson_id bigint, since timestamptz,
     until timestamptz, source text, cause text, follows_unlock_rules boolean not null default false);
 create table fixture.v_reserved_courses (slice text, course_id bigint, since timestamptz, path text, free_lessons bigint[]);

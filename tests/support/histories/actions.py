@@ -109,6 +109,7 @@ def move_video(school, lesson, target):
         if new.manual is not False:
             new.stays_unlocked |= old.stays_unlocked
             new.may_stay_unlocked |= old.may_stay_unlocked
+            new.may_predate_rule |= old.may_stay_unlocked
     lesson.video, target.video = None, lesson.video
 
 
@@ -132,9 +133,10 @@ def set_rule(school, lesson, rule, unlocked):
     school.submit(f"/admin/courses/{lesson.course.id}/rules", **fields)
     for student in school.students:
         access = school.access[student, lesson]
-        if option and school.rule_allows(student, lesson) and not access.manual:
+        if option and school.rule_allows(student, lesson) and not access.manual and not access.predates_rule:
             access.stays_unlocked = False
-            access.may_stay_unlocked &= lesson.rule == "on_pass" and not access.is_passed
+            access.may_stay_unlocked &= access.may_predate_rule or lesson.rule == "on_pass" and not access.is_passed
+        access.predates_rule, access.may_predate_rule = access.stays_unlocked, access.may_stay_unlocked
     lesson.rule = rule
 
 
@@ -146,7 +148,7 @@ def decide(school, student, lesson, decision):
     school.submit(f"/admin/students/{student.user_id}/lessons", once=uuid.uuid4(), **fields)
     access.manual = {"open": True, "close": False, "reset": None}[decision]
     if decision != "open":
-        access.stays_unlocked = access.may_stay_unlocked = False
+        access.stays_unlocked = access.may_stay_unlocked = access.predates_rule = access.may_predate_rule = False
 
 
 @action(WITHIN_A_DAY)
@@ -398,6 +400,7 @@ def merge_accounts(school, student):
     for old, own in pairs:
         own.manual = own.manual if old.manual is None else old.manual
         own.may_stay_unlocked |= old.may_stay_unlocked
+        own.may_predate_rule |= old.may_stay_unlocked
     student.former_account = None
 
 

@@ -67,6 +67,8 @@ class Access:
     stays_unlocked: bool = False
     # It was earned only while something failed, and the rules do not say how far it got.
     may_stay_unlocked: bool = False
+    predates_rule: bool = False  # so taking the rule back does not lock it
+    may_predate_rule: bool = False
     watched: Video = None  # it has to keep playing until its replacement does
 
 

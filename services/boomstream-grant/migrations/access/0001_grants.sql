@@ -64,6 +64,7 @@ create table grants (
     videos text[] not null default '{}', -- the lesson's videos in this subscription
     scopes text[] not null default '{*}', -- of the buyers that it needs
     playable_scopes text[] not null default '{*}', -- those with a live buyer; empty unless confirmed and not closing
+    adopted_at timestamptz, -- when it stopped depending on an entitlement
     constraint grants_once unique (user_id, course_id, lesson_id, subscription_code),
     constraint grants_closing check (not closing or state = 'confirmed'),
     constraint grants_revoked_by check ((revoked_by is not null) = (closing or state = 'revoked'))

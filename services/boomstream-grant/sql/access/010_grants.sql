@@ -6,7 +6,8 @@ create or replace view v_grants as
            provider_reason, next_attempt_at, earliest_passed_at, latest_passed_at, seen_at, queued_at, requested_at, request_deadline,
            confirmed_at, revoked_at, revoked_by, revoke_reason, end_date, buyer_id::text as buyer_ref, updated_at,
            entitled_by, coalesce(revoked_by = entitled_by, false) as has_lapsed,
-           case when playable_scopes = '{*}' then videos else playable_scopes end as videos, playable_scopes = '{*}' as has_group_code
+           case when playable_scopes = '{*}' then videos else playable_scopes end as videos, playable_scopes = '{*}' as has_group_code,
+           greatest(queued_at, adopted_at) as held_since
     from grants where entitled_by is distinct from 'canary';
 
 create or replace view v_lesson_decision as

@@ -35,7 +35,7 @@ std::vector<access_rule> replace_rule(std::vector<access_rule> rules, const std:
 
 std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& c,
     const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
-    const student_status& who, base::time_point now)
+    const student_status& who, const std::vector<video_source>& sources, base::time_point now)
 {
     const auto is_held = [](const lesson_status& lesson) { return lesson.granted || lesson.lent; };
     if (std::ranges::none_of(who.lessons, is_held))
@@ -50,9 +50,17 @@ std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& c,
         lesson.granted = lesson.lent = false;
     const auto is = evaluate_access(running, before, newcomer, now);
     const auto would_be = evaluate_access(running, after, newcomer, now);
+    std::vector<bool> is_kept(after.size());
+    for (const auto& source : sources) {
+        const auto from = source.granted_in;
+        const bool was_earned =
+            after[from].is_removed && after[from].rule == rule_kind::on_pass && who.lessons[from].passed;
+        if (source.predates_rule || was_earned || would_be[from].allowed_by)
+            is_kept[source.lesson] = true;
+    }
     std::vector<std::int64_t> out;
     for (std::size_t i = 0; i < after.size(); ++i)
-        if (is_held(who.lessons[i]) && is[i].allowed_by && !would_be[i].allowed_by)
+        if (is_held(who.lessons[i]) && is[i].allowed_by && !would_be[i].allowed_by && !is_kept[i])
             out.push_back(after[i].lesson_id);
     return out;
 }

@@ -25,10 +25,18 @@ bool is_outside_course(const student_status& who);
 std::vector<access_rule> replace_rule(std::vector<access_rule> rules, const std::string& scope,
     std::int64_t scope_id, const std::optional<access_rule>& rule);
 
+// A grant through which the student got a lesson's video. Lessons are given by their positions.
+struct video_source
+{
+    std::size_t lesson = 0;
+    std::size_t granted_in = 0; // the lesson itself, or one from which the video was moved
+    bool predates_rule = false;
+};
+
 // The student's unlocked lessons that `before` allows, and that nothing would unlock under `after`: no rule, pass,
-// purchase or manual grant.
+// purchase or manual grant. Videos that the student had before the former rule, or earned in another lesson, are left out.
 std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& c,
     const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
-    const student_status& who, base::time_point now);
+    const student_status& who, const std::vector<video_source>& sources, base::time_point now);
 
 } // namespace coursegate::web_gateway

@@ -4,8 +4,10 @@
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/entitlements.hpp"
+#include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 
+#include <map>
 #include <optional>
 #include <unordered_map>
 
@@ -41,6 +43,66 @@ constexpr db::statement select_people_for_preview{"gains.people", R"(
       (select access_until from accounts.student_expiries where user_id = p.id and course_id = $1) as own_end
     from page p left join learning.v_enrollments e on e.course_id = $1 and e.stepik_user_id = p.stepik_user_id
     order by p.id)"};
+
+// $3, $4, $5: each lesson whose rule changes, with the scope of the former rule.
+constexpr db::statement select_video_sources{"gains.video_sources", R"(
+    with changed as (select l.lesson_id, r.set_at as rule_since
+      from unnest($3::bigint[], $4::text[], $5::bigint[]) l (lesson_id, scope, scope_id)
+      left join catalog.access_rules r on (r.course_id, r.scope, r.scope_id) = ($1, l.scope, l.scope_id)),
+    held as not materialized (select user_id, lesson_id, queued_at, held_since from access.v_grants
+      where course_id = $1 and user_id = any ($2::uuid[]) and state in ('requested', 'confirmed') and not has_lapsed)
+    select user_id, lesson_id, lesson_id as granted_in, true as predates_rule
+    from changed join held using (lesson_id) where held_since < rule_since
+    union all
+    select g.user_id, c.lesson_id, g.lesson_id, coalesce(held_since < rule_since, false)
+    from changed c join catalog.lesson_media m on m.course_id = $1 and m.lesson_id = c.lesson_id and m.former_lesson_ids <> '{}'
+    join held g on g.lesson_id = any (m.former_lesson_ids) and g.queued_at < m.set_at
+    where not exists (select from access.v_requests x where (x.user_id, x.course_id, x.lesson_id) = (g.user_id, $1, c.lesson_id)
+      and x.kind = 'reset' and x.requested_at > g.queued_at))"};
+
+struct former_rules
+{
+    std::vector<std::int64_t> lesson_ids, scope_ids;
+    std::vector<std::string> scopes;
+};
+
+// A lesson that unlocks with the previous one shares that lesson's former rule.
+former_rules former_rules_of(const std::vector<lesson>& structure, const std::vector<access_rule>& before,
+    const std::vector<access_rule>& after)
+{
+    former_rules out;
+    std::optional<courses::governing_rule> former;
+    for (const auto& l : structure) {
+        if (l.is_removed)
+            continue;
+        const auto is = rule_for(l, before);
+        const auto would_be = rule_for(l, after);
+        if (is.rule != would_be.rule || is.days != would_be.days)
+            former = is;
+        else if (is.rule != rule_kind::with_previous)
+            former.reset();
+        if (!former)
+            continue;
+        out.lesson_ids.push_back(l.id);
+        out.scopes.push_back(former->scope);
+        out.scope_ids.push_back(former->scope_id);
+    }
+    return out;
+}
+
+std::map<base::uuid, std::vector<video_source>> load_video_sources(db::transaction& tx,
+    std::int64_t course_id, const std::vector<base::uuid>& people, const former_rules& former,
+    const std::unordered_map<std::int64_t, std::size_t>& positions)
+{
+    std::map<base::uuid, std::vector<video_source>> out;
+    for (const auto& r :
+        tx.exec(select_video_sources, course_id, people, former.lesson_ids, former.scopes, former.scope_ids))
+        if (const auto from = positions.find(db::get<std::int64_t>(r, "granted_in")); from != positions.end())
+            out[db::get<base::uuid>(r, "user_id")].push_back(
+                {positions.at(db::get<std::int64_t>(r, "lesson_id")), from->second,
+                    db::get<bool>(r, "predates_rule")});
+    return out;
+}
 
 student_status read_student_status(
     const pqxx::row& r, const std::unordered_map<std::int64_t, std::size_t>& positions)
@@ -88,15 +150,19 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& c, const medi
     std::unordered_map<std::int64_t, std::size_t> positions;
     for (std::size_t i = 0; i < old_terms.size(); ++i)
         positions.emplace(old_terms[i].lesson_id, i);
+    const auto former = former_rules_of(media.structure, before, after);
     rule_impact out;
     std::optional<base::uuid> last;
     for (;;) {
         const auto rows = tx.exec(select_people_for_preview, c.id, last, people_batch_size);
+        auto sources = load_video_sources(tx, c.id, db::column<base::uuid>(rows, "id"), former, positions);
         for (const auto& r : rows) {
             const auto who = read_student_status(r, positions);
-            for (const auto lesson_id : lessons_unlocked_only_by(sold, old_terms, new_terms, who, now))
+            const auto user_id = db::get<base::uuid>(r, "id");
+            for (const auto lesson_id :
+                lessons_unlocked_only_by(sold, old_terms, new_terms, who, sources[user_id], now))
                 if (out.lockable.size() <= max_lockable)
-                    out.lockable.push_back({db::get<base::uuid>(r, "id"), lesson_id});
+                    out.lockable.push_back({user_id, lesson_id});
             auto gained = newly_unlocked_lessons(sold, old_terms, new_terms, who, now);
             const bool outside = is_outside_course(who);
             if (gained.empty() || (outside && !sees_everybody))
@@ -110,7 +176,7 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& c, const medi
                 continue;
             affected_person one;
             one.email = db::get<std::string>(r, "email");
-            one.user_id = db::get<base::uuid>(r, "id");
+            one.user_id = user_id;
             one.lessons = std::move(gained);
             out.people.push_back(std::move(one));
         }
