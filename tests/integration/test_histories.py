@@ -82,6 +82,38 @@ def test_a_fixed_history(name):
         running.replay(actions)
 
 
+def test_taking_a_rule_back_keeps_a_moved_video():
+    with history("history-moved", "A") as running:
+        school = running.school
+        running.replay("solve ann A1 all\nchange_lesson A1 delete\nadd_lesson A\nadd_lesson A")
+        for name, actions in (
+            ("A4", "move_video A1 A4\nset_rule A4 on_enrollment keep"),
+            ("A5", "set_rule A5 on_enrollment keep\nmove_video A4 A5"),
+        ):
+            running.replay(f"{actions}\nset_rule {name} on_pass lock")
+            watching = [who.name for (who, at), access in school.access.items() if at.name == name and access.watched]
+            assert watching == ["ann"]
+
+
+def test_copied_links_do_not_follow_moved_videos():
+    with history("history-links", "A") as running:
+        school = running.school
+        running.replay("copy_course A\nsolve bob C1 all\nsolve bob C2 all\nremove_video A2\nmove_video A1 A2")
+        lessons = {lesson.name: lesson for lesson in school.lessons}
+
+        def check_links():
+            for old, new in (lessons["A1"], lessons["C1"]), (lessons["A2"], lessons["C2"]):
+                assert f"/lessons/{new.id}" in school.visitor("bob").get(f"/go/{old.course.id}/{old.id}")
+
+        check_links()
+        # As if the second lesson had been renamed: the original's video matches it.
+        school.world.sql(f"delete from catalog.lesson_origins where lesson_id = {lessons['C2'].id}")
+        running.replay("attach_video A2 ready")
+        school.attach(lessons["C2"], lessons["A2"].video)
+        running.replay("remove_video A2")
+        check_links()
+
+
 @pytest.mark.long("histories")
 @pytest.mark.parametrize("number", range(10))
 def test_a_new_history(number):

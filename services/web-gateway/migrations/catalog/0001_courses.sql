@@ -148,3 +148,12 @@ create table transfers (
     author_id uuid, -- who has offered it; null: an admin
     expires_at timestamptz not null
 );
+
+-- The first lesson in the line of copies that a lesson comes from. A lesson without a row is its own origin.
+create table lesson_origins (
+    course_id bigint not null references courses,
+    lesson_id bigint not null,
+    origin_id bigint not null,
+    is_by_video boolean not null default false, -- its title matched nothing, and the author attached the origin's video
+    primary key (course_id, lesson_id)
+);

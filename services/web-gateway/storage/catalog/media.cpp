@@ -35,6 +35,22 @@ constexpr db::statement insert_media{"catalog.insert_media", R"(
     from unnest($2::bigint[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::text[], $8::text[])
       as new(lesson_id, part, boom_media, subscription_code, title, previous, moved_from))"};
 
+// Matches the renamed lessons of a copy. A video's code is no secret, so only the same line of copies is searched.
+constexpr db::statement match_origins_by_video{"catalog.match_origins_by_video", R"(
+    insert into catalog.lesson_origins (course_id, lesson_id, origin_id, is_by_video)
+    select distinct on (own.lesson_id) c.course_id, own.lesson_id, coalesce(o.origin_id, m.lesson_id), true
+    from catalog.courses c join catalog.lesson_media own using (course_id)
+    join catalog.courses older on older.connected_at < c.connected_at
+      and coalesce(older.original_course_id, older.course_id) = c.original_course_id
+    join catalog.lesson_media m on m.course_id = older.course_id and own.boom_media = any (m.previous_videos || m.boom_media)
+    left join catalog.lesson_origins o on (o.course_id, o.lesson_id) = (m.course_id, m.lesson_id)
+    where c.course_id = $1 and own.boom_media = any ($2::text[])
+      and not exists (select from catalog.lesson_origins taken join learning.v_structure s using (course_id, lesson_id)
+        where taken.course_id = $1 and taken.origin_id = coalesce(o.origin_id, m.lesson_id)
+          and not taken.is_by_video and not s.is_removed)
+    order by own.lesson_id, own.part, older.connected_at desc
+    on conflict (course_id, lesson_id) do update set origin_id = excluded.origin_id where lesson_origins.is_by_video)"};
+
 constexpr db::statement clear_previous_videos{"catalog.clear_previous_videos",
     "update catalog.lesson_media set previous_videos = '{}' where course_id = $1 and lesson_id = $2 and previous_videos <> '{}'"};
 
@@ -168,6 +184,7 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& c,
             named.insert(*m.subscription_code);
     }
     tx.exec(insert_media, c.id, lessons, parts, media, subscriptions, titles, previous, moved_from);
+    tx.exec(match_origins_by_video, c.id, media);
     register_subscriptions(tx, c.id, named);
 
     auto target = "course/" + std::to_string(c.id);

@@ -40,21 +40,27 @@ constexpr db::statement claim_due_copy{"catalog.claim_due_copy", R"(
 
 constexpr db::statement copy_lesson_settings{"catalog.copy_lesson_settings", R"(
     with matches as (select $2::bigint as course_id, * from unnest($3::bigint[], $4::bigint[]) m (lesson_id, copy_id)),
+      origins as (insert into catalog.lesson_origins (course_id, lesson_id, origin_id)
+        select $1, copy_id, coalesce(origin_id, lesson_id) from matches left join catalog.lesson_origins using (course_id, lesson_id)
+        on conflict (course_id, lesson_id) do update set origin_id = excluded.origin_id, is_by_video = false),
       descriptions as (insert into catalog.lesson_descriptions (course_id, lesson_id, description)
         select $1, copy_id, description from catalog.lesson_descriptions join matches using (course_id, lesson_id) on conflict do nothing)
     insert into catalog.free_lessons (course_id, lesson_id)
     select $1, copy_id from catalog.free_lessons join matches using (course_id, lesson_id) on conflict do nothing)"};
 
-// A video's code is no secret, so a course that merely names the same one must not attract the links.
+// A deleted lesson is succeeded by the one to which its video was moved.
 constexpr db::statement select_lesson_copies{"catalog.select_lesson_copies", R"(
-    select distinct c.course_id, m.lesson_id, c.connected_at, is_running, is_running and asked.archived_at is not null as replaces_archived
-    from catalog.courses asked join catalog.lesson_media own using (course_id)
+    select c.course_id, coalesce(m.lesson_id, s.lesson_id) as lesson_id, is_running,
+      is_running and asked.archived_at is not null as replaces_archived
+    from catalog.courses asked left join catalog.lesson_origins own on own.course_id = asked.course_id and own.lesson_id = $2
     join catalog.courses c on c.course_id <> asked.course_id
       and coalesce(c.original_course_id, c.course_id) = coalesce(asked.original_course_id, asked.course_id)
-    join catalog.lesson_media m on m.course_id = c.course_id
-      and (m.lesson_id = own.lesson_id or (m.previous_videos || m.boom_media) && (own.previous_videos || own.boom_media)),
+    join learning.v_structure s on s.course_id = c.course_id
+    left join catalog.lesson_origins o on (o.course_id, o.lesson_id) = (s.course_id, s.lesson_id)
+    left join catalog.lesson_media m on s.is_removed and m.course_id = c.course_id and s.lesson_id = any (m.former_lesson_ids),
     lateral (select c.state = 'connected' and coalesce(c.access_until > now(), true) as is_running) r
-    where asked.course_id = $1 and own.lesson_id = $2 order by c.connected_at desc, m.lesson_id)"};
+    where asked.course_id = $1 and coalesce(o.origin_id, s.lesson_id) = coalesce(own.origin_id, $2)
+    order by c.connected_at desc, s.is_removed, 2)"};
 
 // Leaves alone what the author has attached in the meantime.
 std::vector<media_part> copied_videos(

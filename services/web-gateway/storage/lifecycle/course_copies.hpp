@@ -33,7 +33,7 @@ struct lesson_copy
     bool replaces_archived = false; // it is running, and the course that was asked about is archived
 };
 
-// The lessons that have or had this lesson's video, in the copies and originals of its course; the newest course first.
+// The lessons of the same origin as this one, in the copies and originals of its course; the newest course first.
 std::vector<lesson_copy> list_lesson_copies(
     db::transaction& tx, std::int64_t course_id, std::int64_t lesson_id);
 
