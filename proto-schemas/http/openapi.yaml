@@ -676,6 +676,8 @@ paths:
         If the token is that of a return link and the Telegram account has another user, the response is 202 with both
         accounts. Confirming merges the second into the first.
 
+        With a return link, code or phone number, the account takes `language`, unless somebody has chosen its language.
+
         A phone number merges all unclaimed accounts with that number (at most 10). With `require_confirmation`, a token or phone links
         nothing yet: the 202 response lists the accounts and their creators, and the user confirms with `question`
         within 30 minutes. Linking revokes the access code and credentials issued by staff. An email address entered by
@@ -2249,7 +2251,7 @@ paths:
         A new course requires `stepik_client_id` and `stepik_client_secret`. Omitted fields are unchanged, and `null`
         clears a field. The operation is idempotent. Keys are encrypted immediately and never returned. Emits
         `course_connected` if anything other than the title and contact changed. Values from web-gateway's environment
-        can be changed only there (`set_by_environment`).
+        can be changed only there (`set_by_environment`). A course without a title gets Stepik's within seconds.
 
         An earlier access expiry must be confirmed with the number of affected students. Send the request with `dry_run:
         true` to get `students_losing_access`, then send it again with that number. Extending or removing the expiry

@@ -96,8 +96,7 @@ async::task<link_result> link_account(gateway_client& gateway, const telegram_us
     auto call = build_post_request("/v1/telegram-links", who, std::move(key));
     call.body["username"] = who.username;
     call.body[std::string(proof_name(by))] = value;
-    if (by == proof_kind::code)
-        call.body["language"] = language;
+    call.body["language"] = language;
     if (by == proof_kind::token || by == proof_kind::phone)
         call.body["require_confirmation"] = true;
     const auto a = co_await gateway.call(std::move(call));

@@ -63,6 +63,8 @@ telegram_account parse_telegram_account(body_reader& body)
     out.id = validate_id(body.integer("telegram_id"), "telegram_id");
     out.username =
         validate_line(body.optional_text("username").value_or(""), "username", max_username_length);
+    if (const auto language = body.optional_text("language"))
+        out.language = validate_locale(*language, "language");
     return out;
 }
 
@@ -74,7 +76,6 @@ struct link_credentials
     std::optional<std::string> code{};
     std::optional<base::uuid> question{}; // to which the person has said yes
     bool needs_confirmation = false;      // a token or phone links nothing yet: the person is asked first
-    std::string language{};               // of an account that a code creates
 };
 
 link_credentials parse_link_credentials(body_reader& body)
@@ -87,7 +88,6 @@ link_credentials parse_link_credentials(body_reader& body)
     if (const auto question = body.optional_text("question"))
         out.question = validate_uuid(*question, "question");
     out.needs_confirmation = body.optional_flag("require_confirmation").value_or(false);
-    out.language = validate_locale(body.optional_text("language").value_or("en"), "language");
     if (out.token.has_value() + out.phone.has_value() + out.code.has_value() + out.question.has_value() != 1)
         throw request_error(error_kind::invalid, slug::missing_field,
             "Provide exactly one of: token, phone, code, question.", "token");
@@ -193,6 +193,7 @@ stored_response link_by_return_link(db::transaction& tx, const api_call& c, cons
         merge_accounts(tx, by, link.user_id, *own, merge_authority::telegram);
     }
     link_telegram_account(tx, c, link.user_id, telegram, {.session_id = link.session_id});
+    adopt_chat_language(tx, link.user_id, telegram);
     auto out = link_result_json(tx, link.user_id, true);
     if (link.lesson_id)
         out["lesson_id"] = *link.lesson_id;
@@ -231,6 +232,7 @@ stored_response link_by_email(db::transaction& tx, const gateway& g, const api_c
             error_kind::conflict, slug::forbidden, "This email address cannot be used to sign in.", "code");
     const auto user_id =
         signs_up ? find_or_create_by_email(tx, g.keys, c.by, email, found, language) : found.user_id;
+    adopt_chat_language(tx, user_id, telegram);
     return link_telegram_account(tx, c, user_id, telegram, {.emails = {email}});
 }
 
@@ -250,6 +252,7 @@ stored_response link_by_phone(db::transaction& tx, const api_call& c, const tele
         if (id != target)
             merge_unclaimed_account(tx, account_owner_actor(c, target), target, id);
     link_telegram_account(tx, c, target, telegram, {});
+    adopt_chat_language(tx, target, telegram);
     return json_response(200, link_result_json(tx, target, true));
 }
 
@@ -271,7 +274,7 @@ stored_response link_by_credentials(db::transaction& tx, const gateway& g, const
     }
     const auto tried = verify_telegram_code(tx, telegram.id, code_hmac(g, telegram.id, *p.code));
     if (tried.email)
-        return link_by_email(tx, g, c, telegram, *tried.email, p.language);
+        return link_by_email(tx, g, c, telegram, *tried.email, telegram.language.value_or("en"));
     if (!tried.is_pending)
         return already_linked_or_error(tx, telegram, "code",
             "No active verification code for this account: it expired or had too many failed attempts.");

@@ -118,6 +118,7 @@ create table users (
     -- For readers who may not see the Telegram username. Null if there is none.
     key_without_username text generated always as (case when telegram_username <> '' then search_key(first_name || ' ' || last_name
         || case when email like '%.invalid' then '' else ' ' || email end) end) stored,
+    is_locale_chosen boolean not null default false, -- by a person, unlike a browser's or Telegram's language
     constraint users_role_known check (role in ('student', 'author', 'operator')),
     constraint users_locale_known check (locale in ('ru', 'uk', 'en')),
     constraint users_code_whole check ((boom_code_ciphertext is null) = (boom_code_hmac is null)),

@@ -106,6 +106,23 @@ constexpr db::statement move_offers_choice{"accounts.move_offers_choice", R"(
     from accounts.users l where s.id = $1 and l.id = $2
       and l.marketing_consent_changed_at > coalesce(s.marketing_consent_changed_at, '-infinity'))"};
 
+constexpr db::statement move_language{"accounts.move_language", R"(
+    update accounts.users s set locale = l.locale, is_locale_known = true, is_locale_chosen = true
+    from accounts.users l where s.id = $1 and l.id = $2
+      and l.is_locale_chosen and not s.is_locale_chosen and accounts.has_signed_in($2))"};
+
+constexpr db::statement move_notification_settings{"accounts.move_notification_settings", R"(
+    update accounts.users s set notify_by_telegram = l.notify_by_telegram, notify_by_email = l.notify_by_email,
+      muted_topics = l.muted_topics, quiet_from = l.quiet_from, quiet_to = l.quiet_to
+    from accounts.users l where s.id = $1 and l.id = $2
+      and s.notify_by_telegram and s.notify_by_email and s.muted_topics = '{}' and s.quiet_from is null
+    returning s.quiet_from is not null as has_quiet_hours)"};
+
+// $3: quiet hours have moved, and need their time zone.
+constexpr db::statement move_time_zone{"accounts.move_time_zone", R"(
+    update accounts.users s set time_zone = l.time_zone, is_time_zone_known = true
+    from accounts.users l where s.id = $1 and l.id = $2 and l.is_time_zone_known and ($3 or not s.is_time_zone_known))"};
+
 constexpr db::statement move_blocked_senders{"accounts.move_blocked_senders", R"(
     insert into accounts.blocked_senders (user_id, sender, refused_at)
     select $1, sender, refused_at from accounts.blocked_senders where user_id = $2 on conflict do nothing)"};
@@ -283,6 +300,15 @@ merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const
 
 } // namespace
 
+void move_settings(db::transaction& tx, const base::uuid& target, const base::uuid& source)
+{
+    tx.exec(move_language, target, source);
+    const auto moved = tx.exec(move_notification_settings, target, source);
+    tx.exec(move_time_zone, target, source, !moved.empty() && db::get<bool>(moved[0], "has_quiet_hours"));
+    tx.exec(move_offers_choice, target, source);
+    tx.exec(move_blocked_senders, target, source);
+}
+
 merge_plan plan_merge(
     db::transaction& tx, const base::uuid& target, const base::uuid& source, merge_authority authority)
 {
@@ -304,11 +330,10 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     tx.exec(record_own_plays, target_id);
     tx.exec(move_watched, target_id, source);
     tx.exec(move_watching, target_id, source);
-    tx.exec(move_blocked_senders, target_id, source);
     tx.exec(move_student_expiries, target_id, source);
     move_questions(tx, target_id, source);
     tx.exec(move_contact_notes, target_id, source);
-    tx.exec(move_offers_choice, target_id, source);
+    move_settings(tx, target_id, source);
     auto emptying = by;
     emptying.why = "The account was merged into another account.";
     anonymize_account(tx, emptying, source); // first, to free its IDs for the target account

@@ -50,4 +50,7 @@ merge_plan plan_merge(
 merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid& target_id,
     const base::uuid& source, merge_authority authority);
 
+// Gives `target` the language and notification settings of `source`, unless it has its own.
+void move_settings(db::transaction& tx, const base::uuid& target, const base::uuid& source);
+
 } // namespace coursegate::web_gateway

@@ -29,6 +29,7 @@ constexpr db::statement select_profile{"accounts.own_profile",
 
 constexpr db::statement update_profile{"accounts.change_own_profile", R"(
     update accounts.users set first_name = $2, last_name = $3, locale = $4, time_zone = $5, updated_at = now(),
+      is_locale_chosen = is_locale_chosen or locale <> $4,
       is_locale_known = is_locale_known or locale <> $4, is_time_zone_known = is_time_zone_known or time_zone <> $5
     where id = $1)"};
 
@@ -36,7 +37,8 @@ constexpr db::statement select_language{
     "accounts.own_language", "select locale from accounts.users where id = $1 for update"};
 
 constexpr db::statement update_language{"accounts.change_own_language",
-    "update accounts.users set locale = $2, is_locale_known = true, updated_at = now() where id = $1"};
+    "update accounts.users set locale = $2, is_locale_known = true, is_locale_chosen = true,"
+    " updated_at = now() where id = $1"};
 
 constexpr db::statement select_notifications{"accounts.select_notifications", R"(
     select notify_by_telegram, notify_by_email, muted_topics, to_char(quiet_from, 'HH24:MI') as quiet_from,

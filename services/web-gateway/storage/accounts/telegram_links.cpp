@@ -62,7 +62,16 @@ constexpr db::statement purge_codes{"accounts.purge_telegram_codes",
     "delete from accounts.telegram_codes where telegram_id in"
     " (select telegram_id from accounts.telegram_codes where expires_at < now() limit $1)"};
 
+constexpr db::statement update_chat_language{"accounts.adopt_chat_language",
+    "update accounts.users set locale = $2, is_locale_known = true where id = $1 and not is_locale_chosen"};
+
 } // namespace
+
+void adopt_chat_language(db::transaction& tx, const base::uuid& user_id, const telegram_account& telegram)
+{
+    if (telegram.language)
+        tx.exec(update_chat_language, user_id, *telegram.language);
+}
 
 void invite_to_telegram(db::transaction& tx, const actor& by, const telegram_invitation& i)
 {

@@ -19,8 +19,12 @@ namespace coursegate::web_gateway {
 struct telegram_account
 {
     std::int64_t id = 0;
-    std::string username{}; // without @; may be empty
+    std::string username{};                // without @; may be empty
+    std::optional<std::string> language{}; // in which the bot speaks to them
 };
+
+// Does nothing if somebody has chosen the account's language.
+void adopt_chat_language(db::transaction& tx, const base::uuid& user_id, const telegram_account& telegram);
 
 // ---- A link of the site, which is opened in Telegram ----
 

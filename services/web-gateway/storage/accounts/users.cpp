@@ -34,10 +34,11 @@ namespace {
 // $13: the account may share its email with one that its creator does not see.
 constexpr db::statement insert_user{"accounts.insert_user", R"(
     insert into accounts.users (id, email, first_name, last_name, stepik_user_id, locale, created_by, phone,
-        is_locale_known, initial_code_hmac, initial_code_expires_at, stepik_id_scope_course_ids, pending_stepik_user_id, has_duplicate_email)
+        is_locale_known, initial_code_hmac, initial_code_expires_at, stepik_id_scope_course_ids, pending_stepik_user_id, has_duplicate_email,
+        is_locale_chosen)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, now() + make_interval(days => $11),
       case when $5::bigint is not null then accounts.author_course_scope($7) end, $12,
-      $13 and exists (select from accounts.users where lower(email) = lower($2) and not has_duplicate_email))
+      $13 and exists (select from accounts.users where lower(email) = lower($2) and not has_duplicate_email), $14)
     on conflict do nothing returning *, deleted_at is null as has_code)"};
 
 constexpr db::statement select_user{
@@ -73,7 +74,7 @@ constexpr db::statement update_user{"accounts.update_user", R"(
       stepik_verified_at = case when stepik_user_id = $5 then stepik_verified_at end,
       stepik_id_scope_course_ids = case when stepik_user_id = $5 then stepik_id_scope_course_ids
         when $5::bigint is not null then accounts.author_course_scope($9) end,
-      is_locale_known = is_locale_known or locale <> $6, locale = $6,
+      is_locale_known = is_locale_known or locale <> $6, is_locale_chosen = is_locale_chosen or locale <> $6, locale = $6,
       telegram_username = case when telegram_id is not distinct from $7 then telegram_username else '' end,
       telegram_verified_at = case when telegram_id = $7 then telegram_verified_at end,
       telegram_id = $7, phone = $8, updated_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
@@ -213,7 +214,7 @@ created_user create_user(
     const auto inserted = tx.exec(insert_user, id, params.email, params.first_name, params.last_name,
         numbers.stepik_user_id, params.locale, by.name(), params.phone,
         params.is_locale_given || params.locale != new_user().locale, access_code_hmac_param(keys, id, code),
-        days, numbers.pending_stepik_user_id, may_share);
+        days, numbers.pending_stepik_user_id, may_share, params.is_locale_given);
     if (inserted.empty()) {
         check(); // the insert has waited for a concurrent one, which the checks see now
         throw request_error(
