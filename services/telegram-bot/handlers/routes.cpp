@@ -6,8 +6,7 @@
 #include "handlers/members/site_routes.hpp"
 #include "handlers/staff/screens.hpp"
 #include "handlers/students/screens.hpp"
-
-#include "coursegate/input/text_cleanup.hpp"
+#include "handlers/students/verification_code.hpp"
 
 #include <algorithm>
 #include <array>
@@ -75,13 +74,6 @@ constexpr std::array<entry, 5> prompts{{
     {"staff", handle_staff_input},
     {"cast", handle_broadcast_text},
 }};
-
-// Eight digits, as people copy them: 1234 5678.
-bool is_verification_code(std::string_view text)
-{
-    const auto code = input::strip_digit_separators(text);
-    return code.size() == 8 && code.find_first_not_of("0123456789") == code.npos;
-}
 
 template <std::size_t N>
 update_handler find_route(const std::array<entry, N>& all, std::string_view name)

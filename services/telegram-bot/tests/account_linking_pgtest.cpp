@@ -175,7 +175,7 @@ TEST_CASE("the bot asks for an email address and then its verification code, in 
         c.run_handler(handle_linking_input, c.text_update("a&b@example.org\u00A0", "link.email", "uk"));
     CHECK(mentions(sent.html, "a&amp;b@example.org"));
     CHECK(nlohmann::json::parse(c.requests.back().body).at("language") == "uk");
-    CHECK(button_values(sent) == list{"link_email", "link"});
+    CHECK(button_values(sent) == list{"link_resend", "link"});
     c.stub_error("/v1/telegram-links/emails", 429, "too_many_requests");
     CHECK(mentions(c.run_handler(handle_linking_input, c.text_update("a@example.org", "link.email")).html,
         "in an hour"));
@@ -185,7 +185,7 @@ TEST_CASE("the bot asks for an email address and then its verification code, in 
         c.run_handler(handle_linking_input, c.text_update("1", "link.code")).html, "Incorrect code"));
     c.stub_error("/v1/telegram-links", 404, "proof_not_found");
     CHECK(button_values(c.run_handler(handle_linking_input, c.text_update("1", "link.code"))) ==
-          list{"link_email", "link"});
+          list{"link_resend", "link"});
     c.responses["/v1/telegram-links"] =
         http::response::json(200, {{"user_id", "x"}, {"first_name", "Anna & Co"}, {"is_new", true}});
     const auto done = c.run_handler(handle_linking_input, c.text_update("1234 5678", "link.code"));

@@ -7,9 +7,12 @@
 #include "handlers/notifications/channel_membership.hpp"
 #include "handlers/students/account_linked.hpp"
 #include "handlers/students/screens.hpp"
+#include "handlers/students/verification_code.hpp"
 
 #include "coursegate/input/email.hpp"
 #include "handlers/students/next_step.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -59,6 +62,24 @@ response reply_and_clear_prompt(const update_context& t, message m)
 {
     auto out = response::edit_or_send(t, std::move(m));
     clear_prompt(out, t);
+    return out;
+}
+
+// Where the awaited code was sent. Empty if the prompt has ended.
+std::string code_address(const update_context& t)
+{
+    return t.prompt && t.prompt->step == code_step ? nlohmann::json::parse(t.prompt->data).value("email", "")
+                                                   : "";
+}
+
+// Always a new message: after "Resend code", an edit would change nothing.
+response ask_for_code(const update_context& t, message m, const std::string& email)
+{
+    m.rows.push_back({callback_button(t.tr.text(say("Resend code")), "link_resend")});
+    m.rows.push_back({other_methods_button(t)});
+    response out(std::move(m));
+    if (!email.empty())
+        await_input(out, t, std::string(code_step), nlohmann::json{{"email", email}}.dump());
     return out;
 }
 
@@ -178,9 +199,7 @@ response link_result_reply(
         break;
     case link_status::wrong_code:
         m.html = t.tr.text(say("Incorrect code. Enter the 8-digit code from the most recent email."));
-        m.rows.push_back({callback_button(t.tr.text(say("Resend code")), "link_email")});
-        m.rows.push_back({other_methods_button(t)});
-        return reply_with_prompt(t, code_step, std::move(m));
+        return ask_for_code(t, std::move(m), code_address(t));
     case link_status::invalid_proof:
         if (by == proof_kind::phone)
             m.html =
@@ -191,7 +210,7 @@ response link_result_reply(
                 say("This confirmation has expired. Open the link or share your phone number again."));
         else if (by == proof_kind::code) {
             m.html = t.tr.text(say("This verification code is no longer valid. Request a new one."));
-            m.rows.push_back({callback_button(t.tr.text(say("Resend code")), "link_email")});
+            return ask_for_code(t, std::move(m), code_address(t));
         }
         else
             m.html = t.tr.text(
@@ -259,9 +278,9 @@ response ask_for_email_again(const update_context& t, const input::error_message
     return reply_with_prompt(t, email_step, std::move(m));
 }
 
-async::task<response> handle_email_input(bot_context& ctx, const update_context& t)
+async::task<response> request_code(bot_context& ctx, const update_context& t, std::string address)
 {
-    const auto email = input::parse_email(t.update.text);
+    const auto email = input::parse_email(address);
     if (!email.value)
         co_return ask_for_email_again(t, email.error);
     const auto done = co_await send_verification_code(
@@ -274,9 +293,7 @@ async::task<response> handle_email_input(bot_context& ctx, const update_context&
         m.html = t.tr.text(say("A verification code is on its way to {email}. Enter the 8-digit "
                                "code here within 10 minutes."),
             {{"email", escape_keeping_links(*email.value)}});
-        m.rows.push_back({callback_button(t.tr.text(say("Resend code")), "link_email")});
-        m.rows.push_back({other_methods_button(t)});
-        co_return reply_with_prompt(t, code_step, std::move(m));
+        co_return ask_for_code(t, std::move(m), *email.value);
     case code_email_status::rate_limited:
         m.html = t.tr.text(say("Too many codes requested. Try again in an hour or use another method."));
         break;
@@ -309,7 +326,9 @@ async::task<response> show_link_options(bot_context& ctx, const update_context& 
     const bool wants_stepik = pressed.string_at(1) == "stepik";
     if (t.account && !wants_stepik && pressed.string_at(1) != "other")
         co_return reply_and_clear_prompt(t, already_linked_message(ctx, t));
-    if (t.update.data == "link_email")
+    if (t.update.data == "link_resend" && !code_address(t).empty())
+        co_return co_await request_code(ctx, t, code_address(t));
+    if (t.update.data == "link_email" || t.update.data == "link_resend")
         co_return ask_for_email(t, email_prompt);
     if (t.update.data == "link_phone")
         co_return ask_for_phone(t);
@@ -337,9 +356,11 @@ async::task<response> handle_linking_input(bot_context& ctx, const update_contex
 {
     if (t.account)
         co_return reply_and_clear_prompt(t, already_linked_message(ctx, t));
-    if (t.prompt && t.prompt->step == email_step)
-        co_return co_await handle_email_input(ctx, t);
-    co_return co_await link_with_proof(ctx, t, proof_kind::code, t.update.text);
+    const auto& text = t.update.text;
+    const bool awaits_email = t.prompt && t.prompt->step == email_step;
+    if (awaits_email ? !is_verification_code(text) : text.find('@') != text.npos)
+        co_return co_await request_code(ctx, t, text);
+    co_return co_await link_with_proof(ctx, t, proof_kind::code, text);
 }
 
 } // namespace coursegate::telegram_bot
