@@ -547,7 +547,7 @@ components:
       properties:
         by_telegram: {type: integer}
         by_email: {type: integer}
-        unreachable: {type: integer, description: 'Unsubscribed, or have neither Telegram nor an email address.'}
+        unreachable: {type: integer, description: 'Unsubscribed, or reached by neither Telegram nor email, as with an address that awaits verification or has bounced.'}
         limited: {type: integer, description: Over the limit of 50 messages a day to people who have never signed in or paid.}
         failed: {type: integer, description: Delivery failed or is unconfirmed.}
     BroadcastInput:

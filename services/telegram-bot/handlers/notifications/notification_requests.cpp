@@ -102,7 +102,12 @@ void append_support_message(
     auto text = m.is_answer ? "<i>" + escape_html(asked) + "</i>\n\n" : std::string();
     text += (m.writer.empty() ? "" : bold_title_html(m.writer) + "\n") +
             (m.is_answer ? support_reply_html(m.text) : escape_html(m.text));
-    by_telegram.html.insert(by_telegram.html.find("\n\n"), "\n\n" + text);
+    const auto heading_end = by_telegram.html.find("\n\n");
+    if (m.is_answer) // in the chat, only the button continues the conversation
+        by_telegram.html.replace(heading_end, std::string::npos,
+            "\n\n" +
+                translate_html(tr, texts::say("If anything is still unclear, tap “Send another message”.")));
+    by_telegram.html.insert(heading_end, "\n\n" + text);
     const auto reply = m.is_answer ? callback_button(tr.text(texts::say("Send another message")),
                                          "ask_more_" + encode_short_uuid(m.question_id))
                                    : callback_button(tr.text(texts::say("Reply here")),
