@@ -7,7 +7,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// An author reads the outcome, so only the author's own accounts make it "unclear".
+// An author reads the outcome, so only the author's own accounts make it "unclear". An ID that was unlinked from the
+// account stays unlinked.
 constexpr db::statement select_found{"accounts.found_on_stepik", R"(
     select exists (select 1 from accounts.users o where o.stepik_user_id = $2) as is_taken,
       exists (select 1 from accounts.users o where lower(o.email) <> lower(u.email)
@@ -18,6 +19,7 @@ constexpr db::statement select_found{"accounts.found_on_stepik", R"(
     from accounts.users u
     where u.id = $1 and u.stepik_user_id is null and u.deleted_at is null and u.updated_at <= $3
       and not exists (select 1 from accounts.user_roles r where r.user_id = u.id)
+      and not exists (select 1 from accounts.former_stepik_links f where f.user_id = u.id and f.stepik_user_id = $2)
     for update of u)"};
 
 constexpr db::statement upsert_match{"accounts.upsert_match", R"(
