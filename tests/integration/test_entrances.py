@@ -9,7 +9,7 @@ from support import box_office
 from support.entrances import open_entrances
 from support.person import Person
 from support.tickets import create_transfer_link, find_notifications
-from support.world import COURSE, eventually
+from support.world import COURSE, eventually, wait
 
 pytestmark = pytest.mark.modules("billing", "box-office", "guest-list")
 
@@ -186,6 +186,48 @@ def test_everybody_ends_with_one_account_on_the_wanted_page(school, entrance):
         pytest.fail("\n".join(failures), pytrace=False)
 
 
+@pytest.mark.parametrize("has_chosen", [False, True])
+def test_a_sign_in_keeps_the_bots_language_unless_the_account_has_chosen_one(school, has_chosen):
+    person = school.person()
+    if has_chosen:
+        imported(school, person, True)
+    person.say("/start")
+    back = person.go_to_button("Return to Telegram")
+    person.say("/lang")
+    person.press(person.find("Українська"))
+    person.press(back)
+    locale = school.world.sql("select locale from accounts.users where telegram_id = %s", person.phone.id)
+    assert locale == [("en" if has_chosen else "uk",)]
+
+
+def test_a_sign_in_keeps_the_settings_from_the_mini_app(school):
+    person = school.person()
+    person.open_app()
+    school.world.sql(
+        "update accounts.users set quiet_from = '21:15', quiet_to = '07:00' where telegram_id = %s", person.phone.id
+    )
+    bot(school, person)
+    quiet = school.world.sql("select quiet_from::text from accounts.users where telegram_id = %s", person.phone.id)
+    assert quiet == [("21:15:00",)]
+
+
+def test_the_bot_takes_a_corrected_address_and_resends_its_code(school):
+    person = school.person()
+    person.say("/link")
+    by_email = person.find("Get a code by email")
+    person.press(by_email)
+    person.say(person.other_email)
+    person.say(person.email)
+    assert "on its way" in person.text
+    person._mailed_code()
+    person.press(person.find("Resend code"))
+    code = person._mailed_code()
+    person.say("/link")
+    person.press(by_email)
+    person.say(code)
+    assert "Your account is linked" in person.text
+
+
 def test_the_greeting_leads_with_stepik(school):
     person = school.person()
     person.say("/start")
@@ -360,6 +402,49 @@ def test_stepiks_code_works_only_in_the_browser_that_asked_for_it(school):
 def test_no_stepik_token_is_kept_where_every_course_has_a_gradebook(school):
     school.person().sign_in("stepik")
     assert not school.world.sql("select 1 from accounts.v_stepik_connections")
+
+
+def test_matching_by_email_does_not_undo_unlinking(school):
+    person = school.person()
+    person.sign_in("stepik")
+    person.visitor.send("/profile/identities", "/profile/identities/stepik/unlink")
+    match = "select 1 from learning.v_email_lookups where stepik_user_id = %s"
+    eventually(90, "the match", lambda: school.world.sql(match, person.stepik_id))
+    wait(3)  # an ignored match leaves no trace
+    assert not school.world.sql("select 1 from accounts.users where stepik_user_id = %s", person.stepik_id)
+
+
+def try_stepik(person):
+    person.open("/login/stepik")
+    person.consent_on_stepik()
+
+
+def test_replacing_stepik_warns_of_the_old_email_and_tells_the_old_stepik_account(school):
+    person, other = school.person(), school.person()
+    other.sign_in("stepik")
+    person.visitor = other.visitor
+    person.open("/profile/identities?next=/library")
+    assert "stay unlocked until" in person.text
+    person.press(person.find("Link the other account"))
+    person.consent_on_stepik()
+    assert "has not changed" in person.text and other.email in person.text and person.find("Change email")
+    assert person.find("Continue").target == "/library"
+
+    other.new_browser()
+    try_stepik(other)
+    assert "linked to a different Stepik account" in other.text and "once with" not in other.text
+    assert other.find("Send code") and other.find("Create a new account")
+
+
+def test_the_duplicate_prompt_does_not_loop_and_ends_with_the_account(school):
+    person, other = school.person(), school.person()
+    person.sign_in("stepik")
+    other.visitor = person.visitor
+    try_stepik(other)
+    assert "different Stepik account before" in other.text and not other.find("Sign in with Stepik")
+    person.visitor.send("/profile", "/profile/delete", email=person.email)
+    try_stepik(person)
+    assert person.path == "/dashboard"
 
 
 # ---- Videos follow the Stepik account ----

@@ -111,12 +111,17 @@ async::task<base::result<stepik_tokens>> stepik_login::fetch_tokens(
     const auto reply = co_await web_.send(std::move(request));
     if (!reply.has_value())
         co_return base::fail(stepik_errc::unreachable, reply.error().code.message());
-    if (reply->status == 400 || reply->status == 401)
+    const auto j = nlohmann::json::parse(reply->body, nullptr, false);
+    if (reply->status == 400 || reply->status == 401) {
+        const auto error = string_field(j, "error"); // invalid_grant comes with either status
+        if (error == "invalid_client" || error == "unauthorized_client")
+            co_return base::fail(
+                stepik_errc::wrong_secret, "Stepik rejected the sign-in application: " + error);
         co_return base::fail(
             stepik_errc::refused, "Stepik's token endpoint returned " + std::to_string(reply->status));
+    }
     if (reply->status != 200)
         co_return request_failed_error("Stepik's token endpoint", reply->status);
-    const auto j = nlohmann::json::parse(reply->body, nullptr, false);
     const auto at = j.is_object() ? j.find("access_token") : j.end();
     if (!j.is_object() || at == j.end() || !at->is_string() || at->get_ref<const std::string&>().empty())
         co_return base::fail(stepik_errc::bad_response, "Stepik's token endpoint returned no token");

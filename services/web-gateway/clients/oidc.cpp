@@ -137,8 +137,10 @@ async::task<base::result<std::string>> oidc_client::fetch_id_token(
     if (response->status >= 400 && response->status < 500) {
         // Repeat only the standard's error codes: other text may echo what we sent.
         const auto text = j.is_object() ? string_or_empty(j, "error") : std::string();
-        const bool is_known = text == "invalid_grant" || text == "invalid_client" ||
-                              text == "invalid_request" || text == "unauthorized_client";
+        if (text == "invalid_client" || text == "unauthorized_client")
+            co_return base::fail(
+                std::errc::permission_denied, "the provider rejected the sign-in application: " + text);
+        const bool is_known = text == "invalid_grant" || text == "invalid_request";
         co_return base::fail(oidc_errc::refused, "the token endpoint returned " +
                                                      std::to_string(response->status) +
                                                      (is_known ? " " + text : std::string()));

@@ -3,6 +3,7 @@
 #include "domain/sign_in/session.hpp"
 #include "handlers/middleware/browser_time_zone.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
+#include "handlers/sign_in/duplicate_account_prompt.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
 #include "handlers/sign_in/password_hashing.hpp"
 #include "storage/accounts/email_verification.hpp"
@@ -378,6 +379,7 @@ async::task<http::response> delete_account_form(gateway& g, http::request& reque
     anonymous.language = who.language;
     auto out = g.pages.render("account_deleted", nlohmann::json::object(), anonymous);
     out.headers.add("Set-Cookie", format_expired_cookie(session_cookie));
+    clear_last_method_cookie(out);
     out.headers.set("Clear-Site-Data", "\"storage\""); // such as the offline copy of the person's tickets
     co_return out;
 }

@@ -30,6 +30,11 @@ void set_last_method_cookie(http::response& response, std::string_view signed_in
     response.headers.add("Set-Cookie", format_set_cookie(last_method_cookie, method, last_method_ttl));
 }
 
+void clear_last_method_cookie(http::response& response)
+{
+    response.headers.add("Set-Cookie", format_expired_cookie(last_method_cookie));
+}
+
 bool is_returning_browser(const http::request& request)
 {
     return last_sign_in_method(request) || session_token_of(request);
@@ -70,7 +75,11 @@ http::response existing_account_prompt(
     const auto who = reader_of(request);
     auto data = last_method_json(
         g, request, with_next_param("/login/add-method?method=" + std::string(name_of(provider)), next));
-    data["unknown"] = g.pages.text(who.language, say("This {method} account has not been used here before."),
+    if (last_sign_in_method(request) == name_of(provider)) { // its button would lead back here
+        data.erase("last");
+        data["same"]["method"] = title_of(provider);
+    }
+    data["unknown"] = g.pages.text(who.language, say("We found no account for this {method} sign-in."),
         {{"method", std::string(title_of(provider))}});
     data["anew"] = with_next_param(provider_sign_in_path(provider, "") + "?anew=1", next);
     data["here"] = with_next_param("/login", next);

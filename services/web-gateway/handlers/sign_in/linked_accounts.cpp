@@ -7,6 +7,7 @@
 #include "handlers/sign_in/password_hashing.hpp"
 #include "handlers/sign_in/session_start.hpp"
 #include "handlers/sign_in/telegram_account_linking.hpp"
+#include "storage/accounts/email_verification.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/stepik_account_lookup.hpp"
 
@@ -27,10 +28,13 @@ constexpr auto only_method_text =
 async::task<http::response> linked_accounts_page(gateway& g, http::request& request, const visitor& who)
 {
     bool is_unlisted = false; // the Stepik account that is linked is in no course here
+    bool email_signs_in = false;
     auto body = [&](db::transaction& tx) {
         auto out = list_identities(tx, who.user_id);
         const auto stepik = out.find(identity_provider::stepik);
         is_unlisted = stepik != out.end() && !is_enrolled_in_any_course(tx, std::stoll(stepik->second));
+        email_signs_in = g.passwords.can_send_email_to(who.email) &&
+                         find_email_recipient(tx, who.email, who.user_id).can_sign_in;
         return out;
     };
     const auto linked = co_await g.db.transact(body);
@@ -60,6 +64,10 @@ async::task<http::response> linked_accounts_page(gateway& g, http::request& requ
     }
     if (const auto next = request.query.get("next"))
         data["next"] = safe_redirect_path(*next);
+    if (email_signs_in) {
+        data["mailbox"]["email"] = who.email;
+        data["mailbox"]["is_warning"] = request.query.get("replaced").has_value();
+    }
     data["none"] = data["methods"].empty();
     co_return g.pages.render("identities", data, reader_of(who));
 }

@@ -27,6 +27,7 @@
 #include "storage/sign_in/one_time_sign_in_tokens.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/text.hpp"
 #include "coursegate/http/content_security_policy.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -35,6 +36,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace coursegate::web_gateway {
 namespace {
 
@@ -42,6 +45,9 @@ constexpr auto attempt_expired_text =
     say("Sign-in timed out or was started in another window. Please try again.");
 constexpr auto consent_denied_text =
     say("Sign-in with {method} was cancelled. Try again or use another sign-in method.");
+constexpr auto misconfigured_text =
+    say("Sign-in with {method} is not set up correctly on this site. Use another sign-in method, or "
+        "contact the site admin.");
 constexpr auto email_exists_text =
     say("An account with the same email address as this {method} account already exists. Sign in with "
         "your usual method, then link {method} in your profile.");
@@ -131,6 +137,7 @@ http::response failed_attempt_response(const gateway& g, const http::request& re
         return reauth_failed_redirect(
             a.provider, sentence == provider_down_text    ? reauth_failure::provider_down
                         : sentence == consent_denied_text ? reauth_failure::consent_denied
+                        : sentence == misconfigured_text  ? reauth_failure::misconfigured
                                                           : reauth_failure::expired);
     if (!a.session_id)
         return sign_in_error_page(g, request, status, sentence, title_of(a.provider), a.next);
@@ -290,6 +297,17 @@ async::task<http::response> complete_provider_sign_in(
     co_return failed_attempt_response(g, request, a, 403, no_account_text);
 }
 
+// Whether the account's address still signs in although `who` does not have it. It may have come from the external
+// account that `who` replaces, and that may be somebody else's.
+bool has_unrelated_email(db::transaction& tx, const visitor& here, const identity& who)
+{
+    const auto is_own = [&](const auto& email) {
+        return base::to_lower(email) == base::to_lower(here.email);
+    };
+    return std::ranges::none_of(who.verified_emails, is_own) &&
+           find_email_recipient(tx, here.email, here.user_id).can_sign_in;
+}
+
 // Both sides are verified: the external account by the round trip, and our account by the session that started the
 // trip and still belongs to this browser.
 async::task<http::response> complete_identity_link(
@@ -303,17 +321,22 @@ async::task<http::response> complete_identity_link(
     ownership_proof shown;
     shown.session_id = here->session_id;
     bool suggests_merge = false;
+    bool warns_of_email = false;
     auto body = [&](db::transaction& tx) {
         const auto outcome = link_identity(tx, by, here->user_id, who, shown, a.replaces);
         if (outcome == link_result::linked || outcome == link_result::already_linked)
             request_enrollment_syncs(tx, by, who, here->user_id);
         suggests_merge = outcome == link_result::linked && can_offer_merge(tx, *here) &&
                          has_other_account(tx, here->user_id, who.verified_emails);
+        warns_of_email = outcome == link_result::linked && a.replaces &&
+                         g.passwords.can_send_email_to(here->email) && has_unrelated_email(tx, *here, who);
         return outcome;
     };
     const auto done = co_await g.db.transact(body);
     if (done == link_result::linked || done == link_result::already_linked) {
-        const auto next = a.next.empty() ? identities_path : a.next;
+        auto next = a.next.empty() ? identities_path : a.next;
+        if (warns_of_email)
+            next = with_next_param(std::string(identities_path) + "?replaced=1", a.next);
         auto out = http::response::redirect(
             suggests_merge ? with_next_param(std::string(self_merge_path) + "?suggested=1", next) : next);
         out.headers.set("Cache-Control", "no-store");
@@ -346,6 +369,9 @@ async::task<http::response> handle_provider_callback(
         co_return failed_attempt_response(g, request, *attempt, 403, consent_denied_text);
     const auto not_verified = [&](const base::error& why) {
         log_failed_sign_in(g, request, name_of(provider), "not_verified", {}, why.detail);
+        // The provider rejects our client ID or secret.
+        if (why.code == std::errc::permission_denied || why.code == stepik::stepik_errc::wrong_secret)
+            return failed_attempt_response(g, request, *attempt, 502, misconfigured_text);
         // The browser's proof is old or invalid.
         if (why.code == oidc_errc::refused || why.code == stepik::stepik_errc::refused)
             return failed_attempt_response(g, request, *attempt, 403, attempt_expired_text);

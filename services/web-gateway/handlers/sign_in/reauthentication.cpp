@@ -45,6 +45,9 @@ constexpr auto reauth_failure_texts = std::to_array<std::pair<std::string_view, 
     {"other_account",
         say("A different {method} account is linked to your profile. Switch accounts in {method} or use "
             "another sign-in method.")},
+    {"misconfigured",
+        say("Sign-in with {method} is not set up correctly on this site. Use another sign-in method, or "
+            "contact the site admin.")},
 });
 
 // Empty if the URL names no failure.

@@ -19,6 +19,7 @@ enum class reauth_failure
     consent_denied, // the person said no at the provider
     provider_down,  // the provider is down
     other_account,  // the provider's account is not the linked one
+    misconfigured,  // the provider rejects our client ID or secret
 };
 // Leads back to /login/reauthenticate, which says why the sign-in through `provider` has failed.
 http::response reauth_failed_redirect(identity_provider provider, reauth_failure why);

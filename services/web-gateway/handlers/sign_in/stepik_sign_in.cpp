@@ -136,6 +136,7 @@ async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& g, const http::
     if (now.status == stepik_match_status::has_account) {
         out["has_account"]["email"] = now.email;
         out["has_account"]["may_begin"] = may_begin; // only if a course here lists the person
+        out["has_account"]["has_other_stepik"] = methods.erase(identity_provider::stepik) > 0;
         for (const auto provider : enabled_providers(g))
             if (methods.contains(provider)) {
                 out["has_account"]["method"] = title_of(provider);
