@@ -27,8 +27,9 @@ constexpr db::statement mark_unhealthy{"access.mark_unhealthy", R"(
     on conflict (course_id) do update set ok = false, problem = excluded.problem, reasons = excluded.reasons,
       next_probe_at = case when h.ok then excluded.next_probe_at else h.next_probe_at end,
       probe_count = case when h.ok then 0 else h.probe_count end,
-      updated_at = case when h.ok then now() else h.updated_at end
-    where (h.ok, h.reasons) is distinct from (false, excluded.reasons))"};
+      updated_at = case when h.ok then now() else h.updated_at end, failed_at = now()
+    where (h.ok, h.reasons) is distinct from (false, excluded.reasons)
+      or h.failed_at < (select c.updated_at from catalog.v_courses c where c.course_id = h.course_id))"};
 
 constexpr db::statement make_rows{"access.make_rows",
     "insert into provider_health (course_id) select id from unnest($1::bigint[]) "

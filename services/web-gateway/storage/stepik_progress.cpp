@@ -30,15 +30,19 @@ constexpr db::statement select_missing_steps{"learning.missing_steps", R"(
       on s.course_id = $1 and s.lesson_id = $2 and s.step_id = m.step_id
     order by s.position nulls last, m.step_id)"};
 
-// The stored diagnosis still reports a pause until stepik-sync next checks a resumed course.
+// The stored diagnosis still reports a pause until stepik-sync next checks a resumed course. Likewise it
+// reports former keys until the new ones are tried, which may take a minute.
 constexpr db::statement select_health{"learning.course_health", R"(
-    select course_id, ok, token_state,
-      case when problem_names = '{paused}'
+    select course_id, ok, case when has_untried_keys then 'unknown' else token_state end as token_state,
+      case when has_untried_keys or problem_names = '{paused}'
           and course_id in (select c.course_id from catalog.courses c where c.state <> 'paused') then '[]'
         else coalesce(reasons, to_jsonb(problems), '[]') end as problems,
       can_view_grades, has_learners_group, last_good_sweep_at,
       structure_synced_at, last_error, checked_at, students, pages_done, pages_expected, t.needed_plan
-    from learning.v_course_health left join learning.v_token_courses t using (course_id)
+    from learning.v_course_health h left join learning.v_token_courses t using (course_id)
+    left join lateral (select true as has_untried_keys from catalog.courses c where c.course_id = h.course_id
+      and c.stepik_keys_updated_at > h.last_error_at and c.stepik_keys_updated_at > now() - interval '1 minute'
+      and problem_names && '{unreadable_key,wrong_secret,token_refused,course_not_found,grade_book_not_visible}') k on true
     where $1::bigint is null or course_id = $1)"};
 
 course_health read_health(const pqxx::row& r)

@@ -38,7 +38,9 @@ create table provider_health (
     next_probe_at timestamptz not null default now(),
     probe_count int not null default 0, -- since the key failed
     updated_at timestamptz not null default now(),
-    reasons jsonb -- `problem` as phrases (texts/phrase.hpp)
+    reasons jsonb, -- `problem` as phrases (texts/phrase.hpp)
+    failed_at timestamptz not null default now(), -- the first failure since the course's settings last changed
+    next_subscription_check_at timestamptz not null default now() + interval '3 minutes'
 );
 
 -- A version counter for course settings, which invalidates the workers' caches. Incremented in the transaction that

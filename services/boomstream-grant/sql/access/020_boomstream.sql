@@ -17,7 +17,7 @@ create or replace view v_group_migrations as
 create or replace view v_provider_health as
     select h.course_id, h.ok, h.problem, h.last_ok_at, b.circuit, b.per_second as rate_per_second,
            coalesce(w.fresh, 0)::int as pending_new_grants, coalesce(w.backfill, 0)::int as pending_backfill_grants,
-           case when not h.ok then h.reasons end as reasons
+           case when not h.ok then h.reasons end as reasons, case when not h.ok then h.failed_at end as failed_at
     from provider_health h
     cross join (select circuit, per_second from call_budgets where provider = 'boomstream') b
     left join lateral (

@@ -29,7 +29,8 @@ create or replace view v_course_health as
                else jsonb_build_array(jsonb_build_object(
                    'text', 'Student progress is not syncing: the sync service has not responded since the course was connected.'))
            end as reasons,
-           case when j.fresh then coalesce(h.problem_names, '{}') else array_append(h.problem_names, 'not_reported') end as problem_names
+           case when j.fresh then coalesce(h.problem_names, '{}') else array_append(h.problem_names, 'not_reported') end as problem_names,
+           h.last_error_at
     from courses c
     left join course_health h using (course_id)
     cross join lateral (

@@ -63,7 +63,7 @@ nlohmann::json connection_problems_json(const page_translator& tr, const course_
     if (v.sync_health)
         for (const auto& p : v.sync_health->problems)
             out.push_back("Stepik: " + translate(tr, p));
-    if (v.provider && !v.provider->ok)
+    if (v.provider && !v.provider->ok && !v.provider->problems.empty())
         out.push_back("Boomstream: " + translate(tr, v.provider->problems));
     return out;
 }

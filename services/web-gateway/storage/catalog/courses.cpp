@@ -155,7 +155,8 @@ course_with_keys apply_settings(const base::keyring& keys, const course_with_key
         else if (!before.api_key_box || !decrypts_to(keys, key_column, desired.id, *before.api_key_box, *key))
             out.api_key_box = encrypt_key(keys, key_column, desired.id, *key);
     }
-    if (out.secret_ciphertext != before.secret_ciphertext)
+    if (out.secret_ciphertext != before.secret_ciphertext ||
+        c.stepik_client_id != before.course.stepik_client_id)
         c.stepik_keys_updated_at = base::now();
     if (out.api_key_box != before.api_key_box)
         c.boomstream_key_updated_at = out.api_key_box ? std::optional(base::now()) : std::nullopt;
