@@ -33,6 +33,8 @@ try {
     daemon.run_when(
         video_metadata_is_due, "fetch-video-metadata", [&] { return grants.sync_video_metadata(); });
     daemon.run_when(video_count_is_due, "count-video-students", [&] { return grants.count_students(); });
+    daemon.run_when(
+        subscription_check_is_due, "check-subscriptions", [&] { return grants.start_subscription_check(); });
     daemon.run_periodically(1min, "retry-rejected-calls", [&] { return grants.retry_rejected_calls(); });
     daemon.run_periodically(1min, "schedule-daily-audits", [&] { return grants.request_daily_audits(); });
 

@@ -157,15 +157,71 @@ def test_visitors_watch_a_free_lesson_with_a_daily_code(world, lessons):
     eventually(60, "a lesson that is no longer free has no visitors", lambda: not live_buyers(world, "SBXVISIT"))
 
 
+def sign_in_as_author(world):
+    user = world.gateway("POST", "/v1/users", {"email": "author@example.org", "locale": "en"})["id"]
+    world.gateway("PUT", f"/v1/users/{user}/roles", {"role": "author", "course_id": COURSE})
+    return sign_in(world, user)
+
+
+def test_subscriptions_of_free_lessons_and_previous_videos_count_as_used(world, lessons):
+    def at_boomstream(method, query):
+        call(world.sandbox_url, "GET", f"/api/ppv/{method}?apikey=sandbox-key&format=json&{query}")
+
+    def shows(path, *texts):
+        page = author.get(path)
+        return all(text in page for text in texts)
+
+    author, tab, former = sign_in_as_author(world), f"/admin/courses/{COURSE}", f"S{lessons[1]}"
+    media, row = f"/v1/courses/{COURSE}/media", {"lesson_id": lessons[1], "part": 1}
+    world.attach_videos(lessons[:1])
+    world.set_free_lessons(lessons[0])
+    world.gateway("POST", media, {"rows": [{**row, "boom_media": f"V{lessons[1]}", "subscription_code": former}]})
+    pass_lessons(world, lessons[1:2])
+    eventually(60, "the free lesson plays", lambda: world.sql("select from access.v_free_lessons"))
+    world.control("PUT", "/videos/REPLACED", {"state": "processing", "course": COURSE})
+    at_boomstream("addmedia", "code=SBXVIDEO&media=REPLACED")
+    world.gateway("POST", media, {"rows": [{**row, "boom_media": "REPLACED", "subscription_code": "SBXVIDEO"}]})
+    assert not shows(tab, "Not used by any lesson")
+    assert shows(tab, "Visitors watch free lessons", "Students still watch", "previous video keep it")
+
+    deleted = (former, "SBXVISIT")
+    for code in deleted:
+        at_boomstream("delete", f"code={code}")
+    world.sql("update access.provider_health set next_subscription_check_at = now()")
+    warnings = [f"{code} no longer exists" for code in deleted]
+    eventually(60, "the course warns", lambda: shows(tab, "Visitors cannot watch it", *warnings))
+    assert not shows(tab, "previous video keep it")
+    world.gateway("POST", f"/v1/courses/{COURSE}/audits", {"dry_run": True}, expect=(202,))
+    results = [f"{code} could not be compared" for code in deleted]
+    eventually(60, "the comparison names both", lambda: shows("/admin/problems", *results))
+    assert not shows("/admin/problems", "is in sync")
+
+    world.set_free_lessons()
+    eventually(60, "an unused subscription is no problem", lambda: not shows(tab, warnings[1]))
+
+
+def test_errors_of_former_keys_are_not_shown(world, lessons):
+    def errors():
+        page = author.get(f"/admin/courses/{COURSE}")
+        return [text in page for text in ("Stepik rejected", "Boomstream rejected")]
+
+    author = sign_in_as_author(world)
+    world.connect_course(stepik_client_secret="wrong-secret", boomstream_api_key="wrong-key")
+    world.attach_videos(lessons[:1])
+    eventually(90, "both keys are rejected", lambda: all(errors()))
+    world.stop("stepik-sync")
+    world.stop("boomstream-grant")
+    world.connect_course()
+    assert not any(errors())
+
+
 def test_an_author_previews_a_video_with_a_buyer_that_nothing_counts(world, lessons):
     """In a subscription of each type. The second time, the daemon dies after each call, without its response."""
     world.control("PUT", "/settings", {"buyers_begin_without_devices": True})
     world.attach_videos(lessons[:1])
     world.attach_videos(lessons[1:2], single=False)
     eventually(60, "the address trial is over", lambda: has_finished_trial(world, "SBXVIDEO"))
-    user = world.gateway("POST", "/v1/users", {"email": "author@example.org", "locale": "en"})["id"]
-    world.gateway("PUT", f"/v1/users/{user}/roles", {"role": "author", "course_id": COURSE})
-    author, course = sign_in(world, user), f"/admin/courses/{COURSE}"
+    author, course = sign_in_as_author(world), f"/admin/courses/{COURSE}"
     single, group = (f"{course}/lessons/{lesson}/preview" for lesson in lessons[:2])
     title = next(v["title"] for v in world.control("GET", "/subscriptions")["lessons"] if v["lesson"] == lessons[0])
     eventually(60, "the row has the video's title", lambda: f"<small>{title}" in author.get(course))

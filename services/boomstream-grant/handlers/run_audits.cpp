@@ -64,7 +64,58 @@ nlohmann::json finding_json(const finding& f, const std::string& subscription, b
     return j;
 }
 
+// False: the subscription is gone, but nothing needs it.
+bool record_rejected_list(
+    db::transaction& tx, std::int64_t course_id, const std::string& subscription, const call_error& why)
+{
+    if (!why.needs_person)
+        return true;
+    if (!uses_subscription(tx, course_id, subscription))
+        return false;
+    record_subscription_problem(tx, course_id, subscription, why.message);
+    return true;
+}
+
 } // namespace
+
+async::task<void> workers::start_subscription_check()
+{
+    auto body = [this](db::transaction& tx) { return claim_subscription_check(tx, keys_); };
+    auto due = co_await db_.transact(body);
+    if (due && !stopping_)
+        calls_.spawn("subscriptions", [this, check = std::move(*due)] { return check_subscriptions(check); });
+}
+
+// The project's list may be incomplete, so only "not found" for the subscription itself proves that it is gone.
+async::task<void> workers::check_subscriptions(subscription_check check)
+{
+    auto permit = co_await acquire_permit(check.course_id, call_priority::backfill);
+    if (!permit)
+        co_return;
+    const auto listed = co_await provider_.list_subscriptions(check.api_key);
+    permit.reset();
+    if (!listed.has_value())
+        co_return;
+    std::map<std::string, std::string> problems; // by subscription; empty: none
+    for (const auto& code : check.subscriptions) {
+        auto is_used = [&](db::transaction& tx) { return uses_subscription(tx, check.course_id, code); };
+        bool is_suspect = std::ranges::count(*listed, code, &listed_subscription::code) == 0;
+        if (is_suspect)
+            is_suspect = co_await db_.transact(is_used);
+        if (!is_suspect)
+            problems[code] = "";
+        else if (const auto next = co_await acquire_permit(check.course_id, call_priority::backfill)) {
+            const auto videos = co_await provider_.list_videos(check.api_key, code);
+            if (videos.has_value() || videos.error().needs_person)
+                problems[code] = videos.has_value() ? "" : videos.error().message;
+        }
+    }
+    auto save = [&](db::transaction& tx) {
+        for (const auto& [code, problem] : problems)
+            record_subscription_problem(tx, check.course_id, code, problem);
+    };
+    co_await db_.transact(save);
+}
 
 async::task<std::chrono::microseconds> workers::run_next_audit()
 {
@@ -148,14 +199,12 @@ async::task<void> workers::run_audit(audit_start a)
             const auto& why = listed.error();
             if (why.code == outcome::rejected) // unknown subscription: record a finding and go on
             {
-                kept.push_back(
-                    {{"kind", "unreadable"}, {"subscription", subscription}, {"detail", why.message}});
-                if (why.needs_person) {
-                    auto note = [&](db::transaction& tx) {
-                        record_subscription_problem(tx, a.request.course_id, subscription, why.message);
-                    };
-                    co_await db_.transact(note);
-                }
+                auto note = [&](db::transaction& tx) {
+                    return record_rejected_list(tx, a.request.course_id, subscription, why);
+                };
+                if (co_await db_.transact(note))
+                    kept.push_back(
+                        {{"kind", "unreadable"}, {"subscription", subscription}, {"detail", why.message}});
                 continue;
             }
             end.failed = subscription + ": " + why.message;

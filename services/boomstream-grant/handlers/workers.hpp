@@ -72,6 +72,7 @@ public:
     async::task<void> enqueue_stale_students(); // every minute; covers all students within an hour
     async::task<void> report_health();          // every 15 s: health rows and gauges
     async::task<void> request_daily_audits();
+    async::task<void> start_subscription_check();
     async::task<void> migrate_shared_codes(); // every 15 s, see storage/shared_code_migration.hpp
     async::task<void> migrate_from_groups();  // every 15 s, see storage/group_subscription_migration.hpp
     async::task<void> sync_video_metadata();  // statuses, lengths and posters, see storage/video_metadata.hpp
@@ -149,6 +150,7 @@ private:
     // run_audits.cpp
     async::task<std::chrono::microseconds> run_next_audit();
     async::task<void> run_audit(audit_start a);
+    async::task<void> check_subscriptions(subscription_check check);
     async::task<call_result<std::vector<listed_buyer>>> list_for_audit(
         audit_request a, base::secret key, std::string subscription);
     std::chrono::seconds audit_lease_duration() const;

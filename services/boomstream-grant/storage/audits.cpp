@@ -9,6 +9,7 @@
 #include "storage/device_activations.hpp"
 #include "storage/dirty_students.hpp"
 #include "storage/external_buyers.hpp"
+#include "storage/free_videos.hpp"
 #include "storage/grant_events.hpp"
 #include "storage/lost_codes.hpp"
 #include "storage/secret_encryption.hpp"
@@ -107,17 +108,32 @@ constexpr db::statement insert_daily_repair{"access.insert_daily_repair", R"(
     insert into audits (request_id, course_id, dry_run, max_repairs, actor, scheduled_date)
     select $1, course_id, false, $3, actor, scheduled_date from audits where request_id = $2 on conflict do nothing)"};
 
-// Only for subscriptions that the course still uses.
-constexpr db::statement insert_gone_finding{"access.insert_gone_finding", R"(
-    insert into audit_findings (course_id, kind, subscription_code, detail) select $1, 'subscription_gone', $2, $3
-    where exists (select from catalog.v_lesson_media m join catalog.v_courses c using (course_id)
-        where m.course_id = $1 and coalesce(m.subscription_code, c.default_subscription) = $2)
-    on conflict (course_id, kind, subscription_code) do update set detail = excluded.detail)"};
+// Students stay in a former subscription until their videos play in the new one.
+constexpr db::statement select_subscription_use{"access.select_subscription_use", R"(
+    select exists (select from catalog.v_lesson_media where course_id = $1 and effective_subscription = $2)
+      or exists (select from catalog.v_free_lesson_requests where course_id = $1 and subscription_code = $2)
+      or exists (select from buyers b join grants g using (user_id, subscription_code) where subscription_code = $2
+        and b.state = 'live' and g.course_id = $1 and g.state = 'confirmed') as is_used)"};
 
-constexpr db::statement delete_unused{"access.delete_unused", R"(
-    delete from audit_findings f where f.course_id = $1 and f.kind = 'subscription_gone' and not exists
-      (select from catalog.v_lesson_media m join catalog.v_courses c using (course_id) where m.course_id = $1
-        and coalesce(m.subscription_code, c.default_subscription) = f.subscription_code))"};
+constexpr db::statement claim_course_to_check{"access.claim_course_to_check", R"(
+    update provider_health set next_subscription_check_at = now() + interval '3 minutes'
+    where course_id = (select course_id from provider_health where next_subscription_check_at <= now()
+      order by next_subscription_check_at limit 1 for update skip locked)
+    returning course_id)"};
+
+constexpr db::statement select_subscriptions_to_check{"access.select_subscriptions_to_check", R"(
+    select subscription_code from catalog.v_subscriptions join catalog.v_courses c using (course_id)
+    where course_id = $1 and c.state = 'connected' and coalesce(c.access_until > now(), true))"};
+
+constexpr db::statement insert_gone_finding{"access.insert_gone_finding", R"(
+    insert into audit_findings (course_id, kind, subscription_code, detail) values ($1, 'subscription_gone', $2, $3)
+    on conflict do nothing)"};
+
+constexpr db::statement select_gone_findings{"access.select_gone_findings",
+    "select subscription_code from audit_findings where course_id = $1 and kind = 'subscription_gone' order by 1"};
+
+constexpr db::statement recheck_free_videos{"access.recheck_free_videos",
+    "update free_videos set due_at = now() where course_id = $1 and subscription_code = $2 and is_wanted"};
 
 constexpr db::statement delete_gone_finding{"access.delete_gone_finding",
     "delete from audit_findings where course_id = $1 and kind = 'subscription_gone' and subscription_code = $2"};
@@ -251,15 +267,46 @@ std::vector<finding> compare_buyer_list(db::transaction& tx, const base::keyring
 void record_subscription_problem(
     db::transaction& tx, std::int64_t course_id, const std::string& subscription, const std::string& problem)
 {
-    if (problem.empty())
-        tx.exec(delete_gone_finding, course_id, subscription);
-    else
-        tx.exec(insert_gone_finding, course_id, subscription, problem);
+    const auto changed = problem.empty() ? tx.exec(delete_gone_finding, course_id, subscription)
+                                         : tx.exec(insert_gone_finding, course_id, subscription, problem);
+    if (changed.affected_rows() == 0)
+        return;
+    request_video_checks(tx, course_id);
+    tx.exec(recheck_free_videos, course_id, subscription);
+    tx.wake_after_commit(free_videos_topic);
+}
+
+bool uses_subscription(db::transaction& tx, std::int64_t course_id, const std::string& subscription)
+{
+    return get<bool>(tx.exec(select_subscription_use, course_id, subscription)[0], "is_used");
 }
 
 void delete_obsolete_findings(db::transaction& tx, std::int64_t course_id)
 {
-    tx.exec(delete_unused, course_id);
+    for (const auto& code :
+        db::column<std::string>(tx.exec(select_gone_findings, course_id), "subscription_code"))
+        if (!uses_subscription(tx, course_id, code))
+            tx.exec(delete_gone_finding, course_id, code);
+}
+
+const db::due_condition subscription_check_is_due{std::chrono::seconds(2),
+    "exists (select from provider_health where next_subscription_check_at <= now())"};
+
+std::optional<subscription_check> claim_subscription_check(db::transaction& tx, const base::keyring& keys)
+{
+    const auto id = db::get_first<std::int64_t>(tx.exec(claim_course_to_check), "course_id");
+    if (!id)
+        return std::nullopt;
+    const auto courses = read_courses(tx);
+    const auto course = std::ranges::find(courses, *id, &course_row::course_id);
+    if (course == courses.end() || !course->key_works)
+        return std::nullopt;
+    std::string problem;
+    subscription_check out{*id, decrypt_api_key(keys, *course, problem),
+        db::column<std::string>(tx.exec(select_subscriptions_to_check, *id), "subscription_code")};
+    if (out.api_key.empty() || out.subscriptions.empty())
+        return std::nullopt;
+    return out;
 }
 
 int repair_findings(db::transaction& tx, const std::vector<finding>& findings, const course_row& course)

@@ -61,8 +61,21 @@ std::vector<finding> compare_buyer_list(db::transaction& tx, const base::keyring
     const course_row& course, const std::string& subscription, const std::vector<listed_buyer>& listed,
     base::time_point requested_at);
 
+// Whether a lesson's video, a free lesson or a student's working code is in the subscription.
+bool uses_subscription(db::transaction& tx, std::int64_t course_id, const std::string& subscription);
+
+struct subscription_check
+{
+    std::int64_t course_id = 0;
+    base::secret api_key;
+    std::vector<std::string> subscriptions; // all that the course has ever named
+};
+// Each running course is due every three minutes. A check that a crash or an outage ends waits for its next turn.
+std::optional<subscription_check> claim_subscription_check(db::transaction& tx, const base::keyring& keys);
+extern const db::due_condition subscription_check_is_due;
+
 // Records, for a person to fix, that Boomstream does not know a subscription that the course uses. An empty
-// `problem` clears the finding.
+// `problem` clears the finding. Either change makes the course's videos and free lessons due for a check.
 void record_subscription_problem(
     db::transaction& tx, std::int64_t course_id, const std::string& subscription, const std::string& problem);
 // Deletes the findings about subscriptions that the course no longer uses. Call it when the course's videos

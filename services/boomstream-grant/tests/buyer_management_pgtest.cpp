@@ -295,11 +295,12 @@ TEST_CASE("a deleted subscription is reported as long as the course uses it")
         co_await s.run_audit();
         CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
 
-        // Nor is it reported once another one has replaced it.
+        // Nor is it reported once the videos and the students have moved to another one.
         s.stub.next_lists = {failure_mode::not_found};
         co_await s.run_audit();
         CHECK(s.query_value("select kind from access.v_audit_findings") == "subscription_gone");
-        s.sql("update catalog.lesson_media set subscription_code = 'OTHER'");
+        for (const std::string table : {"catalog.lesson_media", "access.grants"})
+            s.sql("update " + table + " set subscription_code = 'OTHER'");
         events::lesson_media_changed e;
         e.course_id = course_id;
         e.lesson_ids = {11};

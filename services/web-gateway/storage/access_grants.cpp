@@ -43,10 +43,13 @@ constexpr db::statement select_manual_decisions{"access.select_manual_decisions"
     left join accounts.users w on 'user/' || w.id = coalesce(d.closed_by, d.granted_by)
     where d.user_id = $1 and d.reason in ('locked_manually', 'granted_manually'))"};
 
+// The problem of a former key is left out. boomstream-grant has a minute to try the new one.
 constexpr db::statement select_provider_health{"access.provider_health", R"(
-    select course_id, ok, coalesce(reasons, to_jsonb(array_remove(array[problem], null))) as problems, last_ok_at,
+    select course_id, ok, case when exists (select from catalog.courses c where c.course_id = h.course_id
+          and c.boomstream_key_updated_at > h.failed_at and c.boomstream_key_updated_at > now() - interval '1 minute') then '[]'
+        else coalesce(reasons, to_jsonb(array_remove(array[problem], null))) end as problems, last_ok_at,
       circuit, rate_per_second, pending_new_grants, pending_backfill_grants, coalesce(e.waiting, 0) as pending_expiry_updates
-    from access.v_provider_health left join access.v_pending_expiry_updates e using (course_id)
+    from access.v_provider_health h left join access.v_pending_expiry_updates e using (course_id)
     where $1::bigint is null or course_id = $1)"};
 
 constexpr db::statement select_grant_request{
@@ -64,7 +67,8 @@ constexpr db::statement select_audits{"access.audits_of", R"(
     from access.v_audits where course_id = $1 order by started_at desc nulls first, finished_at desc offset $2 limit $3)"};
 
 constexpr db::statement select_last_audits{"access.last_audits", R"(
-    select course_id, dry_run, state, missing, extra, wrong_expiry_count, repaired, started_at, finished_at, null as findings, detail
+    select course_id, dry_run, state, missing, extra, wrong_expiry_count, repaired, started_at, finished_at, detail,
+      jsonb_path_query_array(findings, '$[*] ? (@.kind == "unreadable")') as findings
     from (select *, row_number() over (partition by course_id order by started_at desc nulls first) as ordinal
       from access.v_audits where $1::bigint[] is null or course_id = any ($1)) a
     where ordinal <= 3 order by course_id, ordinal)"};

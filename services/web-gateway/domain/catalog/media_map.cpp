@@ -18,7 +18,7 @@ std::string format_lesson_part(const lesson_part_key& p)
 std::string describe_subscription(const subscription_use& use)
 {
     if (use.lessons.empty())
-        return "No lesson uses this subscription.";
+        return "No video of this course is assigned to it. Free lessons, students' earlier codes or other courses may still need it.";
     if (use.kind.empty())
         return "The subscription type is unknown, so its videos cannot be unlocked.";
     if (use.kind == "single")

@@ -6,6 +6,7 @@
 #include "storage/access_grants.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/lesson_statuses.hpp"
+#include "storage/catalog/subscriptions.hpp"
 #include "storage/stepik_progress.hpp"
 
 #include "coursegate/courses/access_trail.hpp"
@@ -122,7 +123,8 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
             if (may.can_view(c.id)) {
                 summaries[c.id] = load_course_summary(tx, c.id);
                 if (c.state == "connected" && !c.has_ended(base::now()) &&
-                    !list_lesson_problems(tx, c.id).empty())
+                    (!list_lesson_problems(tx, c.id).empty() ||
+                        !list_missing_subscriptions(tx, c.id).empty()))
                     faulty.insert(c.id);
             }
         reading = health_of_courses(tx);

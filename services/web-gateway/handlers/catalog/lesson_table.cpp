@@ -176,7 +176,7 @@ nlohmann::json lesson_table_row_json(
         out["link"] = lesson_link_path(v.course.id, l.id);
     for (const auto* video : row.videos)
         out["videos"].push_back(
-            {{"caption", video_caption(v, *video)}, {"is_replacing", video->awaits_replacement()}});
+            {{"caption", video_caption(v, *video)}, {"is_replacing", previous_video_plays(v, *video)}});
     if (row.least_ready)
         out.update({{"code", row.least_ready->boom_media}, {"poster", row.videos.front()->poster}});
     else if (row.waiting_students > 0)

@@ -16,6 +16,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace coursegate::web_gateway {
 namespace {
 
@@ -28,6 +30,7 @@ struct lessons_tab_view
     int unenrolled = 0;                 // with videos open
     std::vector<setup_checklist> steps; // of this course, while they are shown
     subscription_status subscription{};
+    std::vector<subscription_dependents> dependents{};
     probe_status last_probe{};
 };
 
@@ -41,14 +44,40 @@ lessons_tab_view read_lessons_tab(db::transaction& tx, const gateway& g, const v
     v.last_probe = probe_status_of(tx, id);
     v.steps = load_setup_checklists(tx, {id}, who.user_id);
     v.subscription = subscription_status_of(tx, id);
+    v.dependents = list_subscription_dependents(tx, id);
     return v;
 }
 
-std::string subscription_usage_text(const page_translator& tr, const subscription_use& u)
+std::string missing_subscription_text(const page_translator& tr, const std::string& code)
+{
+    return tr.text(
+        say("Subscription {code} no longer exists in Boomstream, so the videos in it do not play."),
+        {{"code", code}});
+}
+
+std::string_view subscription_dependents_text(const lessons_tab_view& v, const std::string& code)
+{
+    if (const auto found = std::ranges::find(v.dependents, code, &subscription_dependents::code);
+        found != v.dependents.end())
+    {
+        if (found->has_free_lessons)
+            return say("Visitors watch free lessons through it. Keep it in Boomstream.");
+        if (found->has_other_courses)
+            return say("Another course uses it. Keep it in Boomstream.");
+        if (found->has_students)
+            return say("Students still watch videos through it. Keep it in Boomstream.");
+    }
+    return say("Not used by any lesson.");
+}
+
+std::string subscription_usage_text(
+    const page_translator& tr, const lessons_tab_view& v, const subscription_use& u)
 {
     const auto lessons = static_cast<std::int64_t>(u.lessons.size());
+    if (std::ranges::count(v.table.missing_subscriptions, u.code) > 0)
+        return missing_subscription_text(tr, u.code);
     if (lessons == 0)
-        return tr.text(say("Not used by any lesson."));
+        return tr.text(subscription_dependents_text(v, u.code));
     if (u.kind.empty())
         return tr.text(say("The subscription type is unknown, so its videos cannot be unlocked."));
     if (u.exposed_lesson_count > 0)
@@ -62,18 +91,19 @@ std::string subscription_usage_text(const page_translator& tr, const subscriptio
                                       : say("Used by one lesson, so its code unlocks nothing else."));
 }
 
-nlohmann::json subscriptions_json(const page_translator& tr, const media_catalog& media)
+nlohmann::json subscriptions_json(const page_translator& tr, const lessons_tab_view& v)
 {
     auto out = nlohmann::json::array();
-    for (const auto& u : subscription_uses(media)) {
+    for (const auto& u : subscription_uses(v.table.media)) {
         nlohmann::json one;
         one["code"] = u.code;
         const auto known = u.kind == "single" ? say("one video per code") : say("one code for all videos");
         one["kind"] = tr.text(u.kind.empty() ? say("type unknown") : known);
         one["is_default"] = u.is_default;
-        one["lessons"] =
-            tr.plural(say("{n} lesson"), say("{n} lessons"), static_cast<std::int64_t>(u.lessons.size()));
-        one["sentence"] = subscription_usage_text(tr, u);
+        one["lessons"] = u.lessons.empty() ? ""
+                                           : tr.plural(say("{n} lesson"), say("{n} lessons"),
+                                                 static_cast<std::int64_t>(u.lessons.size()));
+        one["sentence"] = subscription_usage_text(tr, v, u);
         out.push_back(std::move(one));
     }
     return out;
@@ -89,8 +119,10 @@ void add_course_notices(nlohmann::json& data, const gateway& g, const visitor& w
     if (v.sync_health)
         for (const auto& p : v.sync_health->problems)
             data["problems"].push_back("Stepik: " + translate(tr, p));
-    if (v.provider && !v.provider->ok)
+    if (v.provider && !v.provider->ok && !v.provider->problems.empty())
         data["problems"].push_back("Boomstream: " + translate(tr, v.provider->problems));
+    for (const auto& code : v.table.missing_subscriptions)
+        data["problems"].push_back(missing_subscription_text(tr, code));
     if (v.sync_health && v.sync_health->grade_book_plan)
         data["student_tokens"] = {{"plan", *v.sync_health->grade_book_plan}, {"address", g.urls.site},
             {"has_sign_in", g.urls.has_stepik_sign_in}};
@@ -139,7 +171,7 @@ async::task<http::response> render_lessons_tab(
     data["site_url"] = g.urls.site;
     data["has_api_key"] = v.table.api_key.has_value();
     data["may_make_free"] = rights_of(who, right::free_access).can_edit(id);
-    data["subscriptions"] = subscriptions_json(tr, v.table.media);
+    data["subscriptions"] = subscriptions_json(tr, v);
     data["has_subscriptions"] = !data["subscriptions"].empty();
     co_return render_admin_page(
         g, who, courses_path, "admin_course", std::move(data), error.empty() ? 200 : 422);

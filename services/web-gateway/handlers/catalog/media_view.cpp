@@ -2,6 +2,7 @@
 
 #include "storage/catalog/lesson_statuses.hpp"
 #include "storage/catalog/media.hpp"
+#include "storage/catalog/subscriptions.hpp"
 
 #include "coursegate/courses/video_view.hpp"
 
@@ -17,6 +18,7 @@ media_view read_media_view(db::transaction& tx, const gateway& g, std::int64_t c
     out.api_key = load_course_keys(tx, g.keys, course_id).boomstream_api_key;
     out.boomstream_titles = load_boomstream_titles(tx, course_id);
     out.summary = load_course_summary(tx, course_id);
+    out.missing_subscriptions = list_missing_subscriptions(tx, course_id);
     return out;
 }
 
@@ -34,6 +36,11 @@ std::string video_caption(const media_view& v, const media_part& video)
     const auto& title = found == v.boomstream_titles.end() ? video.title : found->second;
     return (title.empty() ? video.boom_media : title) +
            (video.seconds ? " · " + format_video_time(*video.seconds) : "");
+}
+
+bool previous_video_plays(const media_view& v, const media_part& video)
+{
+    return video.awaits_replacement() && v.missing_subscriptions.empty();
 }
 
 std::string path_of_lesson_row(std::int64_t course_id, std::int64_t lesson_id, const std::string& done)

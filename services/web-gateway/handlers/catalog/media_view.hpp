@@ -20,6 +20,7 @@ struct media_view
     std::optional<base::secret> api_key{};
     std::map<std::string, std::string> boomstream_titles{}; // by video code
     course_summary summary{};
+    std::vector<std::string> missing_subscriptions{}; // in use, but deleted in Boomstream
 };
 
 // Throws `request_error` (course_not_found).
@@ -30,6 +31,9 @@ const lesson& require_course_lesson(const media_view& v, std::int64_t lesson_id)
 
 // "Working with text · 11:05". The title is the one in Boomstream, by which an author notices a wrong video.
 std::string video_caption(const media_view& v, const media_part& video);
+
+// False while a subscription is missing, because it may be that of the previous video.
+bool previous_video_plays(const media_view& v, const media_part& video);
 
 // Where the forms about videos are sent.
 std::string path_of_media(std::int64_t course_id);

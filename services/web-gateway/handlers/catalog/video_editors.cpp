@@ -87,7 +87,7 @@ async::task<http::response> render_lesson_videos(
             data["videos"].push_back({{"caption", video_caption(v, m)}, {"code", m.boom_media},
                 {"subscription", subscription_of(v.media, m).value_or("")},
                 {"badge", video_badge_json(tr, &m)}, {"poster", m.poster},
-                {"is_replacing", m.awaits_replacement()}});
+                {"is_replacing", previous_video_plays(v, m)}});
     data["has_videos"] = data.contains("videos");
     for (const auto& target : lessons_without_videos(v.media))
         data["targets"].push_back({{"target_id", target.id}, {"target_title", target.name()}});

@@ -57,12 +57,18 @@ std::string audit_result_text(const page_translator& tr, const audit_state& a)
         return tr.text(say("Failed: {why}"), {{"why", translate(tr, texts::phrase(a.detail.value_or("?")))}});
     if (!a.finished_at)
         return tr.text(a.started_at ? say("In progress.") : say("Queued."));
+    std::string out;
+    for (const auto& finding : nlohmann::json::parse(a.findings))
+        if (finding.value("kind", "") == "unreadable")
+            out +=
+                tr.text(say("Subscription {code} could not be compared ({answer})."),
+                    {{"code", finding.value("subscription", "")}, {"answer", finding.value("detail", "")}}) +
+                " ";
     if (a.missing + a.extra + a.wrong_expiry_count == 0)
-        return tr.text(say("Boomstream is in sync."));
-    auto out =
-        tr.text(say("Missing in Boomstream: {missing}; unexpected: {extra}; expiring too early: {early}."),
-            {{"missing", std::to_string(a.missing)}, {"extra", std::to_string(a.extra)},
-                {"early", std::to_string(a.wrong_expiry_count)}});
+        return out.empty() ? tr.text(say("Boomstream is in sync.")) : out;
+    out += tr.text(say("Missing in Boomstream: {missing}; unexpected: {extra}; expiring too early: {early}."),
+        {{"missing", std::to_string(a.missing)}, {"extra", std::to_string(a.extra)},
+            {"early", std::to_string(a.wrong_expiry_count)}});
     if (!a.dry_run)
         out += " " + tr.text(say("Fixed: {n}."), {{"n", std::to_string(a.repaired)}});
     return out;

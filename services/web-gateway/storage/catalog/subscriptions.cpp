@@ -12,6 +12,7 @@ namespace coursegate::web_gateway {
 BOOST_DESCRIBE_STRUCT(subscription_status, (),
     (subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count,
         unmigrated_student_count, migration_stopped))
+BOOST_DESCRIBE_STRUCT(subscription_dependents, (), (code, has_free_lessons, has_other_courses, has_students))
 
 namespace {
 
@@ -40,6 +41,20 @@ constexpr db::statement take_type_check{"catalog.take_type_check", R"(
       where s.check_at <= now() and c.state = 'connected' and c.boomstream_api_key_ciphertext is not null
       order by s.set_at desc limit 1 for no key update of c skip locked)
     returning course_id)"};
+
+// min() makes the planner use the index. With `exists`, it would read all buyers to find that a subscription has none.
+constexpr db::statement select_subscription_dependents{"catalog.subscription_dependents", R"(
+    select subscription_code as code,
+      exists (select from catalog.free_lessons join catalog.courses c using (course_id)
+        where course_id = $1 and c.free_lessons_subscription_code = s.subscription_code) as has_free_lessons,
+      exists (select from catalog.used_subscriptions o
+        where o.course_id <> $1 and o.subscription_code = s.subscription_code) as has_other_courses,
+      subscription_code is not distinct from (select min(b.subscription_code) from access.v_buyer_hashes b
+        where b.subscription_code >= s.subscription_code) as has_students
+    from catalog.subscriptions s where course_id = $1)"};
+
+constexpr db::statement select_missing_subscriptions{"access.missing_subscriptions",
+    "select subscription_code from access.v_audit_findings where course_id = $1 and kind = 'subscription_gone' order by 1"};
 
 } // namespace
 
@@ -72,6 +87,16 @@ void apply_subscription_change(
 std::optional<std::int64_t> claim_due_type_check(db::transaction& tx)
 {
     return db::get_first<std::int64_t>(tx.exec(take_type_check), "course_id");
+}
+
+std::vector<subscription_dependents> list_subscription_dependents(db::transaction& tx, std::int64_t course_id)
+{
+    return db::read_all<subscription_dependents>(tx.exec(select_subscription_dependents, course_id));
+}
+
+std::vector<std::string> list_missing_subscriptions(db::transaction& tx, std::int64_t course_id)
+{
+    return db::column<std::string>(tx.exec(select_missing_subscriptions, course_id), "subscription_code");
 }
 
 } // namespace coursegate::web_gateway

@@ -43,4 +43,19 @@ std::optional<std::int64_t> claim_due_type_check(db::transaction& tx);
 
 extern const db::due_condition type_check_is_due;
 
+// What needs a subscription, apart from the videos that the course assigns to it.
+struct subscription_dependents
+{
+    std::string code;
+    bool has_free_lessons = false;
+    bool has_other_courses = false;
+    bool has_students = false; // with a working code, such as that of a replaced video
+};
+
+std::vector<subscription_dependents> list_subscription_dependents(
+    db::transaction& tx, std::int64_t course_id);
+
+// The subscriptions that the course needs and Boomstream no longer has.
+std::vector<std::string> list_missing_subscriptions(db::transaction& tx, std::int64_t course_id);
+
 } // namespace coursegate::web_gateway
