@@ -331,6 +331,7 @@ TEST_CASE("the first verification of an email address accepts its invitations", 
     REQUIRE(s.try_email_sign_in(vera, "vera@example.org"));
     CHECK(s.session_user_id(vera) == first);
     CHECK(s.g.query_value("select string_agg(user_id::text, ' ') from accounts.v_merged_accounts") == second);
+    CHECK(s.g.query_value("select notify_by_email from accounts.users where id = '" + first + "'") == "t");
 }
 
 TEST_CASE(

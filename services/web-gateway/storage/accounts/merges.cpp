@@ -111,8 +111,10 @@ constexpr db::statement move_language{"accounts.move_language", R"(
     from accounts.users l where s.id = $1 and l.id = $2
       and l.is_locale_chosen and not s.is_locale_chosen and accounts.has_signed_in($2))"};
 
+// disable_email_sign_in() mutes an address that an author entered. That was not the person's choice.
 constexpr db::statement move_notification_settings{"accounts.move_notification_settings", R"(
-    update accounts.users s set notify_by_telegram = l.notify_by_telegram, notify_by_email = l.notify_by_email,
+    update accounts.users s set notify_by_telegram = l.notify_by_telegram,
+      notify_by_email = l.notify_by_email or (l.email_sign_in_disabled_at is not null and accounts.acts_as_author(l.created_by)),
       muted_topics = l.muted_topics, quiet_from = l.quiet_from, quiet_to = l.quiet_to
     from accounts.users l where s.id = $1 and l.id = $2
       and s.notify_by_telegram and s.notify_by_email and s.muted_topics = '{}' and s.quiet_from is null
@@ -298,6 +300,12 @@ merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const
     return out;
 }
 
+void move_consents(db::transaction& tx, const base::uuid& target, const base::uuid& source)
+{
+    tx.exec(move_offers_choice, target, source);
+    tx.exec(move_blocked_senders, target, source);
+}
+
 } // namespace
 
 void move_settings(db::transaction& tx, const base::uuid& target, const base::uuid& source)
@@ -305,8 +313,7 @@ void move_settings(db::transaction& tx, const base::uuid& target, const base::uu
     tx.exec(move_language, target, source);
     const auto moved = tx.exec(move_notification_settings, target, source);
     tx.exec(move_time_zone, target, source, !moved.empty() && db::get<bool>(moved[0], "has_quiet_hours"));
-    tx.exec(move_offers_choice, target, source);
-    tx.exec(move_blocked_senders, target, source);
+    move_consents(tx, target, source);
 }
 
 merge_plan plan_merge(
@@ -333,7 +340,10 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     tx.exec(move_student_expiries, target_id, source);
     move_questions(tx, target_id, source);
     tx.exec(move_contact_notes, target_id, source);
-    move_settings(tx, target_id, source);
+    if (authority == merge_authority::author) // the author may have chosen the other settings
+        move_consents(tx, target_id, source);
+    else
+        move_settings(tx, target_id, source);
     auto emptying = by;
     emptying.why = "The account was merged into another account.";
     anonymize_account(tx, emptying, source); // first, to free its IDs for the target account
