@@ -17,10 +17,11 @@
 namespace coursegate::web_gateway {
 namespace {
 
+// Taking a rule back locks what it has unlocked since set_at, so other days do not make it a new rule.
 constexpr db::statement upsert_rule{"catalog.upsert_rule", R"(
     insert into catalog.access_rules (course_id, scope, scope_id, rule, days) values ($1, $2, $3, $4, $5)
     on conflict (course_id, scope, scope_id) do update set rule = excluded.rule, days = excluded.days,
-      set_at = now())"};
+      set_at = case when access_rules.rule = excluded.rule then access_rules.set_at else now() end)"};
 
 constexpr db::statement delete_rule{"catalog.delete_rule",
     "delete from catalog.access_rules where course_id = $1 and scope = $2 and scope_id = $3"};
