@@ -94,12 +94,13 @@ async::task<void> workers::check_subscriptions(subscription_check check)
         co_return;
     const auto listed = co_await provider_.list_subscriptions(check.api_key);
     permit.reset();
-    if (!listed.has_value())
+    if (!listed.has_value() && !listed.error().needs_person) // an empty project may be "not found", too
         co_return;
     std::map<std::string, std::string> problems; // by subscription; empty: none
     for (const auto& code : check.subscriptions) {
         auto is_used = [&](db::transaction& tx) { return uses_subscription(tx, check.course_id, code); };
-        bool is_suspect = std::ranges::count(*listed, code, &listed_subscription::code) == 0;
+        bool is_suspect =
+            !listed.has_value() || std::ranges::count(*listed, code, &listed_subscription::code) == 0;
         if (is_suspect)
             is_suspect = co_await db_.transact(is_used);
         if (!is_suspect)
