@@ -95,6 +95,18 @@ def test_taking_a_rule_back_keeps_a_moved_video():
             assert watching == ["ann"]
 
 
+@pytest.mark.long("histories")
+def test_a_failing_page_does_not_end_the_use_of_tokens():
+    with history("history-tokens", "A") as running:
+        school = running.school
+        running.replay("switch_plan A quiet\nfail stepik failing_page")
+        skipped = "select from learning.sweeps where course_id = %s and pages_skipped > 0 and finished_at is not null"
+        free = school.courses[0].id
+        eventually(120, "a sweep skips the page", lambda: school.advance(300) or school.world.sql(skipped, free))
+        assert school.world.sql("select from learning.v_token_courses where course_id = %s", free)
+        running.replay("solve ann A1 all")
+
+
 def test_copied_links_do_not_follow_moved_videos():
     with history("history-links", "A") as running:
         school = running.school

@@ -159,10 +159,13 @@ constexpr db::statement count_done{"learning.count_done",
     "select count(*)::int as pages from sweep_pages where sweep_id = $1::uuid and page <= $2::int "
     "and done_at is not null"};
 
+// A sweep that has skipped a page and read nobody does not show that a withheld gradebook is back. Believing it would
+// delete the students' tokens.
 constexpr db::statement end_sweep{"learning.end_sweep", R"(
-    update sweeps set finished_at = now(), outcome = $2::text where sweep_id = $1::uuid
-      and finished_at is null
-    returning course_id, started_at, last_page, rows_read, rows_skipped, pages_skipped,
+    update sweeps set finished_at = now(), outcome = case when $2::text = 'good' and pages_skipped > 0 and rows_read = 0
+        and course_id in (select course_id from v_token_courses) then 'failed' else $2::text end
+    where sweep_id = $1::uuid and finished_at is null
+    returning outcome, course_id, started_at, last_page, rows_read, rows_skipped, pages_skipped,
       extract(epoch from now() - started_at)::double precision as seconds)"};
 // ungraded_step_ids: gradable steps that were known before the sweep and that no row of it lists. Rows without any
 // result (students who never opened the course) say nothing about them.
@@ -244,7 +247,7 @@ bool finish_sweep(
         return false;
     const auto row = ended[0];
     const auto course_id = db::get<std::int64_t>(row, "course_id");
-    if (std::string_view(outcome) == "good") {
+    if (db::get<std::string>(row, "outcome") == "good") {
         const auto started_at = db::get<base::time_point>(row, "started_at");
         tx.exec(mark_sweep_succeeded, course_id, started_at, db::get<int>(row, "last_page"),
             db::get<int>(row, "rows_read"), db::get<int>(row, "rows_skipped"),
