@@ -23,7 +23,6 @@ BOOST_DESCRIBE_STRUCT(
     local_buyer, (), (buyer_id, user_id, settled, ends_at, activations_left, max_activations))
 
 using db::get;
-using db::get_optional;
 
 namespace {
 

@@ -1,5 +1,6 @@
 #include "handlers/catalog/course_title_sync.hpp"
 
+#include "handlers/catalog/credential_checks.hpp"
 #include "storage/catalog/course_titles.hpp"
 
 namespace coursegate::web_gateway {
