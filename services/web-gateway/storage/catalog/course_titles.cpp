@@ -1,5 +1,7 @@
 #include "storage/catalog/course_titles.hpp"
 
+#include "coursegate/db/transaction.hpp"
+
 namespace coursegate::web_gateway {
 namespace {
 
