@@ -338,8 +338,8 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
     else if (asks)
         ask_for_course(gateway);
     if (!admin.empty()) {
-        auto env = environment_of(all);
-        run_admin(env, {"--email", admin});
+        auto saved_env = environment_of(all);
+        run_admin(saved_env, {"--email", admin});
     }
     if (has_systemd_units()) {
         run_program({"systemctl", "enable", "-q", "coursegate.target"});
