@@ -27,7 +27,9 @@ function measure() {
       const range = new Range();
       range.setStart(text, index);
       range.setEnd(text, index + word.length);
-      return [...range.getClientRects()].filter(({ width }) => width > 0).length > 1;
+      // A styled first letter has a box of its own, on the same line.
+      const parts = [...range.getClientRects()].filter(({ width }) => width > 0);
+      return parts.some(({ top }) => top > parts[0].top + parts[0].height / 2);
     }).map(([word]) => word);
   }
 

@@ -24,7 +24,7 @@ NOT_STUDENT_PAGES = re.compile(
     r"|^/(login|connect)\b|/(confirm|sign-in-methods)$|^/block-sender"  # need a token or a provider: test_every_page.py
     r"|^/(app|play)\b|^/dashboard/"  # parts of pages
     r"|^/(me$|go/|p/|t/)|/order$"  # redirects and aliases
-    r"|^/(assets|school|covers|healthz)\b|/(posters?|pictures|data|export|receipt|light)\b|\.\w+$"  # files
+    r"|^/(assets|school|covers|healthz)\b|/(posters?|pictures|data|export|receipt|indicator)\b|\.\w+$"  # files
     r"|^/certificates/(keys|issuer|achievements|revocations|signatures)\b"  # for validators
 )
 

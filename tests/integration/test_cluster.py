@@ -45,7 +45,7 @@ def run_servers_command(*args):
     ).stdout.strip()
 
 
-def email_owner_id(machine):
+def address_of(machine):
     return f"{(FOLDER / 'network').read_text().strip()}.{machine}"
 
 
@@ -53,7 +53,7 @@ def serving_brokers():
     """The machines whose AMQP port is open."""
     serving = set()
     for machine in MACHINES:
-        with contextlib.suppress(OSError), socket.create_connection((email_owner_id(machine), 5672), timeout=3):
+        with contextlib.suppress(OSError), socket.create_connection((address_of(machine), 5672), timeout=3):
             serving.add(machine)
     return serving
 
@@ -63,7 +63,7 @@ def move_etcd_leader(machine):
     for an election first."""
 
     def etcd(number, verb, body):
-        return call(f"http://{email_owner_id(number)}:2379", "POST", f"/v3/maintenance/{verb}", body)[1]
+        return call(f"http://{address_of(number)}:2379", "POST", f"/v3/maintenance/{verb}", body)[1]
 
     def is_leader():
         status = etcd(machine, "status", {})

@@ -67,7 +67,8 @@ def test_each_message_is_delivered_once_despite_kills():
 
 
 def count_replies(world):
-    return world.sql("select count(*) from telegram.messages where state in ('sent', 'unsure') and priority = 0")[0][0]
+    replies = "select count(*) from telegram.messages where state in ('sent', 'unconfirmed') and priority = 0"
+    return world.sql(replies)[0][0]
 
 
 def count_notifications(world):
