@@ -92,8 +92,6 @@ async::task<bool> on_sweep_page_due::read_page(
                     {"rows", page.malformed + saved.rows.skipped}, {"first", complaint}});
     } // frees the response's memory and its permit
 
-    if (saved.sweep_ended)
-        record_sweep_metric("good", saved.sweep_took);
     if (claim.was_unhealthy)
         co_await monitor_->record_success(course_id);
     else if (saved.sweep_ended && claim.page > 1) // after the first page, fetch_course_info() does it

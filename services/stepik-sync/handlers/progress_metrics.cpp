@@ -39,13 +39,4 @@ void record_page_metric(const char* outcome)
         .increment();
 }
 
-void record_sweep_metric(const char* outcome, std::chrono::duration<double> took)
-{
-    static auto& seconds = metrics::get_histogram("coursegate_stepik_sweep_seconds",
-        "Full sweeps of a course", {}, {0.1, 0.3, 1, 3, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21600});
-    metrics::get_counter("coursegate_stepik_sweeps_total", "Sweeps, by outcome", {{"outcome", outcome}})
-        .increment();
-    seconds.observe(took);
-}
-
 } // namespace coursegate::stepik_sync

@@ -12,6 +12,5 @@ namespace coursegate::stepik_sync {
 void record_row_metrics(const rows_saved& saved, int malformed, const char* source,
     std::chrono::duration<double> since_last_byte);
 void record_page_metric(const char* outcome); // "ok", "beyond", "postponed", "refused", "failed"
-void record_sweep_metric(const char* outcome, std::chrono::duration<double> took);
 
 } // namespace coursegate::stepik_sync

@@ -7,6 +7,7 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/events/structure_sync_due.hpp"
 #include "coursegate/events/sync_completed.hpp"
+#include "coursegate/metrics/metrics.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "domain/sweep_plan.hpp"
 #include "storage/course_row_parsing.hpp"
@@ -238,16 +239,26 @@ int publish_due_pages(
     return again;
 }
 
+void record_sweep_metrics(const std::string& outcome, std::chrono::duration<double> took)
+{
+    static auto& seconds = metrics::get_histogram("coursegate_stepik_sweep_seconds",
+        "Full sweeps of a course", {}, {0.1, 0.3, 1, 3, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21600});
+    metrics::get_counter("coursegate_stepik_sweeps_total", "Sweeps, by outcome", {{"outcome", outcome}})
+        .increment();
+    if (outcome == "good")
+        seconds.observe(took);
+}
+
 // True if this transaction ended the sweep.
-bool finish_sweep(
-    db::transaction& tx, const base::uuid& sweep_id, const char* outcome, std::chrono::duration<double>* took)
+bool finish_sweep(db::transaction& tx, const base::uuid& sweep_id, const char* outcome)
 {
     const auto ended = tx.exec(end_sweep, sweep_id, outcome);
     if (ended.empty())
         return false;
     const auto row = ended[0];
     const auto course_id = db::get<std::int64_t>(row, "course_id");
-    if (db::get<std::string>(row, "outcome") == "good") {
+    const auto stored_outcome = db::get<std::string>(row, "outcome");
+    if (stored_outcome == "good") {
         const auto started_at = db::get<base::time_point>(row, "started_at");
         tx.exec(mark_sweep_succeeded, course_id, started_at, db::get<int>(row, "last_page"),
             db::get<int>(row, "rows_read"), db::get<int>(row, "rows_skipped"),
@@ -257,8 +268,8 @@ bool finish_sweep(
     }
     else
         tx.exec(mark_sweep_failed, course_id);
-    if (took != nullptr)
-        *took = std::chrono::duration<double>(db::get<double>(row, "seconds"));
+    const std::chrono::duration<double> took(db::get<double>(row, "seconds"));
+    tx.after_commit([stored_outcome, took] { record_sweep_metrics(stored_outcome, took); });
     return true;
 }
 
@@ -284,7 +295,7 @@ void mark_page_done(db::transaction& tx, const page_claim& claim, const page_fac
         if (db::get<int>(row, "pages_done") < *last_page ||
             db::get<int>(tx.exec(count_done, claim.sweep_id, *last_page)[0], "pages") < *last_page)
             return;
-        out.sweep_ended = finish_sweep(tx, claim.sweep_id, "good", &out.sweep_took);
+        out.sweep_ended = finish_sweep(tx, claim.sweep_id, "good");
         return;
     }
     const int scheduled = db::get<int>(row, "pages_scheduled");
@@ -328,7 +339,7 @@ void record_page_failure(db::transaction& tx, const page_claim& claim, bool is_p
     const auto how_long = page_backoff(failures);
     if (is_permanent || !how_long) {
         if (is_permanent || !skip_page(tx, claim))
-            finish_sweep(tx, claim.sweep_id, "failed", nullptr);
+            finish_sweep(tx, claim.sweep_id, "failed");
         return;
     }
     tx.exec(page_failed, claim.sweep_id, claim.page, failures, static_cast<std::int64_t>(how_long->count()));
@@ -409,7 +420,7 @@ struct schedule_run
             failed |= !page_backoff(db::get<int>(stuck, "failures"));
         tx.exec(adopt_sweep, sweep_id, term); // messages of an earlier leader are void from here on
         if (failed)
-            finish_sweep(tx, sweep_id, "failed", nullptr);
+            finish_sweep(tx, sweep_id, "failed");
     }
 
     void fail_request(const pqxx::row& row, std::int64_t course_id)
@@ -580,7 +591,7 @@ async::task<bool> sweep_store::handle_gradebook_denied(
     const page_claim& claim, std::string needed_plan, bool is_admin)
 {
     const auto body = [&](db::transaction& tx) {
-        finish_sweep(tx, claim.sweep_id, "refused", nullptr);
+        finish_sweep(tx, claim.sweep_id, "refused");
         return record_gradebook_denial(tx, claim.course.course_id, needed_plan, is_admin);
     };
     co_return co_await pool_.transact(body);
@@ -588,7 +599,7 @@ async::task<bool> sweep_store::handle_gradebook_denied(
 
 async::task<void> sweep_store::abandon_sweep(const page_claim& claim)
 {
-    const auto body = [&](db::transaction& tx) { finish_sweep(tx, claim.sweep_id, "abandoned", nullptr); };
+    const auto body = [&](db::transaction& tx) { finish_sweep(tx, claim.sweep_id, "abandoned"); };
     co_await pool_.transact(body);
 }
 

@@ -43,7 +43,6 @@ struct page_saved
 {
     rows_saved rows;
     bool sweep_ended = false;
-    std::chrono::duration<double> sweep_took{0};
 };
 
 // For transaction::wake_after_commit: a sweep or one of its pages has become due.

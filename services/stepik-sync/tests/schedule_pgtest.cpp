@@ -1,6 +1,8 @@
 // Leader election, scheduling and recovery.
 #include "fixture.hpp"
 
+#include "coursegate/metrics/metrics.hpp"
+
 using namespace coursegate;
 using namespace coursegate::stepik_sync;
 
@@ -140,6 +142,9 @@ TEST_CASE_METHOD(world, "a claim of a killed instance does not keep its page for
 
 TEST_CASE_METHOD(world, "a sweep that makes no progress is abandoned")
 {
+    const auto& failures =
+        metrics::get_counter("coursegate_stepik_sweeps_total", "Sweeps, by outcome", {{"outcome", "failed"}});
+    const auto failures_before = failures.value();
     stub.add_student(ann);
     run_schedule_tick();
     deliver_work();
@@ -151,6 +156,7 @@ TEST_CASE_METHOD(world, "a sweep that makes no progress is abandoned")
         run_schedule_tick();
     }
     CHECK(query_value("select outcome from sweeps") == "failed");
+    CHECK(failures.value() == failures_before + 1);
 }
 
 TEST_CASE_METHOD(world, "obsolete rows are purged")
