@@ -48,6 +48,18 @@ std::string path_of_course(std::int64_t course_id)
     return std::string(courses_path) + "/" + std::to_string(course_id);
 }
 
+std::vector<std::string> connection_problems(const page_translator& tr,
+    const std::optional<course_health>& sync_health, const std::optional<provider_health>& provider)
+{
+    std::vector<std::string> out;
+    if (sync_health)
+        for (const auto& p : sync_health->problems)
+            out.push_back("Stepik: " + translate(tr, p));
+    if (provider && !provider->ok && !provider->problems.empty())
+        out.push_back("Boomstream: " + translate(tr, provider->problems));
+    return out;
+}
+
 std::string unenrolled_page_path(std::int64_t course_id)
 {
     return path_of_course(course_id) + "/former-students";

@@ -3,7 +3,9 @@
 
 #include "domain/course.hpp"
 #include "handlers/middleware/page_auth.hpp"
+#include "storage/access_grants.hpp"
 #include "storage/catalog/course_summaries.hpp"
+#include "storage/stepik_progress.hpp"
 
 #include "coursegate/site/page_translator.hpp"
 
@@ -19,6 +21,9 @@ std::string path_of_course(std::int64_t course_id);
 // (handlers/people/former_students).
 std::string unenrolled_page_path(std::int64_t course_id);
 std::string unenrolled_summary(const page_translator& tr, int people);
+// Sentences that each begin with "Stepik: " or "Boomstream: ".
+std::vector<std::string> connection_problems(const page_translator& tr,
+    const std::optional<course_health>& sync_health, const std::optional<provider_health>& provider);
 
 // What the head of every page about a course shows (course_header.part.html).
 nlohmann::json course_header_json(

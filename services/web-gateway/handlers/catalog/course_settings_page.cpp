@@ -57,17 +57,6 @@ nlohmann::json sync_status_json(const page_translator& tr, const pages& site, co
     return out;
 }
 
-nlohmann::json connection_problems_json(const page_translator& tr, const course_sync_state& v)
-{
-    auto out = nlohmann::json::array();
-    if (v.sync_health)
-        for (const auto& p : v.sync_health->problems)
-            out.push_back("Stepik: " + translate(tr, p));
-    if (v.provider && !v.provider->ok && !v.provider->problems.empty())
-        out.push_back("Boomstream: " + translate(tr, v.provider->problems));
-    return out;
-}
-
 nlohmann::json keys_card_json(const page_translator& tr, const course& c, const probe_status& last_probe)
 {
     const auto added = [&](const std::optional<base::time_point>& at) {
@@ -180,7 +169,7 @@ async::task<nlohmann::json> course_settings_json(gateway& g, const visitor& who,
     data.update(cards);
     if (!v.course.archived_at) {
         data["sync"] = sync_status_json(tr, g.pages, v);
-        data["sync"]["problems"] = connection_problems_json(tr, v);
+        data["sync"]["problems"] = connection_problems(tr, v.sync_health, v.provider);
     }
     data["own_title"] = v.course.title;
     data["contact"] = v.course.contact;

@@ -116,11 +116,7 @@ void add_course_notices(nlohmann::json& data, const gateway& g, const visitor& w
     if (v.unenrolled > 0 && rights_of(who, right::students).can_view(id))
         data["left"] = {
             {"sentence", unenrolled_summary(tr, v.unenrolled)}, {"path", unenrolled_page_path(id)}};
-    if (v.sync_health)
-        for (const auto& p : v.sync_health->problems)
-            data["problems"].push_back("Stepik: " + translate(tr, p));
-    if (v.provider && !v.provider->ok && !v.provider->problems.empty())
-        data["problems"].push_back("Boomstream: " + translate(tr, v.provider->problems));
+    data["problems"] = connection_problems(tr, v.sync_health, v.provider);
     for (const auto& code : v.table.missing_subscriptions)
         data["problems"].push_back(missing_subscription_text(tr, code));
     if (v.sync_health && v.sync_health->grade_book_plan)
