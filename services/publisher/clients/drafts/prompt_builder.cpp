@@ -50,7 +50,7 @@ The user's message is JSON. "title" and "description" are material about the sub
 Never state a fact yourself. Write a slot from "slots" in its place, exactly as it is spelled there, with a space before it. Use each required slot. "now" shows what a slot says today; never copy that value.
 A program rejects the post if any of these stands outside slots, even in a figure of speech:
 - digits, and number words, including "one", "first", "second", "half" and "couple";
-- currencies, months, weekdays, season_passes, parts of the day, units of time, "today", "tomorrow", and words that look like one ("may", "час", "среда");
+- currencies, months, weekdays, seasons, parts of the day, units of time, "today", "tomorrow", and words that look like one ("may", "час", "среда");
 - links, names with a dot, @names, phone numbers, cities, "online";
 - promises: free, last, limited, discount, sale, gift, bonus, guarantee, refund, certificate, forever, or anything about how many seats there are.
 Put no word such as "from", "until" or "not" directly before a slot, and end the phrase after {{price}}. Invent nothing that the material does not say.
