@@ -1140,12 +1140,12 @@ components:
     ShowSales:
       type: object
       description: Paid orders of one currency. A refund counts where its order does. Bundles count as seats, not as money.
-      required: [currency, capacity, paid, refunded]
+      required: [currency, seats, paid, refunded]
       properties:
         day: {type: string, format: date, description: 'In `days`: the day of payment, in the event''s zone.'}
         tracking_tag: {type: string, description: 'In `sources`: the value of `?from=`, or empty.'}
         currency: {type: string}
-        capacity: {type: integer}
+        seats: {type: integer}
         paid: {type: string, description: A decimal amount.}
         refunded: {type: string}
     Entrance:

@@ -133,7 +133,7 @@ def test_waitlist_offers_seats_once_enough_are_free(school):
     api = f"/v1/shows/{show['show_id']}"
     eventually(120, "everybody has a ticket", lambda: world.gateway("GET", f"{api}/attendees")["tickets"] == 4)
     sources = world.gateway("GET", f"{api}/analytics")["sources"]
-    assert [(one["tracking_tag"], one["capacity"], one["paid"]) for one in sources] == [
+    assert [(one["tracking_tag"], one["seats"], one["paid"]) for one in sources] == [
         ("tg", 2, "1000.00"),
         ("vk", 2, "1000.00"),
     ]
@@ -156,11 +156,11 @@ def test_staff_read_analytics_and_attendees(school, sold_show):
     )[0]
     world.gateway("POST", f"/v1/orders/{order_id}/refund", {"amount": "100", "reason": "A bad seat"})
     numbers = world.gateway("GET", f"{api}/analytics")
-    assert [(one["tracking_tag"], one["capacity"], one["paid"], one["refunded"]) for one in numbers["sources"]] == [
+    assert [(one["tracking_tag"], one["seats"], one["paid"], one["refunded"]) for one in numbers["sources"]] == [
         ("tg", 2, "1000.00", "0.00"),
         ("vk", 2, "1000.00", "100.00"),
     ], numbers
-    assert (numbers["checked_in"], sum(day["capacity"] for day in numbers["days"]), numbers["totals"][0]["paid"]) == (
+    assert (numbers["checked_in"], sum(day["seats"] for day in numbers["days"]), numbers["totals"][0]["paid"]) == (
         1,
         4,
         "2000.00",

@@ -25,9 +25,9 @@ nlohmann::json revenue_json(const std::vector<revenue_row>& rows, const std::str
     auto out = nlohmann::json::array();
     for (const auto& t : rows) {
         const auto in = base::parse_currency(t.currency).value();
-        out.push_back({{"currency", t.currency}, {"capacity", t.capacity},
-            {"paid", base::to_decimal_string({t.paid, in})},
-            {"refunded", base::to_decimal_string({t.refunded, in})}});
+        out.push_back(
+            {{"currency", t.currency}, {"seats", t.seats}, {"paid", base::to_decimal_string({t.paid, in})},
+                {"refunded", base::to_decimal_string({t.refunded, in})}});
         if (!name.empty())
             out.back()[name] = t.key;
     }

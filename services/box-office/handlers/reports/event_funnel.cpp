@@ -70,7 +70,7 @@ nlohmann::json daily_seats_chart(const site::page_translator& tr, const show_ana
     std::vector<std::int64_t> seats(chart.points.size());
     for (const auto& day : sales.days) {
         const auto next = std::ranges::upper_bound(period.bounds, start_of(day));
-        seats.at(static_cast<std::size_t>(next - period.bounds.begin() - 1)) += day.capacity;
+        seats.at(static_cast<std::size_t>(next - period.bounds.begin() - 1)) += day.seats;
     }
     chart.series = {{tr.text(say("Seats taken")), site::chart_style::bars, {seats.begin(), seats.end()}}};
     return site::chart_json(chart);
@@ -128,7 +128,7 @@ nlohmann::json event_funnel_data(const site::page_translator& tr, const site::vi
         out["sources"].push_back({{"source_title", source.title}, {"source_path", source.path},
             {"source_note", source.note.empty() ? "" : tr.text(source.note)},
             {"source_day", source.event_starts_at ? tr.format_day(*source.event_starts_at) : ""},
-            {"clicks", tr.number(source.clicks)}, {"capacity", tr.number(source.seats)},
+            {"clicks", tr.number(source.clicks)}, {"seats", tr.number(source.seats)},
             {"revenue", format_sums(tr, source.revenue)}});
     out["daily_chart"] = daily_seats_chart(tr, sales);
     return out;

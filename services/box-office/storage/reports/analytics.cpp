@@ -26,14 +26,14 @@ constexpr db::statement select_ticket_type_sales{"tickets.select_ticket_type_sal
 constexpr db::statement select_revenue{"tickets.select_revenue", R"(
     select case when day is not null then 'days' when tracking_tag is not null then 'sources' else 'totals' end as list,
       coalesce(day, tracking_tag, '') as key, currency,
-      coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)::int as capacity,
+      coalesce(sum(quantity - returned) filter (where state = 'paid'), 0)::int as seats,
       coalesce(sum(total) filter (where is_alone), 0)::bigint as paid,
       coalesce(sum(refunded) filter (where is_alone), 0)::bigint as refunded
     from (select s.*, to_char(s.paid_at at time zone $2, 'YYYY-MM-DD') as day
       from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.ticket_type_id
       where k.show_id = $1 and s.paid_at is not null) sales
     group by currency, grouping sets ((), (day), (tracking_tag))
-    order by day desc, capacity desc, key, currency)"};
+    order by day desc, seats desc, key, currency)"};
 
 constexpr db::statement count_show_tickets{"tickets.count_show_tickets", R"(
     select count(*) filter (where t.state = 'valid' and k.is_pass)::int as season_pass_tickets,

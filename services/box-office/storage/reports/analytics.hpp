@@ -30,12 +30,12 @@ struct revenue_row
 {
     std::string key; // the day of payment in the show's zone ("2027-01-05"), the value of ?from=, or empty
     std::string currency;
-    int capacity = 0; // less those that were returned
+    int seats = 0; // less those that were returned
     // In minor currency units. Products that hold more than the ticket are excluded.
     std::int64_t paid = 0;
     std::int64_t refunded = 0;
 };
-BOOST_DESCRIBE_STRUCT(revenue_row, (), (key, currency, capacity, paid, refunded))
+BOOST_DESCRIBE_STRUCT(revenue_row, (), (key, currency, seats, paid, refunded))
 
 struct show_analytics
 {
