@@ -93,6 +93,7 @@ def history(name, single, settings=None):
         running = History(School(world, clock, single, settings))
         try:
             running.check(actions.NEXT_SWEEP, Verdict(running.school))
+            running.school.wait_for_enrollments()
             yield running
             running.remove_causes()
         except Exception as failure:

@@ -57,6 +57,12 @@ class School(Model):
             list(BYSTANDERS),
         )
 
+    def wait_for_enrollments(self):
+        """Only a student's token shows their free courses, so it must not be revoked before its first use."""
+        enrolled = "select from learning.enrollments where course_id = %s and not is_teacher"
+        expected = len(self.students) + len(BYSTANDERS)
+        eventually(60, "all students are known", lambda: len(self.world.sql(enrolled, self.courses[1].id)) == expected)
+
     def connect_bystanders(self):
         for stepik_id in BYSTANDERS:
             connect_stepik(self.world, stepik_id)
