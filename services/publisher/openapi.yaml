@@ -67,7 +67,7 @@ paths:
                 skips_reapproval: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
                 approve: {type: boolean, description: Approves in the same transaction; a rejected approval saves nothing.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
-                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`warnings`).}
+                confirms_warnings: {type: boolean, description: Required to approve a text with `warnings`.}
             example: {course_id: 67, subject_kind: course, subject_id: '67', locale: en, texts: ['{{title}}: {{link}}']}
       responses:
         '201': {$ref: '#/components/responses/WholePost'}
@@ -129,7 +129,7 @@ paths:
                 skips_reapproval: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
                 approve: {type: boolean, description: Approves in the same transaction; a rejected approval saves nothing.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
-                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`warnings`).}
+                confirms_warnings: {type: boolean, description: Required to approve a text with `warnings`.}
             example: {revision: 1, has_poster: false}
       responses:
         '200': {$ref: '#/components/responses/WholePost'}
@@ -164,7 +164,7 @@ paths:
               properties:
                 revision: {type: integer, minimum: 1, description: The revision last read.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
-                confirms_warnings: {type: boolean, description: Required to approve a text with warnings (`warnings`).}
+                confirms_warnings: {type: boolean, description: Required to approve a text with `warnings`.}
             example: {revision: 1}
       responses:
         '200': {$ref: '#/components/responses/WholePost'}

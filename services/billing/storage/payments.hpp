@@ -1,7 +1,7 @@
 // billing.payments: the life of a payment, from "pending" until it pays its order.
 //
 // The row is committed before the provider is called, so work resumes after a crash at any point: a `pending`
-// payment is requested, an `requested` payment is retried with the same key, an `open` payment is read again.
+// payment is requested, a `requested` payment is retried with the same key, an `open` payment is read again.
 #pragma once
 
 #include "clients/payment_provider.hpp"

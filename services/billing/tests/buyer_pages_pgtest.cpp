@@ -222,14 +222,14 @@ TEST_CASE("a promo code shows the discounted price before payment, and an invali
     s.sql("insert into billing.promo_codes (code_id, seller_id, code, percent) values (gen_random_uuid(), '" +
           base::to_string(s.seller) + "', 'SPRING', 20)");
     const auto path = "/shop/" + base::to_string(s.product);
-    const auto attempt_count = [&](const std::string& code) {
+    const auto try_code = [&](const std::string& code) {
         const auto sent =
             s.gateway.post(s.anna, path + "/order", {{"once", "x"}, {"email", ""}, {"code", code}});
         CHECK(sent.headers.get("Location") == path + "?code=" + code); // so the back button finds a page
         return s.follow_redirect(sent);
     };
-    CHECK(page_contains(attempt_count("SUMMER").text, "This promo code is invalid."));
-    const auto page = attempt_count("spring").text;
+    CHECK(page_contains(try_code("SUMMER").text, "This promo code is invalid."));
+    const auto page = try_code("spring").text;
     CHECK(page_contains(page, "Buy for 1,200"));
     CHECK(s.query_value("select count(*) from billing.orders") == "0");
     s.submit_checkout(page, "spring");
@@ -249,24 +249,24 @@ TEST_CASE("promo codes can't be guessed: after ten invalid ones even a valid one
     s.sql("insert into billing.promo_codes (code_id, seller_id, code, percent) values (gen_random_uuid(), '" +
           base::to_string(s.seller) + "', 'SPRING', 20)");
     const auto path = "/shop/" + base::to_string(s.product);
-    const auto attempt_count = [&](const std::string& code, const std::string& method = "") {
+    const auto try_code = [&](const std::string& code, const std::string& method = "") {
         testkit::fake_gateway::fields sent{{"once", "x"}, {"email", "anna@example.org"}, {"code", code}};
         if (!method.empty())
             sent.emplace_back("payment_method", method);
         return s.follow_redirect(s.gateway.post(s.anna, path + "/order", sent));
     };
     for (int i = 0; i < 20; ++i)
-        CHECK(attempt_count("SPRING").status == 200);
+        CHECK(try_code("SPRING").status == 200);
     for (int i = 0; i < 4; ++i) {
-        CHECK(attempt_count("SUMMER").status == 422);
-        CHECK(attempt_count("SUMMER", "yookassa RUB 120000").status == 422);
+        CHECK(try_code("SUMMER").status == 422);
+        CHECK(try_code("SUMMER", "yookassa RUB 120000").status == 422);
     }
     CHECK(s.gateway.get(s.anna, path + "?code=SUMMER").status == 422);
     CHECK(s.gateway.get(s.anna, path + "?code=SUMMER").status == 422);
-    const auto refused = attempt_count("SPRING");
+    const auto refused = try_code("SPRING");
     CHECK(refused.status == 429);
     CHECK(page_contains(refused.text, "Too many invalid promo codes. Try again in an hour."));
-    CHECK(attempt_count("SPRING", "yookassa RUB 120000").status == 429);
+    CHECK(try_code("SPRING", "yookassa RUB 120000").status == 429);
     CHECK(s.gateway.get(s.anna, path + "?code=SPRING").status == 429);
     CHECK(s.query_value("select count(*) from billing.orders") == "0");
     CHECK(s.gateway.get(s.anna, path).status == 200);
@@ -277,7 +277,7 @@ TEST_CASE("promo codes can't be guessed: after ten invalid ones even a valid one
     CHECK(page_contains(page, "Buy for 1,500"));
     CHECK(page_contains(page, "Your promo code will be applied after you sign in."));
     s.sql("update billing.promo_code_attempts set since = now() - interval '1 hour'");
-    CHECK(attempt_count("SPRING").status == 200);
+    CHECK(try_code("SPRING").status == 200);
 }
 
 TEST_CASE("no URL places an order, and a buyer's choice survives sign-in and a second tab", "[buyer]")

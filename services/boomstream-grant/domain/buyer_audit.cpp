@@ -32,7 +32,7 @@ std::string_view to_string(finding_kind k)
 {
     static constexpr base::enum_names<finding_kind, 4> all{
         {{{finding_kind::missing, "missing"}, {finding_kind::extra, "extra"},
-            {finding_kind::wrong_expiry_count, "wrong_expiry_count"}, {finding_kind::used_up, "used_up"}}}};
+            {finding_kind::wrong_expiry, "wrong_expiry"}, {finding_kind::used_up, "used_up"}}}};
     return all.name_of(k);
 }
 
@@ -83,7 +83,7 @@ std::vector<finding> compare_buyers(
         if (match->state != buyer_state::live || !match->settled)
             continue;
         if (t.ends_at && *t.ends_at + expiry_tolerance < match->ends_at)
-            out.push_back(make_finding(finding_kind::wrong_expiry_count, *match,
+            out.push_back(make_finding(finding_kind::wrong_expiry, *match,
                 "Expires at " + format_moscow_time(*t.ends_at) + " (Moscow) instead of " +
                     format_moscow_time(match->ends_at) + ".",
                 true));

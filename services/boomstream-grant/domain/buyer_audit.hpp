@@ -26,10 +26,10 @@ struct local_buyer
 
 enum class finding_kind
 {
-    missing,            // our buyer is live, but Boomstream does not list it
-    extra,              // Boomstream lists a buyer that we don't have, or have deleted
-    wrong_expiry_count, // the buyer's access at Boomstream ends earlier than the course
-    used_up,            // the buyer has spent all activations: the student can't watch on another device
+    missing,      // our buyer is live, but Boomstream does not list it
+    extra,        // Boomstream lists a buyer that we don't have, or have deleted
+    wrong_expiry, // the buyer's access at Boomstream ends earlier than the course
+    used_up,      // the buyer has spent all activations: the student can't watch on another device
 };
 std::string_view to_string(finding_kind k);
 

@@ -226,7 +226,7 @@ async::task<void> workers::run_audit(audit_start a)
             end.missing += f.kind == finding_kind::missing;
             end.still_missing += f.kind == finding_kind::missing && !c.repaired[i];
             end.extra += f.kind == finding_kind::extra;
-            end.wrong_expiry_count += f.kind == finding_kind::wrong_expiry_count;
+            end.wrong_expiry_count += f.kind == finding_kind::wrong_expiry;
             if (kept.size() >= max_findings) {
                 ++left_out;
                 continue;

@@ -325,7 +325,7 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
             without_buyer.push_back(get<base::uuid>(row, "user_id"));
         mark_users_dirty(tx, without_buyer, call_priority::backfill); // finds open grants without a buyer
     }
-    if (const auto ids = buyer_ids_of_kind(findings, finding_kind::wrong_expiry_count); !ids.empty())
+    if (const auto ids = buyer_ids_of_kind(findings, finding_kind::wrong_expiry); !ids.empty())
         done += static_cast<int>(tx.exec(extend_buyers, ids, course.ends_at).affected_rows());
     if (const auto ids = buyer_ids_of_kind(findings, finding_kind::extra); !ids.empty())
         done += static_cast<int>(tx.exec(close_again, ids).affected_rows());

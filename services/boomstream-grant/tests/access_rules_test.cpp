@@ -469,7 +469,7 @@ const std::vector<table_row> table{
             w.course.state = "paused";
         },
         12, false, reason::course_paused},
-    {"is_removed lesson",
+    {"removed lesson",
         [](world& w) {
             pass_lesson(w, 12);
             w.course.lessons[1].is_removed = true;

@@ -51,7 +51,7 @@ struct certificate_admin_fixture : school
 using Catch::Contains;
 
 TEST_CASE(
-    "a certificate_template previews how many certificates it issues, and never issues more than previewed",
+    "a certificate template previews how many certificates it issues, and never issues more than previewed",
     "[templates]")
 {
     certificate_admin_fixture s;

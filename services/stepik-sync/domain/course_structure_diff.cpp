@@ -123,7 +123,7 @@ structure_change diff_structure(const known_structure& known, const structure_sn
         if (l.is_removed || present.contains(l.id) || reading.units_incomplete ||
             reading.skipped_modules.contains(l.module_id))
             continue;
-        out.is_removed.push_back(l.id);
+        out.removed.push_back(l.id);
     }
 
     compare_steps(known, known_steps, present, out);
@@ -131,9 +131,9 @@ structure_change diff_structure(const known_structure& known, const structure_sn
         if (l.gradable_steps() == 0)
             out.lessons_without_tasks.push_back(l.id);
 
-    for (auto* ids : {&out.added, &out.moved, &out.is_removed, &out.lessons_without_tasks})
+    for (auto* ids : {&out.added, &out.moved, &out.removed, &out.lessons_without_tasks})
         std::sort(ids->begin(), ids->end());
-    out.differs |= !out.added.empty() || !out.moved.empty() || !out.is_removed.empty();
+    out.differs |= !out.added.empty() || !out.moved.empty() || !out.removed.empty();
     return out;
 }
 

@@ -89,10 +89,10 @@ struct known_structure
 // What to write. Nothing is ever deleted: progress and grants name these ids.
 struct structure_change
 {
-    course_structure now;            // modules and lessons to store; opaque lessons keep their known steps
-    std::vector<std::int64_t> added; // lessons, ascending
-    std::vector<std::int64_t> moved; // in another module, or at another position
-    std::vector<std::int64_t> is_removed; // lessons gone from the course
+    course_structure now;              // modules and lessons to store; opaque lessons keep their known steps
+    std::vector<std::int64_t> added;   // lessons, ascending
+    std::vector<std::int64_t> moved;   // in another module, or at another position
+    std::vector<std::int64_t> removed; // lessons gone from the course
     std::vector<std::int64_t> vanished_modules;
     std::vector<std::int64_t> vanished_steps;
     bool differs = false; // anything changed, including titles and steps

@@ -31,7 +31,7 @@ async::task<events::verdict> on_structure_sync_due::operator()(
         context.log.info("course structure changed",
             {{"course_id", e.course_id}, {"lessons", change->now.lessons.size()}, {"steps", change->steps},
                 {"added", change->added.size()}, {"moved", change->moved.size()},
-                {"is_removed", change->is_removed.size()},
+                {"removed", change->removed.size()},
                 {"without_tasks", change->lessons_without_tasks.size()}});
     co_await monitor_->evaluate_health(e.course_id);
     co_return events::verdict::ack();

@@ -287,8 +287,8 @@ async::task<structure_change> structure_store::save_structure(
             write_structure(tx, course_id, change.now, is_first);
             if (!change.vanished_modules.empty())
                 tx.exec(mark_modules_removed, course_id, change.vanished_modules);
-            if (!change.is_removed.empty())
-                tx.exec(mark_lessons_removed, course_id, change.is_removed);
+            if (!change.removed.empty())
+                tx.exec(mark_lessons_removed, course_id, change.removed);
             if (!change.vanished_steps.empty())
                 tx.exec(mark_steps_removed, course_id, change.vanished_steps);
         }
@@ -315,7 +315,7 @@ async::task<structure_change> structure_store::save_structure(
             synced.lessons_without_tasks = change.lessons_without_tasks;
             synced.added_lesson_ids = change.added;
             synced.moved_lesson_ids = change.moved;
-            synced.removed_lesson_ids = change.is_removed;
+            synced.removed_lesson_ids = change.removed;
             outbox::add(tx, "stepik-sync", synced, because);
         }
         return change;

@@ -55,8 +55,8 @@ known_structure as_stored(const structure_change& c, const known_structure& befo
     }
     for (auto l : before.lessons)
         if (!there.contains(l.id)) {
-            l.is_removed = std::find(c.is_removed.begin(), c.is_removed.end(), l.id) != c.is_removed.end() ||
-                           l.is_removed;
+            l.is_removed =
+                std::find(c.removed.begin(), c.removed.end(), l.id) != c.removed.end() || l.is_removed;
             out.lessons.push_back(l);
         }
     return out;
@@ -87,7 +87,7 @@ TEST_CASE("the first sync adds every lesson and names those that nobody can pass
     CHECK(c.differs);
     CHECK(c.added == ids{10, 11, 20});
     CHECK(c.moved.empty());
-    CHECK(c.is_removed.empty());
+    CHECK(c.removed.empty());
     CHECK(c.lessons_without_tasks == ids{11});
     CHECK(c.steps == 6);
     CHECK(find_lesson(c, 10).gradable_steps() == 1);
@@ -101,7 +101,7 @@ TEST_CASE("the same sync again differs in nothing")
     CHECK_FALSE(c.differs);
     CHECK(c.added.empty());
     CHECK(c.moved.empty());
-    CHECK(c.is_removed.empty());
+    CHECK(c.removed.empty());
 }
 
 TEST_CASE("lessons that move, vanish and come back")
@@ -129,7 +129,7 @@ TEST_CASE("lessons that move, vanish and come back")
         auto r = sample_structure();
         r.read.lessons.erase(r.read.lessons.begin());
         const auto gone = diff_structure(known, r, {});
-        CHECK(gone.is_removed == ids{10});
+        CHECK(gone.removed == ids{10});
         CHECK(gone.vanished_steps.empty()); // its steps stay with it
         const auto later = as_stored(gone, known);
         CHECK_FALSE(diff_structure(later, r, {}).differs); // reported once
@@ -142,7 +142,7 @@ TEST_CASE("lessons that move, vanish and come back")
         r.read.lessons.pop_back();
         const auto c = diff_structure(known, r, {});
         CHECK(c.vanished_modules == ids{2});
-        CHECK(c.is_removed == ids{20});
+        CHECK(c.removed == ids{20});
     }
 }
 
@@ -157,7 +157,7 @@ TEST_CASE("objects that Stepik did not return are not treated as deleted")
         r.read.lessons.pop_back();
         r.skipped_modules = {2};
         const auto c = diff_structure(known, r, {});
-        CHECK(c.is_removed.empty());
+        CHECK(c.removed.empty());
         CHECK(c.vanished_modules.empty());
         CHECK_FALSE(c.differs);
     }
@@ -166,7 +166,7 @@ TEST_CASE("objects that Stepik did not return are not treated as deleted")
         auto r = sample_structure();
         r.read.lessons.erase(r.read.lessons.begin());
         r.units_incomplete = true;
-        CHECK(diff_structure(known, r, {}).is_removed.empty());
+        CHECK(diff_structure(known, r, {}).removed.empty());
     }
     SECTION("a lesson whose steps are hidden keeps the ones it had")
     {
@@ -210,7 +210,7 @@ TEST_CASE("steps inserted and removed are noticed, and the lesson stays")
     const auto c = diff_structure(known, r, {});
     CHECK(c.differs);
     CHECK(c.moved.empty());
-    CHECK(c.is_removed.empty());
+    CHECK(c.removed.empty());
     CHECK(c.vanished_steps == ids{201});
     CHECK(find_lesson(c, 10).gradable_steps() == 2);
 }

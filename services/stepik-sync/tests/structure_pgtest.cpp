@@ -232,6 +232,6 @@ TEST_CASE_METHOD(structure_world, "a sync that another one overtook changes noth
     structure_facts empty;
     const auto change =
         run_on_loop([&]() { return one->structure.save_structure(claim, empty, events::cause{}); });
-    CHECK(change.is_removed.empty());
+    CHECK(change.removed.empty());
     CHECK(query_value("select count(*) from v_structure where is_removed") == "0");
 }

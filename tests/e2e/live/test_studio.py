@@ -199,7 +199,7 @@ def test_author_rehearses_goes_live_and_ends_the_stream(school, studio, address,
     studio.run_action("end")
     eventually(
         120,
-        "the actions_taken are in the audit log",
+        "the actions are in the audit log",
         lambda: world.sql(
             "select 1 from accounts.audit_log where target like %s having count(distinct action) = 4",
             f"%/stream/{studio.id}",

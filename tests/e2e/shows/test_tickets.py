@@ -146,8 +146,8 @@ def test_transfer_has_one_winner_and_invalidates_the_old_code(school, show, frie
         person: {"csrf": re.search(r'name="csrf" value="(.*?)"', person.get(link))[1]} for person in (friend, stranger)
     }
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        attempt_count = {person: pool.submit(person.get, link, form) for person, form in forms.items()}
-    (winner,) = [person for person, tried in attempt_count.items() if not tried.exception()]
+        attempts = {person: pool.submit(person.get, link, form) for person, form in forms.items()}
+    (winner,) = [person for person, tried in attempts.items() if not tried.exception()]
     (old,) = before - codes_of(anna)
     (new,) = codes_of(winner)
     assert decode_ticket_code(world, new) == (*decode_ticket_code(world, old)[:4], 2)

@@ -294,7 +294,7 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
         data["ends"] = tr.format_last_day(*v.renewal_start);
     data["goods"] = item_links_json(tr, v.parts);
     for (const auto& p : v.items)
-        data["unit_count"].push_back(
+        data["items"].push_back(
             {{"gives", tr.text(p.description)}, {"note", p.note.empty() ? std::string() : tr.text(p.note)}});
     add_seat_availability(data, tr, v);
     data["listing_path"] = v.what.listing_path;

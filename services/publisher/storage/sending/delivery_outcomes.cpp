@@ -116,10 +116,10 @@ void notify_delivery_problem(db::transaction& tx, const post& p, std::string_vie
                   "result on the post page.")
             : say("The bot could not edit or unpublish the post about “{title}”, so subscribers still see "
                   "the old text.");
-    const auto description = state == "refused" ? "" : base::to_string(p.post_id) + "/";
+    const auto key_prefix = state == "refused" ? "" : base::to_string(p.post_id) + "/";
     notify_approvers(tx, p,
         events::notification_requested(events::sender::school(), {},
-            "post_" + std::string(state) + "/" + description + base::to_string(channel_id) + "/" + hour,
+            "post_" + std::string(state) + "/" + key_prefix + base::to_string(channel_id) + "/" + hour,
             heading, text, {{"title", p.subject_title}}));
 }
 

@@ -103,10 +103,10 @@ async::task<http::response> download_certificate_pdf(
     if (c->revoked_at)
         co_return certificate_gone_response(
             ctx, who, say("The school has revoked this certificate, so the PDF is no longer available."));
-    const auto questions_per_attempt = [&ctx, p = *c->newest, png] {
+    const auto render = [&ctx, p = *c->newest, png] {
         return render_certificate_pdf(ctx.pages.translations(), p, ctx.site_url, png);
     };
-    auto file = co_await ctx.pdf_threads->run(questions_per_attempt);
+    auto file = co_await ctx.pdf_threads->run(render);
     auto out = http::response::text(200, std::move(file), "application/pdf");
     out.headers.set("Content-Disposition", "attachment; filename=\"certificate-" + c->code + ".pdf\"");
     out.headers.set("X-Robots-Tag", "noindex");
@@ -121,10 +121,10 @@ async::task<http::response> serve_certificate_preview(
     const auto c = co_await ctx.db.snapshot(read);
     if (!c || c->revoked_at)
         throw site::not_found("Image not found.", "code");
-    const auto questions_per_attempt = [&ctx, p = *c->newest] {
+    const auto render = [&ctx, p = *c->newest] {
         return render_certificate_preview(ctx.pages.translations(), p);
     };
-    auto file = co_await ctx.pdf_threads->run(questions_per_attempt);
+    auto file = co_await ctx.pdf_threads->run(render);
     auto out = http::response::text(200, std::move(file), "image/jpeg");
     out.headers.set("X-Robots-Tag", "noindex");
     co_return out;

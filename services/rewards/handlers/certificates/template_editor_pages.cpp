@@ -369,10 +369,10 @@ async::task<http::response> download_sample_pdf(
         return view.preview->sample;
     };
     const auto sample = co_await ctx.db.snapshot(body);
-    const auto questions_per_attempt = [&ctx, sample, signature] {
+    const auto render = [&ctx, sample, signature] {
         return render_certificate_pdf(ctx.pages.translations(), sample, ctx.site_url, signature);
     };
-    auto file = co_await ctx.pdf_threads->run(questions_per_attempt);
+    auto file = co_await ctx.pdf_threads->run(render);
     auto out = http::response::text(200, std::move(file), "application/pdf");
     out.headers.set("Content-Disposition", "attachment; filename=\"sample.pdf\"");
     co_return out;

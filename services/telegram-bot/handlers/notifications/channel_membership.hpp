@@ -10,7 +10,7 @@
 
 namespace coursegate::telegram_bot {
 
-// The prefix of the `deduplication_key` key of removal notifications.
+// The prefix of the `deduplication_key` of removal notifications.
 inline constexpr std::string_view removal_key_prefix = "channel/";
 
 // Says why a request waits ("tell_wait"), or why the person was removed ("tell_loss"), and how to get access.

@@ -34,12 +34,12 @@ struct ownership
     bool is_by_staff = false;  // staff made the account
     bool is_by_author = false; // an author did
     bool has_rivals = false;   // there are courses here that are not that author's
-    std::string tracking_tag;  // the method by which the session began; empty: there is no session
+    std::string signed_in_by;  // the method by which the session began; empty: there is no session
     std::optional<base::time_point> since{};   // when it began
     std::optional<std::string> delegated_by{}; // the author who issued the session or the link
 };
 BOOST_DESCRIBE_STRUCT(ownership, (),
-    (email, email_verified_at, has_owner, has_role, is_by_staff, is_by_author, has_rivals, tracking_tag,
+    (email, email_verified_at, has_owner, has_role, is_by_staff, is_by_author, has_rivals, signed_in_by,
         since, delegated_by))
 
 constexpr db::statement select_ownership{"accounts.ownership", R"(
@@ -49,7 +49,7 @@ constexpr db::statement select_ownership{"accounts.ownership", R"(
       coalesce(u.created_by, '') not like 'sign-in/%' as is_by_staff, accounts.acts_as_author(u.created_by) as is_by_author,
       exists (select from catalog.courses c where not exists (select from accounts.user_roles r
         where 'user/' || r.user_id = u.created_by and r.course_id = c.course_id)) as has_rivals,
-      case when s.signed_in_by in ('mini_app', 'bot_link') then 'telegram' else coalesce(s.signed_in_by, '') end as tracking_tag,
+      case when s.signed_in_by in ('mini_app', 'bot_link') then 'telegram' else coalesce(s.signed_in_by, '') end as signed_in_by,
       s.created_at as since, coalesce(s.delegated_by, case when accounts.is_only_author($3) then $3 end) as delegated_by
     from accounts.users u left join accounts.sessions s on s.session_id = $2 and s.user_id = u.id
     where u.id = $1 and u.deleted_at is null)"};
@@ -99,7 +99,7 @@ constexpr db::statement select_session_issuer{"accounts.select_session_issuer",
 
 bool is_staff_issued(const ownership& before, const ownership_proof& proof)
 {
-    return before.tracking_tag == "code" || before.tracking_tag == "staff_link" || proof.issued_by;
+    return before.signed_in_by == "code" || before.signed_in_by == "staff_link" || proof.issued_by;
 }
 
 // Whether the sign-in methods that the account has may be an author's and not this person's.
@@ -130,7 +130,7 @@ std::vector<std::string> revoke_earlier_methods(db::transaction& tx, const actor
     const auto since = before.delegated_by ? std::nullopt : before.since;
     std::vector<std::string> ended;
     const auto end = [&](const char* method, const db::statement& s) {
-        if (before.tracking_tag != method && proof.method != method &&
+        if (before.signed_in_by != method && proof.method != method &&
             tx.exec(s, user_id, since).affected_rows() > 0)
             ended.emplace_back(method);
     };

@@ -118,7 +118,7 @@ question_thread require_question(db::transaction& tx, const question_search& s)
     return std::move(found.front());
 }
 
-// Returns the `deduplication_key` key of the notifications about the message. telegram-bot uses it to find the message text.
+// Returns the `deduplication_key` of the notifications about the message. telegram-bot uses it to find the message text.
 std::string add_question_message(db::transaction& tx, const question_thread& q, bool is_answer,
     const std::optional<base::uuid>& written_by, const std::string& entered)
 {

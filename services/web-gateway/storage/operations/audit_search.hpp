@@ -1,4 +1,4 @@
-// Reading the audit log: who did action, when, why and from where.
+// Reading the audit log: who did what, when, why and from where.
 #pragma once
 
 #include "coursegate/base/clock.hpp"
