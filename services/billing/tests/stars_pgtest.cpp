@@ -1,6 +1,7 @@
 #include "storage/discrepancies.hpp"
 #include "storage/star_charges.hpp"
 #include "tests/payments_fixture.hpp"
+#include "tests/shop_fixture.hpp"
 
 #include <catch2/catch.hpp>
 

@@ -4,6 +4,8 @@
 #include "storage/student_locks.hpp"
 #include "storage/video_metadata.hpp"
 
+#include "coursegate/db/transaction.hpp"
+
 namespace coursegate::boomstream_grant {
 namespace {
 

@@ -12,6 +12,7 @@
 #include "domain/instances.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <sstream>

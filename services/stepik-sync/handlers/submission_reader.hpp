@@ -3,6 +3,7 @@
 
 #include "storage/submission_hints.hpp"
 
+#include "coursegate/base/keyring.hpp"
 #include "coursegate/stepik/stepik_client.hpp"
 
 namespace coursegate::stepik_sync {

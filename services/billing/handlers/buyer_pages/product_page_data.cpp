@@ -278,7 +278,8 @@ void put_chosen_option_first(product_view& v, const checkout_fields& entered)
 nlohmann::json product_page_data(const context& ctx, const site::page_translator& tr, const product_view& v,
     const checkout_fields& entered, const visitor& who)
 {
-    nlohmann::json data{{"title", v.what.title}, {"description", markdown_to_html(v.what.description, 2)},
+    nlohmann::json data{{"title", v.what.title},
+        {"description", site::markdown_to_html(v.what.description, 2)},
         {"size", format_content_summary(tr, v.parts, v.what.title)}, {"term", format_access_term(tr, v.what)},
         {"is_owned", v.is_owned}, {"is_draft", !v.what.is_purchasable()},
         {"action", path_of_product(v.what.product_id) + "/order"},
