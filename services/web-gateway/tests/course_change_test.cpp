@@ -8,8 +8,8 @@
 #include <set>
 #include <string>
 
+using namespace coursegate;
 using namespace coursegate::web_gateway;
-namespace base = coursegate::base;
 
 namespace {
 

@@ -2,6 +2,8 @@
 
 #include "handlers/catalog/boomstream_lookup.hpp"
 
+#include "coursegate/texts/catalogue.hpp"
+
 #include <algorithm>
 
 namespace coursegate::web_gateway {

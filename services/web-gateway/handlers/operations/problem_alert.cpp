@@ -11,6 +11,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
+using texts::say;
+
 // What an alert says if one lesson has the problem.
 struct lesson_wording
 {

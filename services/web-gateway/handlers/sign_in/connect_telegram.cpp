@@ -8,7 +8,9 @@
 #include "storage/accounts/telegram_links.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/display_name.hpp"
 #include "coursegate/site/pages.hpp"
+#include "coursegate/site/request_reader.hpp"
 
 #include <nlohmann/json.hpp>
 

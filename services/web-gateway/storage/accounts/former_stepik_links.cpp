@@ -1,11 +1,13 @@
 #include "storage/accounts/former_stepik_links.hpp"
 
+#include "storage/audit_log.hpp"
 #include "storage/lesson_access_batches.hpp"
 #include "storage/work_requests.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::web_gateway {
 namespace {

@@ -3,6 +3,8 @@
 
 #include "coursegate/db/rows.hpp"
 
+#include <algorithm>
+
 namespace coursegate::web_gateway {
 namespace {
 
