@@ -107,7 +107,7 @@ const { removed } = await control('DELETE', 'faults');
 assert.equal(removed[0].hits, bots.length);
 const { entries } = await control('GET', `telegram/ledger?chat=${user}`);
 for (const { name, bot } of bots) {
-  assert.deepEqual(entries.filter((e) => e.bot === bot && e.deed === 'sent').map((e) => e.text), ['hello', '', 'patience'], name);
+  assert.deepEqual(entries.filter((e) => e.bot === bot && e.action === 'sent').map((e) => e.text), ['hello', '', 'patience'], name);
 }
 
 const [{ bot: giver, token }] = bots;

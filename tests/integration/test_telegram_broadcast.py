@@ -71,7 +71,7 @@ def check_deliveries(world, readers, blocked):
     readers = set(readers)
     ledger = world.control("GET", "/telegram/ledger")
     got = Counter(
-        e["chat"] for e in ledger["entries"] if e["deed"] == "sent" and MESSAGE in e["text"] and e["chat"] in readers
+        e["chat"] for e in ledger["entries"] if e["action"] == "sent" and MESSAGE in e["text"] and e["chat"] in readers
     )
     unconfirmed = {
         chat

@@ -83,7 +83,7 @@ def check_against_telegram(world):
     ours = dict(world.sql("select chat_id, count(*) from telegram.messages where state = 'sent' group by 1"))
     unsure = {chat for chat, in world.sql("select chat_id from telegram.messages where unconfirmed_at is not null")}
     ledger = world.control("GET", "/telegram/ledger")
-    theirs = Counter(e["chat"] for e in ledger["entries"] if e["deed"] == "sent")
+    theirs = Counter(e["chat"] for e in ledger["entries"] if e["action"] == "sent")
     often = dict(world.sql("select chat_id, count(*) from telegram.messages group by 1"))
     exhausted = [chat for chat in theirs if theirs[chat] > 2 * often[chat]]
     assert not exhausted, f"something came a third time in {len(exhausted)} chats, e.g. {exhausted[:3]}"

@@ -306,7 +306,7 @@ TEST_CASE("messages are edited and deleted, and the ledger knows when")
     const auto ledger = p.call_control("GET", "telegram/ledger?chat=" + std::to_string(ann)).value;
     strings actions;
     for (const auto& e : ledger["entries"])
-        actions.push_back(e["deed"].get<std::string>() + " " + e["text"].get<std::string>());
+        actions.push_back(e["action"].get<std::string>() + " " + e["text"].get<std::string>());
     CHECK(actions == strings{"sent one", "edited two", "edited two", "deleted "});
     CHECK(ledger["max"]["to_chat_in_a_second"] == 3);
 }

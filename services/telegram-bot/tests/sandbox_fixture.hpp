@@ -210,7 +210,7 @@ public:
         std::vector<std::string> out;
         const auto all = telegram_log();
         for (const auto& e : all["entries"])
-            if (e["chat"] == chat && (e["deed"] == "sent" || e["deed"] == "edited"))
+            if (e["chat"] == chat && (e["action"] == "sent" || e["action"] == "edited"))
                 out.push_back(e["text"]);
         return out;
     }

@@ -268,8 +268,8 @@ TEST_CASE("only the last of several edits is applied, and a deleted message is s
     drain_send_queue(p);
     const auto entries = p.telegram_log()["entries"];
     REQUIRE(entries.size() == 4);
-    CHECK(entries[2]["deed"] == "sent");
-    CHECK(entries[3]["deed"] == "edited");
+    CHECK(entries[2]["action"] == "sent");
+    CHECK(entries[3]["action"] == "edited");
     CHECK(entries[3]["message_id"] == entries[2]["message_id"]);
 }
 

@@ -113,7 +113,7 @@ def requests_of(owner, post, channel, draft):
         "channel_ids": [channel],
     }
     bodies = {
-        "/admin/channels/{id}": {"deed": "give", "is_included_with_course": "on"},
+        "/admin/channels/{id}": {"intent": "give", "is_included_with_course": "on"},
         "/admin/channels/{id}/members": {"is_managed": "yes", "telegram_id": "7"},
         "PATCH /v1/channels/{id}": {"course_id": COURSE, "is_included_with_course": True, "show_ids": []},
         "member-decisions": {"is_managed": True, "telegram_id": 7},

@@ -120,7 +120,7 @@ def test_public_channel_cannot_be_sold(school, author):
     assert "be sold or granted" in page and "new-product?item" not in page and f'action="{path}/check"' in page
     csrf = re.search(r'name="csrf" value="([^"]+)"', page)[1]
     assert "be sold or granted" in expect_rejection(
-        lambda: author.get(path, {"csrf": csrf, "deed": "give", "is_included_with_course": "on"})
+        lambda: author.get(path, {"csrf": csrf, "intent": "give", "is_included_with_course": "on"})
     )
     tg.change_chat(school, chat, username="")
     # The check passes over a channel whose update the bot is storing at that moment.

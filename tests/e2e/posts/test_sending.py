@@ -88,8 +88,8 @@ class Case:
             f"/admin/posts/{self.post}", f"/admin/posts/{self.post}/placements/", decision=decision
         )
 
-    def act(self, deed, **body):
-        self.world.gateway("POST", f"/v1/posts/{self.post}/{deed}", body)
+    def act(self, action, **body):
+        self.world.gateway("POST", f"/v1/posts/{self.post}/{action}", body)
 
     def is_in_today(self, kind):
         return bool(

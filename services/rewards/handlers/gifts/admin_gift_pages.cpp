@@ -122,9 +122,10 @@ nlohmann::json approval_form_data(const site::page_translator& tr, const planner
     out["heading"] = r.occasion == on_new_gift ? tr.plural(say("{n} new gift"), say("{n} new gifts"), n)
                                                : tr.plural(say("{n} student completed a course"),
                                                      say("{n} students completed a course"), n);
-    out["deed"] = labels.size() > 1 || r.channel ? tr.text(say("Send for {stars} ⭐"), {{"stars", in_all}})
-                  : n == 1                       ? tr.text(say("Send {gift}"), {{"gift", *labels.begin()}})
-                           : tr.text(say("Send {gift} to each"), {{"gift", *labels.begin()}});
+    out["send_label"] = labels.size() > 1 || r.channel
+                            ? tr.text(say("Send for {stars} ⭐"), {{"stars", in_all}})
+                        : n == 1 ? tr.text(say("Send {gift}"), {{"gift", *labels.begin()}})
+                                 : tr.text(say("Send {gift} to each"), {{"gift", *labels.begin()}});
     out["in_all"] = in_all;
     out["is_long"] = n > 5;
     out["is_mixed"] = labels.size() > 1;
@@ -233,7 +234,7 @@ page_response handle_send_gifts(const context& ctx, http::request& request, cons
     a.text = again.entered_text.value_or("");
     for (const auto& checkbox : f.checked_boxes("for-"))
         a.selections.push_back(parse_gift_selection(checkbox));
-    const bool skips = f.text_or("deed", "give") == "skip";
+    const bool skips = f.text_or("intent", "give") == "skip";
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string next;

@@ -207,14 +207,14 @@ page_response edit_rule_page(const context& ctx, http::request& request, const v
     return render_rule_page(ctx, who, {site::path_uuid(request, "id")});
 }
 
-// With deed=try nothing is saved: the form comes back with its backtest. A resent form saves the same values.
+// With intent=try nothing is saved: the form comes back with its backtest. A resent form saves the same values.
 page_response handle_save_rule(const context& ctx, http::request& request, const visitor& who)
 {
     auto f = site::submitted_form(request);
     const auto entered = site::read_fields<rule_form_values>(
         f, {"course_id", "gift_id", "min_price_stars", "max_price_stars", "min_supply", "max_supply",
                "channel", "text", "max_stars_per_day", "max_gifts_per_person", "max_total_stars"});
-    const bool only_tries = f.text_or("deed", "save") == "try";
+    const bool only_tries = f.text_or("intent", "save") == "try";
     f.reject_unread_fields();
     rule_request again{site::path_uuid(request, "id"), entered.bot, entered};
     const auto by = who.as_actor(request);

@@ -287,7 +287,7 @@ http::response show_bot_ledger(world& w, const http::request& r)
         const auto number = static_cast<std::int64_t>(i) + 1;
         if (number <= after || (only && e.chat != *only))
             continue;
-        json one{{"number", number}, {"at", base::to_iso8601(e.at)}, {"deed", to_string(e.action)},
+        json one{{"number", number}, {"at", base::to_iso8601(e.at)}, {"action", to_string(e.action)},
             {"bot", e.bot}, {"chat", e.chat}, {"message_id", e.message}, {"text", e.text}};
         if (e.retry_after > 0)
             one["retry_after"] = e.retry_after;

@@ -164,7 +164,7 @@ async::task<http::response> handle_channel_form(
     auto keep = [&](db::transaction& tx) {
         auto f = site::submitted_form(request, site::form::signed_in_limits);
         const auto c = lock_editable_channel(tx, who, id);
-        const auto action = f.text("deed");
+        const auto action = f.text("intent");
         if (action == "connect")
             next = channel_path(choose_channel_course(tx, ctx, who, by, c, f.id("course_id")));
         else if (action == "give")
@@ -175,7 +175,7 @@ async::task<http::response> handle_channel_form(
             next = "/admin/channels";
         }
         else
-            throw site::invalid("deed", "deed must be connect, give or disconnect.");
+            throw site::invalid("intent", "intent must be connect, give or disconnect.");
         f.reject_unread_fields();
     };
     const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.bot_ctx.db.transact(keep));
