@@ -27,9 +27,9 @@ constexpr db::statement abandon_preview_buyers{
 constexpr db::statement claim_preview_buyer{"access.claim_preview_buyer", R"(
     with next as (select preview_id, p.preview_id is not null as is_wanted
       from preview_buyers b left join catalog.v_video_previews p using (preview_id)
-      where next_attempt_at <= now() and (not is_live or p.preview_id is null)
+      where next_attempt_at <= now() and (not is_live or p.preview_id is null) and b.course_id = any($1::bigint[])
       order by 2 desc, next_attempt_at limit 1 for update of b skip locked)
-    update preview_buyers b set claim_count = claim_count + 1, next_attempt_at = now() + $1::bigint * interval '1 millisecond'
+    update preview_buyers b set claim_count = claim_count + 1, next_attempt_at = now() + $2::bigint * interval '1 millisecond'
     from next where b.preview_id = next.preview_id returning b.*, next.is_wanted)"};
 
 constexpr db::statement extend_preview_claim{"access.extend_preview_claim", R"(
@@ -64,7 +64,9 @@ void store_preview_codes(
 
 const db::due_condition preview_buyer_is_due{std::chrono::seconds(2), R"(
     exists (select from preview_buyers b full join catalog.v_video_previews p using (preview_id)
-      where b.preview_id is null or (next_attempt_at <= now() and (not is_live or p.preview_id is null))))"};
+      where b.preview_id is null or (next_attempt_at <= now() and (not is_live or p.preview_id is null)
+        and b.course_id not in (select course_id from provider_health where not ok)
+        and not exists (select from accounts.v_boomstream_pause))))"};
 
 std::optional<preview_buyer> claim_next_preview_buyer(
     db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim)
@@ -74,14 +76,14 @@ std::optional<preview_buyer> claim_next_preview_buyer(
     tx.exec(abandon_preview_buyers);
     const auto writable = decrypt_writable_keys(keys, courses);
     for (;;) {
-        const auto rows = tx.exec(claim_preview_buyer, std::int64_t{claim.count()});
+        const auto rows = tx.exec(claim_preview_buyer, writable.ids, std::int64_t{claim.count()});
         if (rows.empty())
             return std::nullopt;
         auto b = db::read<preview_buyer>(rows[0]);
         const auto row = base::to_string(b.preview_id);
         auto hash = keys.decrypt(
             {"access.preview_buyers", "hash_ciphertext", row}, db::get_bytes(rows[0], "hash_ciphertext"));
-        if (!hash.has_value() || !writable.api_keys.contains(b.course_id))
+        if (!hash.has_value())
             continue; // it is due again when the claim expires
         b.hash = std::move(*hash);
         b.api_key = writable.api_keys.at(b.course_id);
