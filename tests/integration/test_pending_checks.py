@@ -10,6 +10,7 @@ from support.free_courses import connect_stepik, enable_sign_in, make_free
 from support.phone import OFFSET, Phone, link_account
 from support.second_course import SECOND_COURSE, SECOND_TITLE, add_second_course, enrol_in
 from support.world import COURSE, World, cookie_of, eventually
+from visitor import Refused
 
 pytestmark = pytest.mark.modules()
 
@@ -103,9 +104,12 @@ def test_a_failed_check_is_not_an_answer(world):
         assert "not enrolled" not in reply and "No new progress" not in reply
     finally:
         world.control("DELETE", "/faults")
-    eventually(
-        60,
-        "a refresh finds the course",
-        lambda: f'id="course-{COURSE}"' in browser.send("/dashboard", "/dashboard/check"),
-        every=1,
-    )
+
+    def refresh():
+        try:
+            return browser.send("/dashboard", "/dashboard/check")
+        except Refused as refusal:  # a course has no button while the previous refresh is pending
+            assert "has no form" in str(refusal)
+            return ""
+
+    eventually(60, "a refresh finds the course", lambda: f'id="course-{COURSE}"' in refresh(), every=1)
