@@ -40,10 +40,12 @@ constexpr db::statement set_probe{"access.set_probe",
 
 // Claims unhealthy courses whose probe is due. If Boomstream has not responded to any call for a minute, also claims
 // the healthy course with the oldest response, so that outages are detected while idle. select_unresolved has the same
-// condition.
+// condition. A paused or archived course is probed too, because its revocations wait for the key. It may keep a dead key
+// for years, so its probes become rarer.
 constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
     update provider_health h set probe_count = h.probe_count + 1,
-      next_probe_at = now() + least(30, 2 ^ least(h.probe_count + 1, 10)) * interval '1 second'
+      next_probe_at = now() + interval '1 second' * least(2 ^ least(h.probe_count + 1, 10),
+        (select case when c.state = 'connected' then 30 else 600 end from catalog.v_courses c where c.course_id = h.course_id))
     where next_probe_at <= now() and (not ok or course_id = (select q.course_id from provider_health q
       join catalog.v_courses c using (course_id) where q.ok and c.state = 'connected'
         and (select max(last_ok_at) from provider_health) < now() - interval '1 minute' order by q.last_ok_at limit 1))
@@ -128,8 +130,8 @@ std::vector<key_probe> claim_key_probes(
         const auto id = get<std::int64_t>(row, "course_id");
         const auto course = std::find_if(
             courses.begin(), courses.end(), [&](const course_row& c) { return c.course_id == id; });
-        if (course == courses.end() || !course->connected)
-            continue; // such a course gets no calls anyway
+        if (course == courses.end())
+            continue;
         key_probe p;
         p.course_id = id;
         p.was_bad = get<bool>(row, "was_bad");

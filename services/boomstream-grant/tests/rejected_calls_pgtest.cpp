@@ -184,6 +184,25 @@ TEST_CASE("an invalid key pauses the course and is reported, and the course reco
     CHECK(w.stub.count_buyers("SUB11") == 2);
 }
 
+TEST_CASE("a paused course sends its revocations once its key is fixed")
+{
+    world w;
+    add_small_course(w);
+    const auto anna = w.add_user(101);
+    w.run_scenario([&]() -> async::task<void> {
+        co_await w.record_and_deliver_pass(101, 11);
+        co_await w.wait_for_grant_state(anna, 11, "confirmed");
+        w.sql("update catalog.courses set state = 'paused'");
+        w.stub.key = "new-key";
+        co_await w.request_manual_change(anna, 11, false);
+        co_await w.until(
+            "bad", [&] { return w.query_value("select ok from access.v_provider_health") == "f"; });
+        w.set_api_key("new-key");
+        co_await w.wait_for_grant_state(anna, 11, "revoked");
+    });
+    CHECK(w.stub.count_buyers("SUB11") == 0);
+}
+
 TEST_CASE("a course without a key waits, with an explanation")
 {
     world w;
