@@ -25,7 +25,7 @@ async::task<void> workers::refresh_buyers()
             "device limit", [this, n = std::move(n)] { return fetch_device_limit(n.course_id, n.buyer); });
 }
 
-// After a crash before the response is stored, the device limit is requested again in ten minutes.
+// After a failure, or a crash before the response is stored, the device limit is requested again in 30 seconds.
 async::task<void> workers::fetch_device_limit(std::int64_t course_id, access buyer)
 {
     auto permit = co_await acquire_permit(course_id, call_priority::fresh);

@@ -36,7 +36,7 @@ constexpr db::statement select_without_limit{"access.select_without_limit", R"(
 
 constexpr db::statement postpone_limit_fetch{"access.postpone_limit_fetch", R"(
     insert into subscription_lists as l (subscription_code, next_at, fetch_activations_at)
-    values ($1, '-infinity', now() + interval '10 minutes')
+    values ($1, '-infinity', now() + interval '30 seconds')
     on conflict (subscription_code) do update set fetch_activations_at = excluded.fetch_activations_at
     where l.fetch_activations_at <= now())"};
 

@@ -31,7 +31,7 @@ struct unknown_device_limit
     std::int64_t course_id = 0;
     access buyer; // one of those buyers
 };
-// Returns each subscription to one instance, at most once in ten minutes; a crash costs those ten minutes. If the
+// Returns each subscription to one instance, at most once in 30 seconds; a crash costs those 30 seconds. If the
 // limit is already known, the buyers get it at once (their calls become due) and the subscription is not returned.
 std::vector<unknown_device_limit> claim_unknown_device_limits(db::transaction& tx, const base::keyring& keys);
 // Caches the device limit for a day. 0: the subscription counts no devices, so its buyers need nothing.

@@ -221,3 +221,19 @@ TEST_CASE("a buyer who starts without devices gets some, even if the device limi
         co_await c.until("devices", given);
     });
 }
+
+TEST_CASE("a failed request for the device limit is repeated within half a minute")
+{
+    grouped_course c;
+    c.stub.first_recovery = "0";
+    c.stub.next = {failure_mode::none, failure_mode::bad_gateway_after};
+    c.run_scenario([&]() -> async::task<void> {
+        co_await c.record_and_deliver_pass(101, 11);
+        co_await c.until("the request has failed", [&] { return c.stub.next.empty(); });
+        c.sql(
+            "update access.subscription_lists set fetch_activations_at = fetch_activations_at - interval '30 s'");
+        co_await c.until(
+            "devices", [&] { return c.stub.buyers["SBXGROUP"].at("111111111").recovery != "0"; });
+    });
+    CHECK(c.stub.calls["info"] == 2);
+}
