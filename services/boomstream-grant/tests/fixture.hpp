@@ -457,6 +457,20 @@ public:
         });
     }
 
+    // Rejected calls wait for release_retries(). A busy machine could otherwise miss the two seconds of a failed grant.
+    void hold_retries()
+    {
+        sql(R"(
+    create function access.hold_retry() returns trigger language plpgsql as
+      $$ begin new.due_at := new.due_at + interval '1 hour'; return new; end $$;
+    create trigger hold_retry before update on access.buyers for each row
+      when (new.failures > old.failures) execute function access.hold_retry())");
+    }
+    void release_retries()
+    {
+        sql("update access.buyers set due_at = due_at - interval '1 hour' where failures > 0");
+    }
+
     // True when there is no dirty student and no due or in-flight call. One statement, because one transaction ends a
     // call and marks its student dirty.
     bool is_idle()

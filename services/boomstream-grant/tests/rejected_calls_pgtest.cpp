@@ -14,12 +14,14 @@ TEST_CASE("a rejected grant fails with the provider's message and is retried")
     add_small_course(w);
     const auto anna = w.add_user(101);
     w.stub.next = {failure_mode::refuse_failed};
+    w.hold_retries();
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "failed");
         CHECK(w.query_value("select provider_reason from access.v_grants") == "Something is wrong today");
         CHECK(w.query_value("select next_attempt_at from access.v_grants") != "(none)");
         CHECK(w.count_events("grant_failed") == 1);
+        w.release_retries();
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
     });
     CHECK(w.stub.calls["addbuyer"] == 2);
@@ -33,9 +35,11 @@ TEST_CASE("a not-found error is retried like any other rejection")
     add_small_course(w);
     const auto anna = w.add_user(101);
     w.stub.next = {failure_mode::not_found};
+    w.hold_retries();
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "failed");
+        w.release_retries();
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
     });
     CHECK(w.stub.calls["addbuyer"] == 2);
@@ -47,6 +51,7 @@ TEST_CASE("a corrected video is tried at once")
     add_small_course(w);
     const auto anna = w.add_user(101);
     w.stub.next = {failure_mode::not_found};
+    w.hold_retries();
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "failed");
@@ -66,6 +71,7 @@ TEST_CASE("a corrected subscription replaces the rejected one")
     add_small_course(w);
     const auto anna = w.add_user(101);
     w.stub.next = {failure_mode::not_found};
+    w.hold_retries();
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "failed");
@@ -123,9 +129,11 @@ TEST_CASE("a rejected grant is retried even if its queue is never idle")
     const auto anna = w.add_user(101);
     const auto boris = w.add_user(102, "222222222");
     w.stub.next = {failure_mode::refuse_failed};
+    w.hold_retries();
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "failed");
+        w.release_retries();
         const auto limit = std::chrono::steady_clock::now() + 30s;
         bool done = false;
         while (!done && std::chrono::steady_clock::now() < limit) {
@@ -288,10 +296,12 @@ TEST_CASE("no log line has a code or a key, whatever Boomstream writes back")
     const auto anna = w.add_user(101, "741852963");
     w.stub.next = {failure_mode::leaks_secrets};
     const testkit::captured_log log(log::level::debug);
+    w.hold_retries();
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_grant_state(anna, 11, "failed");
         CHECK(w.query_value("select provider_reason from access.v_grants") == "refused: key=***&hash=***");
+        w.release_retries();
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
     });
     // The key is redacted even when other code logs it.

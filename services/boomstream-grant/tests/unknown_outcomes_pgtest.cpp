@@ -86,12 +86,14 @@ TEST_CASE("a rejection of the repeated call ends the waiting with the reason")
     add_small_course(w);
     const auto anna = w.add_user(101);
     w.stub.next = {failure_mode::cut_before, failure_mode::not_found};
+    w.hold_retries();
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_unknown_outcome();
         w.expire_call_claims();
         co_await w.wait_for_grant_state(anna, 11, "failed");
         CHECK(w.query_value("select provider_reason from access.v_grants") == "Subscription not found");
+        w.release_retries();
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
     });
     CHECK(w.stub.calls["addbuyer"] == 3);
@@ -120,6 +122,7 @@ TEST_CASE("a buyer that may exist is deleted, although its repeated call was rej
     add_small_course(w);
     const auto anna = w.add_user(101);
     w.stub.next = {failure_mode::bad_gateway_after, failure_mode::not_found};
+    w.hold_retries();
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.wait_for_unknown_outcome();
