@@ -26,9 +26,9 @@ TEST_CASE("messages get replies in chat order, and a pressed button edits its me
             "POST", "telegram/press", {{"user", last["chat"]}, {"message", last["message_id"]}, {"row", 0}});
         co_await p.wait_until(
             [&] { return p.received_texts(last["chat"].get<std::int64_t>()).back() == "pressed again_1"; });
-        const auto sent =
-            p.call_sandbox_control("GET", "telegram/presses/" + press["press"].get<std::string>());
-        CHECK_FALSE(sent["answered_at"].is_null());
+        const auto press_path = "telegram/presses/" + press["press"].get<std::string>();
+        co_await p.wait_until(
+            [&] { return !p.call_sandbox_control("GET", press_path)["answered_at"].is_null(); });
         CHECK(p.query_number(
                   "select count(*) from telegram.updates where handled_at is null or body <> ''") == 0);
         CHECK(p.query_value("select first_name from telegram.telegram_users limit 1") == "A < B");
