@@ -38,6 +38,15 @@ constexpr db::statement upsert_account{"billing.save_account", R"(
       webhook_secret_ciphertext = excluded.webhook_secret_ciphertext, is_test = excluded.is_test, issues_receipts = excluded.issues_receipts,
       renewal = excluded.renewal, secret_changed_at = case when $14 then now() else provider_accounts.secret_changed_at end)"};
 
+// Calls with the former key have backed off to an hour. A locked row is being worked on.
+constexpr db::statement resume_polls{"billing.resume_polls", R"(
+    with resumed as (update billing.payments set next_check_at = greatest(now(), claimed_until)
+      where payment_id = any (array(select payment_id from billing.payments
+        where next_check_at > now() and account_id = $1 and poll_count > 0 for no key update skip locked)))
+    update billing.refunds set next_check_at = greatest(now(), claimed_until)
+    where refund_id = any (array(select refund_id from billing.refunds r join billing.payments p using (payment_id)
+      where r.next_check_at > now() and p.account_id = $1 for no key update of r skip locked)))"};
+
 constexpr db::statement update_renewal_rejected{"billing.reject_renewal",
     "update billing.provider_accounts set renewal = 'rejected' where account_id = $1 and renewal = 'on'"};
 
@@ -169,6 +178,8 @@ void save_provider_account(
         currencies, t.payment_window.count(), sealed("secret_ciphertext", a.secret), a.webhook_token,
         sealed("webhook_secret_ciphertext", a.webhook_secret), a.mode.is_test, a.mode.issues_receipts,
         std::string(t.offers_renewal ? "on" : "off"), is_secret_changed);
+    if (is_secret_changed || (!stored.empty() && !db::get<std::string>(stored[0], "last_error").empty()))
+        tx.exec(resume_polls, a.account_id);
     site::write_audit(tx, service, by, "payment_account.save",
         account_audit_target(tx, a.seller_id, a.provider), nullptr,
         {{"settings", a.settings}, {"currencies", currencies}, {"is_enabled", t.is_enabled},

@@ -314,6 +314,31 @@ TEST_CASE("a key that can't be decrypted does not block other payments", "[payme
     CHECK(t.query_order_state(shut) == "open");
 }
 
+TEST_CASE("a working key resumes the payments and refunds that waited for it", "[payments]")
+{
+    payments_fixture t;
+    const auto lose_and_replace_key = [&](const std::string& table) {
+        t.sql(
+            "update billing.provider_accounts set secret_ciphertext = '\\x0102' where provider = 'yookassa'");
+        t.poll_payments();
+        t.sql("update billing." + table + " set next_check_at = now() + interval '1 hour'");
+        t.connect_provider(
+            "yookassa", {{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "1"}}, "live_key");
+        REQUIRE(
+            t.query_value("select next_check_at < now() + interval '1 minute' from billing." + table) == "t");
+    };
+    const auto id = t.add_order();
+    t.fake_api.simulate_payment(t.begin_payment(id, "yookassa"));
+
+    lose_and_replace_key("payments");
+    t.run_worker_until([&] { return t.query_order_state(id) == "paid"; });
+
+    const refund_decision d{id, {500, currency::rub}, false, "late"};
+    t.transact([&](db::transaction& tx) { return issue_refund(tx, t.clara, d); });
+    lose_and_replace_key("refunds");
+    t.run_worker_until([&] { return t.query_value("select state from billing.refunds") == "returned"; });
+}
+
 TEST_CASE(
     "hourly reconciliation finds unreported payments, external refunds and duplicate payments", "[payments]")
 {
