@@ -19,10 +19,12 @@ bool is_oldest_first(const stepik::list_response<stepik::submission>& page)
            std::ranges::is_sorted(page.items, {}, &stepik::submission::id);
 }
 
-// A deleted step is polled only until the next sync of the structure.
+// A deleted step is polled only until the next sync of the structure. Bad credentials say nothing about the
+// submissions, and the author may correct them at any moment.
 bool is_temporary(const base::error& error)
 {
-    return is_transient_error(error) || error.code == stepik_errc::not_found;
+    return is_transient_error(error) || error.code == stepik_errc::not_found ||
+           error.code == stepik_errc::wrong_secret || error.code == stepik_errc::unreadable_key;
 }
 
 } // namespace

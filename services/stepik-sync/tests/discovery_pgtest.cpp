@@ -182,3 +182,14 @@ TEST_CASE_METHOD(idle_course, "an outage or a deleted step suspends the hints on
     choose_discovery();
     CHECK(discovery() == "submissions");
 }
+
+TEST_CASE_METHOD(idle_course, "the hints return soon after a wrong secret is corrected", "[discovery]")
+{
+    connect_course("wrong");
+    follow_hints();
+    CHECK(discovery() == "students");
+    connect_course("secret");
+    backdate("courses", {"hints_suspended_until"}, "2 minutes");
+    choose_discovery();
+    CHECK(discovery() == "submissions");
+}
