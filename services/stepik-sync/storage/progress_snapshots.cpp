@@ -51,6 +51,11 @@ constexpr db::statement add_token_failure{"learning.add_token_failure",
     "update courses set token_failures = token_failures + 1, token_error = $2 where course_id = $1"};
 constexpr db::statement reset_token_failures{"learning.reset_token_failures",
     "update courses set token_failures = 0 where course_id = $1 and token_failures > 0"};
+// "Not enrolled" does not show that progress can be read, so it counts only where there is nobody else to read.
+constexpr db::statement reset_failures_of_empty_course{"learning.reset_failures_of_empty_course", R"(
+    update courses set token_failures = 0 where course_id = $1 and token_failures > 0
+      and not exists (select from enrollments e join student_tokens t using (stepik_user_id)
+        where e.course_id = $1 and stepik_user_id <> $2 and e.left_at is null and t.lost_at is null))"};
 
 rows_saved save_row(db::transaction& tx, const progress_snapshot& result, const events::cause& because)
 {
@@ -72,6 +77,7 @@ rows_saved save_departure(db::transaction& tx, const progress_snapshot& result, 
     left.course_id = result.context.course.course_id;
     left.stepik_user_id = result.context.stepik_user_id;
     left.left_at = result.read_at();
+    tx.exec(reset_failures_of_empty_course, left.course_id, left.stepik_user_id);
     rows_saved out;
     if (tx.exec(end_enrollment, left.course_id, left.stepik_user_id, left.left_at).affected_rows() > 0)
         out.events.push_back(events::wrap("stepik-sync", left, because));

@@ -189,6 +189,24 @@ TEST_CASE_METHOD(free_course, "failed refreshes keep the token, and become a cou
 }
 
 TEST_CASE_METHOD(
+    free_course, "an outsider's sync ends the problem of failing tokens only if nobody is enrolled", "[free]")
+{
+    const bool has_student = GENERATE(false, true);
+    stub.remove_student(vera);
+    if (has_student) {
+        stub.add_student(vera + 1);
+        sql("insert into accounts.users (id, email, stepik_user_id, stepik_verified_at) "
+            "values (gen_random_uuid(), 'oleg@example.org', 900000102, now())");
+        store_tokens(vera + 1, "second");
+        run_full_sweep();
+    }
+    run_lookups();
+    sql("update courses set token_failures = 3, token_error = 'HTTP 502'");
+    CHECK_FALSE(poll_student());
+    CHECK(query_value("select token_failures from courses") == (has_student ? "3" : "0"));
+}
+
+TEST_CASE_METHOD(
     free_course, "the gradebook is used where Stepik responds, until a rejection lasts", "[free]")
 {
     const auto refuse_for_an_hour = [&] {
