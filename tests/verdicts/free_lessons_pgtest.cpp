@@ -1,6 +1,8 @@
 // The buyers through which visitors watch free lessons.
 #include "sandboxed_course.hpp"
 
+#include "storage/free_videos.hpp"
+
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;
 using namespace coursegate::boomstream_grant::test;
@@ -78,6 +80,33 @@ TEST_CASE("a lost response at any call makes no second visitors' buyer")
             CHECK(c.calls["addbuyer"] == 2 + 2 * ordinal);
         }
     });
+}
+
+TEST_CASE("a change waits for a call of unknown outcome, but not for the delay of its retry")
+{
+    free_course c;
+    c.settings.late_effect_window = 5min;
+    const auto claim = [&] {
+        return db::session(instance::pool_settings(c)).transact([&](db::transaction& tx) {
+            sync_free_videos(tx);
+            return claim_next_free_video(tx, c.keys, 1h).has_value();
+        });
+    };
+    c.run_with_sandbox([&]() -> async::task<void> {
+        co_await c.wait_for_buyers(2);
+        c.inject = [](const std::string&) { return injected_fault::lost_request; };
+        c.sql("update access.free_videos set failures = 20, due_at = now()");
+        co_await c.daemons[0]->pool.transact(
+            [](db::transaction& tx) { tx.wake_after_commit(free_videos_topic); });
+        co_await c.until("both calls are lost",
+            [&] { return c.query_number("select min(failures) from access.free_videos") == 21; });
+    });
+    c.sql(
+        "update access.free_videos set claimed_until = claimed_until - interval '6 minutes' where part = 1");
+    CHECK_FALSE(claim());
+    c.sql("delete from catalog.free_lessons");
+    CHECK(claim());
+    CHECK_FALSE(claim()); // the call for the second video may still take effect
 }
 
 TEST_CASE("visitors get no buyer in a group or under a device ban, whatever the catalog says")

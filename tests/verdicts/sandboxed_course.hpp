@@ -88,8 +88,8 @@ public:
     update access.duplicate_email_probes set due_at = now() where subscription_code in (select subscription_code
       from access.duplicate_email_probes where due_at > now() for update skip locked))");
         sql(R"(
-    update access.free_videos set claimed_until = now() where free_video_id in (select free_video_id
-      from access.free_videos where claimed_until > now() for update skip locked))");
+    update access.free_videos set claimed_until = now(), due_at = case when due_at is not null then now() end
+    where free_video_id in (select free_video_id from access.free_videos where claimed_until > now() for update skip locked))");
         auto& daemon = *daemons.at(0);
         co_await daemon.grants.enqueue_due_students();
         co_await daemon.grants.migrate_from_groups();

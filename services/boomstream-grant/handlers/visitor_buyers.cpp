@@ -4,8 +4,6 @@
 #include "domain/grant_transitions.hpp"
 #include "domain/synthetic_emails.hpp"
 
-#include <algorithm>
-
 namespace coursegate::boomstream_grant {
 namespace {
 
@@ -134,7 +132,7 @@ async::task<std::optional<call_error>> update_visitor_buyers(const job_context& 
     co_await job.db.transact([&](db::transaction& tx) {
         record_free_video_failed(tx, v, problem, message, again);
         if (is_unknown) // the call may still take effect
-            renew_free_video_claim(tx, v, std::max(again, job.claim));
+            renew_free_video_claim(tx, v, job.claim);
     });
     co_return failure;
 }

@@ -36,12 +36,12 @@ constexpr db::statement sync_with_catalog{"access.sync_with_catalog", R"(
 constexpr db::statement claim_free_video{"access.claim_free_video", R"(
     update free_videos set claim_count = claim_count + 1, due_at = null, claimed_until = now() + $2::bigint * interval '1 millisecond'
     where free_video_id = (select free_video_id from free_videos
-      where coalesce(claimed_until, due_at) <= now() and course_id = any($1::bigint[])
+      where greatest(claimed_until, due_at) <= now() and course_id = any($1::bigint[])
       order by is_wanted, position limit 1 for update skip locked)
     returning *)"};
 
 constexpr db::statement select_video_due_soon{"access.select_video_due_soon",
-    "select 1 from free_videos where coalesce(claimed_until, due_at) < now() + interval '15 seconds' limit 1"};
+    "select 1 from free_videos where greatest(claimed_until, due_at) < now() + interval '15 seconds' limit 1"};
 
 constexpr db::statement add_visitor{"access.add_visitor", R"(
     insert into visitor_buyers (free_video_id, day, hash) values ($1, (now() at time zone 'UTC')::date, $2)
