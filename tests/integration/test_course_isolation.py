@@ -64,8 +64,7 @@ def add_fault(world, **fault):
     return lambda: world.control("GET", "/faults")["faults"][-1]["hits"]
 
 
-def await_call(world, path):
-    before = world.calls("stepik", path)
+def await_call(world, path, before):
     eventually(60, f"a call of {path}", lambda: world.calls("stepik", path) > before)
 
 
@@ -114,8 +113,9 @@ def failing_submissions(world):
 
 
 def structure_sync(world):
+    before = world.calls("stepik", "/api/sections")
     make_due(world, "structure_due_at")
-    await_call(world, "/api/sections")
+    await_call(world, "/api/sections", before)
     yield
 
 
@@ -134,7 +134,7 @@ def lookups_and_email_searches(world):
     world.sql("insert into learning.lookups select %s, n, true, now() from generate_series(1, 2000) n", COURSE)
     for n in range(30):
         world.gateway("POST", "/v1/users", {"email": f"unlinked{n}@example.org"})
-    await_call(world, "/api/members")
+    await_call(world, "/api/members", world.calls("stepik", "/api/members"))
     yield
 
 

@@ -247,8 +247,11 @@ def test_every_screen_offers_the_same(school, name):
         assert status == 200
         return {"site": browser.get(f"/dashboard{query}"), "Mini App": app_home}
 
+    def ask(command):  # notifications may arrive at any moment
+        return phone.ask(command, skip=("🎬", "🔔", "🔑"))
+
     pages = home_pages()
-    messages = {"greeting": greeting, **{command: phone.ask(command) for command in ("/start", "/home", "/next")}}
+    messages = {"greeting": greeting, **{command: ask(command) for command in ("/start", "/home", "/next")}}
 
     offered = {"API": api["next"] and action_of(api["next"]["state"], api["next"]["lesson_id"])}
     offered |= {screen: action_on_page(page) for screen, page in pages.items()}
@@ -263,7 +266,7 @@ def test_every_screen_offers_the_same(school, name):
             for page in home_pages(f"?course={course['course_id']}").values():
                 assert reason_on_page(page, lesson) == as_in_outline(lesson["sentence"])
             assert reason_on_page(browser.get(lesson["path"]), lesson) == lesson["sentence"]
-            assert lesson["sentence"] in phone.ask(f"/start lesson_{lesson['lesson_id']}")["text"]
+            assert lesson["sentence"] in ask(f"/start lesson_{lesson['lesson_id']}")["text"]
 
 
 def test_the_latest_course_comes_first_and_has_the_only_outline(school):

@@ -112,4 +112,4 @@ def test_a_failed_check_is_not_an_answer(world):
             assert "has no form" in str(refusal)
             return ""
 
-    eventually(60, "a refresh finds the course", lambda: f'id="course-{COURSE}"' in refresh(), every=1)
+    eventually(60, "a refresh finds the course", lambda: f'id="course-{COURSE}"' in refresh(), every=2)

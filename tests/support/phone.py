@@ -50,20 +50,20 @@ class Phone:
     def send(self, text):
         self.world.control("POST", "/telegram/send", {"user": self.id, "text": text})
 
-    def ask(self, text, *fragments):
+    def ask(self, text, *fragments, skip=()):
         """Sends `text`, and returns the next message of the bot that holds all `fragments`."""
         last = max((m["message_id"] for m in self.messages()), default=0)
         self.send(text)
-        return self.wait_for_message(*fragments, after=last)
+        return self.wait_for_message(*fragments, after=last, skip=skip)
 
-    def wait_for_message(self, *fragments, limit=60, after=0):
-        """The last message of the bot (with an id above `after`) that holds all of `words`, once there is one."""
+    def wait_for_message(self, *fragments, limit=60, after=0, skip=()):
+        """The last message of the bot (with an id above `after`) that holds all `fragments`, once there is one.
+        Messages that begin with a prefix in `skip` are ignored."""
 
         def look():
             for message in reversed(self.messages()):
-                if message["message_id"] > after and all(
-                    w in message.get("text", message.get("caption", "")) for w in fragments
-                ):
+                text = message.get("text", message.get("caption", ""))
+                if message["message_id"] > after and not text.startswith(skip) and all(w in text for w in fragments):
                     return message
             return None
 
