@@ -26,6 +26,7 @@ constexpr db::statement select_period_parts{"billing.next_period_parts", R"(
 
 // `has_missed_stars`: Telegram's list of transactions was read well after the charge was due, and all of it is
 // credited. If the list cannot be read, we stop waiting after a whole period.
+// A test subscription ends under live keys, because it would be postponed, and so be free, forever.
 // `charge` leaves out the attempts that we withdrew or refunded, and those declined before a postponement.
 constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
     select now() as now, s.renews_at, greatest(s.paid_until, s.postponed_until) as next_period_at,
@@ -34,7 +35,8 @@ constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
       coalesce(s.retry_at, now()) as retry_at, s.hold_reason, a.is_test <> p.is_test as has_keys_of_other_mode,
       coalesce(due.state = 'cancelled', false) as is_order_cancelled,
       coalesce(s.pending_cancel_reason, (select 'erasure' from accounts.v_closed_accounts
-        where user_id = o.user_id and merged_into is null)) as pending_cancel_reason,
+        where user_id = o.user_id and merged_into is null),
+        case when p.is_test and not a.is_test then 'seller' end) as pending_cancel_reason,
       charge.state as charge_state, charge.detail as charge_detail,
       case when o.currency = 'XTR' then now() > s.renews_at + interval '30 days' or exists (
         select from telegram.v_star_payments f join telegram.v_bots b on b.name = f.bot

@@ -129,6 +129,15 @@ TEST_CASE("an unusable period is postponed until a day after its cause is gone")
     CHECK(t.hours_until_new_cycle() == 1);
 }
 
+TEST_CASE("a subscription that was bought with test keys ends under live keys")
+{
+    subscriber_fixture t;
+    t.id = t.subscribe("month");
+    t.sql("update billing.payments set is_test = true");
+    CHECK(t.after("29 days") == "seller");
+    CHECK(t.charges() == 0);
+}
+
 TEST_CASE("a withdrawn product with one locked lesson renews, unless it is paused before the provider's call")
 {
     subscriber_fixture t;
