@@ -57,6 +57,24 @@ TEST_CASE("an upcoming event and a season pass for the whole shop prevent a tran
     CHECK(obstacles().empty());
 }
 
+TEST_CASE("a season pass for the whole shop covers no event from before a transfer", "[lifecycle]")
+{
+    const std::string transferred = GENERATE("5", "6"); // the event's course, or the pass's
+    school s;
+    s.add_show();
+    s.sql(R"(insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
+    insert into billing.seller_courses (course_id, seller_id) select course_id, seller_id from catalog.courses, billing.sellers;
+    update tickets.ticket_types set show_id = null, course_id = 6, season = 'year', season_scope = 'seller';
+    update tickets.shows set starts_at = now() - interval '48 hours', ends_at = now() - interval '47 hours')");
+    const auto count_passes = [&](const std::string& ago) {
+        s.sql("update catalog.courses set transferred_at = now() - interval '" + ago +
+              "' where course_id = " + transferred);
+        return s.query_number("select count(*) from tickets.shows s, tickets.seasons_for(s)");
+    };
+    CHECK(count_passes("3 days") == 1);
+    CHECK(count_passes("1 day") == 0);
+}
+
 TEST_CASE("the events of an archived course are not listed", "[lifecycle]")
 {
     school s;

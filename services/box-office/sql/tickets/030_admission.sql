@@ -2,11 +2,14 @@
 -- Where a seat or a ticket is needed, its holder orders the show's free pass, as do the students of a show for the
 -- course.
 
--- The season passes that cover this show, regardless of its date.
+-- The season passes that cover this show, regardless of its date. Courses that share a shop since a transfer did not
+-- share it during earlier shows.
 create or replace function seasons_for(s shows) returns table (ticket_type_id uuid) language sql stable as $$
     select k.ticket_type_id from tickets.ticket_types k where k.season is not null and s.audience = 'tickets' and (k.course_id = s.course_id
         or k.season_scope = 'seller' and exists (select from billing.v_seller_courses a
-            join billing.v_seller_courses b using (seller_id) where a.course_id = k.course_id and b.course_id = s.course_id))
+            join billing.v_seller_courses b using (seller_id) where a.course_id = k.course_id and b.course_id = s.course_id)
+        and not exists (select from catalog.v_course_titles t
+            where t.course_id in (k.course_id, s.course_id) and t.transferred_at > s.starts_at))
 $$;
 
 -- Runs as its owner, as a view does.
