@@ -34,6 +34,8 @@ async::task<void> workers::fetch_device_limit(std::int64_t course_id, access buy
     const auto subscription = buyer.subscription;
     auto number = co_await provider_.fetch_activations(std::move(buyer));
     permit.reset();
+    auto failure = number.has_value() ? std::nullopt : std::optional(number.error());
+    co_await throttle_after_call(course_id, failure);
     if (!number.has_value()) {
         log::warning("could not fetch device limit of subscription",
             {{"subscription", subscription}, {"message", number.error().message}});
