@@ -1,6 +1,6 @@
-// The backoff of a rejected call grows to an hour, but its cause, such as a used-up quota, may end at any time. So one
-// call of each course is tried early, and its success resumes the others. Both functions skip locked rows, and a crash
-// only leaves calls to their backoff.
+// The backoff of a rejected call grows to an hour, and that of an unanswered one to 30 minutes. But the cause, such as
+// a used-up quota or an outage, may end at any time. So one call of each course is tried early, and its success resumes
+// the others. Both functions skip locked rows, and a crash only leaves calls to their backoff.
 #pragma once
 
 #include "storage/provider_call_queue.hpp"

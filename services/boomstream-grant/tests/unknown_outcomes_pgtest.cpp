@@ -116,6 +116,28 @@ TEST_CASE("a call whose outcome has been unknown for long is retried less and le
           10);
 }
 
+TEST_CASE("after a long outage, one early retry resumes the calls of unknown outcome")
+{
+    world w;
+    add_small_course(w);
+    const auto anna = w.add_user(101);
+    w.run_scenario([&]() -> async::task<void> {
+        for (const int lesson : {11, 12}) {
+            w.stub.next = {failure_mode::cut_before};
+            co_await w.record_and_deliver_pass(101, lesson);
+            co_await w.wait_for_unknown_outcome();
+            w.sql("update access.buyers set call_number = 9, failing_since = now() - interval '2 hours'");
+            w.expire_call_claims();
+            co_await w.wait_for_grant_state(anna, lesson, "pending");
+        }
+        w.sql("update access.buyers set requested_at = requested_at - interval '1 minute'");
+        co_await w.daemons[0]->grants.retry_rejected_calls();
+        co_await w.wait_for_grant_state(anna, 11, "confirmed");
+        co_await w.wait_for_grant_state(anna, 12, "confirmed");
+    });
+    CHECK(w.stub.calls["addbuyer"] == 4);
+}
+
 TEST_CASE("a buyer that may exist is deleted, although its repeated call was rejected")
 {
     world w;

@@ -29,9 +29,11 @@ create or replace view v_free_lessons as
 
 create or replace view v_preview_buyers as select preview_id, is_live, hash_ciphertext, error from preview_buyers;
 
--- Rejected calls that may be tried before their time (storage/rejected_calls.hpp). Those of a broken video wait for it.
+-- Rejected or unanswered calls that may be tried before their time (storage/rejected_calls.hpp). Those of a broken video
+-- wait for it. An unanswered call makes its buyer uncertain, unless the buyer is live.
 create or replace view backed_off_calls as
     select buyer_id, course_id, requested_at from buyers b
-    where failures + unsent_count > 0 and failures > 0 and due_at > now() and requested_at < now() - interval '1 minute'
+    where failures + unsent_count > 0 and (failures > 0 or is_uncertain or state = 'live')
+      and due_at > now() and requested_at < now() - interval '1 minute'
       and not exists (select from media m where (m.course_id, m.boom_media) = (b.course_id, b.scope)
                                             and m.status in ('missing', 'not_in_subscription'));
