@@ -197,3 +197,35 @@ TEST_CASE("nothing is granted in a subscription until its type is known")
     });
     c.check_own_codes(2);
 }
+
+TEST_CASE("a replaced video whose buyer is lost plays again while its replacement does not")
+{
+    sandboxed_course c(GENERATE("SINGLE1", "GROUP1"));
+    c.attach_video(11, c.video_code(1));
+    c.add_user(101);
+    const auto reconcile = [&]() -> async::task<void> {
+        co_await c.deliver_media_changed();
+        co_await c.until(
+            "reconciled", [&] { return c.query_number("select count(*) from access.reconcile_queue") == 0; });
+    };
+    const auto plays_previous_video = [&] {
+        return c.query_value(
+                   "select 'VIDEO001' = any (videos) and playable_scopes && '{VIDEO001,*}' from access.grants") ==
+               "t";
+    };
+    c.run_with_sandbox([&]() -> async::task<void> {
+        co_await c.record_and_deliver_pass(101, 11);
+        co_await c.wait_until_idle();
+        c.sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'a test');"
+              "update catalog.lesson_media set boom_media = 'VIDEO002', previous_videos = '{VIDEO001}'");
+        co_await reconcile();
+        REQUIRE(c.query_value("select videos from access.grants") == "{VIDEO002,VIDEO001}");
+        c.sql("update access.buyers set state = 'gone' where state = 'live'");
+        co_await reconcile();
+        CHECK_FALSE(plays_previous_video());
+        co_await reconcile(); // before the new buyer is added
+        c.sql("delete from accounts.boomstream_pause");
+        co_await c.wait_until_idle();
+        CHECK(plays_previous_video());
+    });
+}

@@ -57,18 +57,26 @@ void planner::keep_outgoing_videos(const planned_grant& g, coverage& next) const
 {
     const auto& course = *courses_.at(g.course_id);
     const auto keep = [&](const std::string& video) {
-        const auto scope = g.covers.is_scope_open(video) ? video : whole_group;
+        const bool has_own_buyer =
+            plays_video(g.covers, video) ? g.covers.is_scope_open(video) : g.covers.needs_scope(video);
+        const auto scope = has_own_buyer ? video : whole_group;
         if (!next.needs_scope(scope))
             next.scopes.push_back(scope);
         next.videos.push_back(video);
     };
     for (const auto& video : g.covers.videos) {
-        if (next.has_video(video) || !plays_video(g.covers, video))
+        if (next.has_video(video))
             continue;
         for (const auto& [lesson_id, parts] : course.media)
             for (const auto& part : parts) {
                 const bool is_replaced =
                     lesson_id == g.lesson_id && std::ranges::count(part.previous_videos, video) > 0;
+                // It was kept beside its replacement, and stays while a lost buyer is being added again.
+                const bool was_kept = is_replaced && g.active() && g.state == grant_state::confirmed &&
+                                      g.covers.has_video(part.boom_media) &&
+                                      (g.covers.needs_scope(video) || g.covers.needs_scope(whole_group));
+                if (!was_kept && !plays_video(g.covers, video))
+                    continue;
                 const bool is_moved = was_moved_from(part, g.lesson_id) && is_version_of(part, video) &&
                                       decided_.at({course.id, lesson_id}).why != reason::locked_manually;
                 if ((is_replaced && !part.was_ready) ||
