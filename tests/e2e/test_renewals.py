@@ -351,6 +351,26 @@ def test_restored_cancellation_keeps_the_period_that_was_paid_before_it(shop):
         assert len(shop.periods(who)) == 2 and shop.has_access(who) and shop.state(who).cancel_reason == "buyer"
 
 
+def test_a_charge_that_a_cancellation_overtakes_is_refunded(shop):
+    who = shop.subscribe("yookassa")
+    due = shop.state(who).renews_at
+    shop.run_until(due - HOUR)
+    earlier = shop.provider_payments()
+    slow_charge = {"target": "yookassa", "kind": "latency", "millis": 8000, "body_has": "payment_method_id"}
+    shop.world.control("POST", "/faults", {**slow_charge, "share": 1})
+    try:
+        shop.jump_to(due)
+        eventually(60, "the charge is sent", lambda: shop.world.control("GET", "/faults")["faults"][-1]["hits"])
+        shop.cancel_on_site(who)
+    finally:
+        shop.world.control("DELETE", "/faults")
+    price = PRICES["yookassa"][1]
+    new_payments = lambda: [row[1:3] for payment, row in shop.provider_payments().items() if payment not in earlier]
+    eventually(120, "the charge is refunded", lambda: new_payments() == [(price, price)])
+    shop.settle()
+    assert len(shop.periods(who)) == 1
+
+
 def test_change_of_card_never_pays_a_period_twice(shop):
     changes, abandons, races, too_late = (shop.subscribe(provider) for provider in ("stripe", "yookassa") * 2)
     page = lambda who: text_of(shop.visit(who.email).get(f"/purchases/{who.order}/subscription"))

@@ -50,6 +50,7 @@ class Subscription(Subscriber):
     failure_told_at: datetime.datetime = None
     decision: str = None  # the explanation that the buyer must get
     decided_at: datetime.datetime = None
+    was_changed_during_charge: bool = False
     was_due_while_archived: bool = False
     has_ended: bool = False  # and the buyer was told
 

@@ -10,6 +10,8 @@ from support.renewals import DAY, HOUR, PRICES
 STEP = 2 * DAY  # of the clock
 TOLERANCE = 30 * HOUR  # of a date, because a late reminder delays its charge by a day
 GRACE = 3 * DAY
+# A charge that is on its way cannot be stopped. It has to be refunded instead.
+MAX_CHARGE_TRANSIT = datetime.timedelta(seconds=1)
 
 CHARGED_ONCE = "every due, usable period is charged exactly once"
 NOTHING_KEPT = "no money is kept for a period that was unusable at its charge"
@@ -42,7 +44,8 @@ class Oracle:
             if payment not in self.kept:
                 assert payment in owners, f"only the provider knows the attempt {payment}"
                 if s and s.provider != "stars":
-                    assert at <= (s.decided_at or at), f"{s} was charged after its cancellation"
+                    sent_at = at - MAX_CHARGE_TRANSIT if s.was_changed_during_charge else at
+                    assert sent_at <= (s.decided_at or at), f"{s} was charged after its cancellation"
                 self.kept[payment] = paid if not s or paid and self._is_earned(s, payment, paid, refunded, at) else 0
             earned = 0 if payment in self.model.refunded else self.kept[payment]
             assert paid - refunded <= earned, f"{NOTHING_KEPT}: {s} paid {payment} at {at}"

@@ -179,6 +179,7 @@ class Year:
         for s, change in list(self.when_due):
             if s in due and self.model.is_untroubled(s):
                 self.when_due.remove((s, change))
+                s.was_changed_during_charge = True
                 change(self, s)
         daemon, delay = self.rng.choice(("billing", "billing", "telegram-bot")), self.rng.uniform(0, 0.2)
         if self.rng.random() < 0.1 * len(due):
