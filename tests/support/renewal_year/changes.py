@@ -151,10 +151,10 @@ def lock_lessons(year, s):
 
 @change([CHANNEL], is_shared=True)
 def pause_channel(year, *subscriptions):
-    channels.set_rights(year.shop, year.shop.chat, ("post_messages",))
+    year.shop.set_channel_paused(True)
     year.model.paused |= CHANNEL
     has_mattered = yield from next_renewal(*subscriptions)
-    channels.set_rights(year.shop, year.shop.chat)
+    year.shop.set_channel_paused(False)
     year.model.paused -= CHANNEL
     return has_mattered
 

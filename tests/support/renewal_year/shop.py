@@ -94,6 +94,12 @@ class YearShop(RenewalShop):
             wait(0.08)
 
     # ---- the seller ------------------------------------------------------------------------------
+    def set_channel_paused(self, is_paused):
+        """Waits for the bot, because settle() cannot see an update that is still at Telegram."""
+        channels.set_rights(self, self.chat, ("post_messages",) if is_paused else channels.ALL_RIGHTS)
+        known = "select from telegram.channels where channel_id = %s and can_invite <> %s"
+        self.hurry("the bot knows its rights", lambda: self.world.sql(known, self.channel, is_paused))
+
     def contents(self, goods):
         out = [{"course_id": COURSE, "item_id": self.channel}] if "channel" in goods else []
         if goods >= WHOLE_COURSE:
