@@ -31,7 +31,7 @@ constexpr db::statement delete_old_requests{"accounts.purge_requests",
 
 constexpr db::statement select_recent_lookup{"accounts.select_recent_lookup", R"(
     select request_id from accounts.requests where kind = 'devices' and user_id = $1 and course_id = $2
-      and lesson_id = $3 and requested_at > now() - interval '10 minutes' and reason is distinct from 'waits'
+      and lesson_id = $3 and requested_at > now() - interval '2 minutes' and reason is distinct from 'waits'
     order by requested_at desc limit 1)"};
 
 constexpr db::statement select_last_lesson_request{"accounts.last_wait_for_lesson", R"(

@@ -44,8 +44,8 @@ base::uuid request_boomstream_audit(
     db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int max_repairs);
 
 // Asks for new devices wherever the student has used them up in the course. With a lesson (its player did not
-// start) it only asks how many are left: then a request from the last ten minutes is reused, and nothing is
-// audited.
+// start) it restores a lost buyer and asks how many are left: then a request from the last two minutes is reused, and
+// nothing is audited.
 base::uuid request_more_devices(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::optional<std::int64_t> lesson_to_check = {});
 

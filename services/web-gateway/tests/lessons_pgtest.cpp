@@ -305,6 +305,13 @@ TEST_CASE("a stalled player is diagnosed once, and the page shows the result")
     REQUIRE(c.b.get(second, iframe_headers).status == 302);
     CHECK(c.b.post(second, {}).status == 200);
     CHECK(c.g.count_events("device_reset_requested") == 1);
+
+    // Boomstream may have lost the buyer since then.
+    c.g.sql("update accounts.requests set requested_at = requested_at - interval '2 minutes'");
+    const auto third = click_watch(c.b);
+    REQUIRE(c.b.get(third, iframe_headers).status == 302);
+    CHECK(c.b.post(third, {}).status == 202);
+    CHECK(c.g.count_events("device_reset_requested") == 2);
 }
 
 TEST_CASE("the student finds the code for the player on the lesson's page, and nobody else does")
