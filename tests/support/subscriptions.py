@@ -57,7 +57,8 @@ def expire_claims(world):
         "update access.buyers set request_deadline = now() where request_deadline is not null;"
         "update access.subscription_lists set next_at = now();"
         "update access.duplicate_email_probes set due_at = now() where due_at is not null;"
-        "update access.free_videos set claimed_until = now(), due_at = now() where claimed_until is not null"
+        "update access.free_videos set claimed_until = now(), due_at = case when due_at is not null then now() end"
+        " where claimed_until is not null"
     )
 
 

@@ -19,7 +19,7 @@ TEST_CASE("a preview's buyer waits for a pause of writes, and its rejected calls
     w.stub.next = {failure_mode::not_found, failure_mode::none, failure_mode::refuse_failed};
     w.run_scenario(
         [&]() -> async::task<void> {
-            co_await w.until("postponed", [&] { return has_row("true"); });
+            co_await w.until("postponed", [&] { return has_row("claim_count = 0"); });
             CHECK(w.stub.count_changes() == 0);
             w.sql("delete from accounts.boomstream_pause");
             co_await w.until("rejected", [&] { return has_row("error like '%not found%' and not is_live"); });
