@@ -155,3 +155,14 @@ def test_additions_pass_and_must_be_frozen_for_a_release(tree):
     assert "is not frozen" in lint(tree).stderr
     assert lint(tree, "--freeze").returncode == 0
     assert lint(tree, "--release").returncode == 0
+
+
+def test_a_record_without_a_version_freezes_only_the_database(tree):
+    for file in (tree / "tests/contract/released").iterdir():
+        if file.name not in ("migrations.sha256", "migration-inputs.json", "sql-signatures.txt"):
+            file.unlink()
+    edit(tree, EVENT, None, None)
+    assert "only the database is frozen" in lint(tree).stdout
+    assert "is not frozen" in lint(tree, "--release").stderr
+    next((tree / MIGRATIONS).iterdir()).write_text("-- edited")
+    assert "would break existing databases" in lint(tree).stderr
