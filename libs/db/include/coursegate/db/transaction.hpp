@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/db/pool_attachments.hpp"
@@ -40,6 +41,9 @@ public:
     param(const std::string& v) : text_(v) {}
     param(std::string&& v) : text_(std::move(v)) {}
     param(const char* v) : text_(v) {}
+    template <base::described_enum E>
+    param(E v) : text_(base::name_of(v))
+    {}
     param(const base::uuid& v) : text_(base::to_string(v)) {}
     param(base::time_point v);                 // time_point::max() and min() are 'infinity' and '-infinity'
     param(const std::vector<std::int64_t>& v); // bigint[]
@@ -90,6 +94,16 @@ std::vector<std::int64_t> get(const pqxx::row&, const char*);
 template <>
 std::vector<std::string> get(const pqxx::row&, const char*);
 std::string get_bytes(const pqxx::row& row, const char* column); // bytea
+
+// A word that is no enumerator does not fit, unless the enum has a fallback (base/enums.hpp).
+template <base::described_enum E>
+E get(const pqxx::row& row, const char* column)
+{
+    const auto word = get<std::string>(row, column);
+    if (const auto known = base::find_enum_or_fallback<E>(word))
+        return *known;
+    throw std::logic_error(std::string("column ") + column + " has the unknown value " + word);
+}
 
 template <class T>
 std::optional<T> get_optional(const pqxx::row& row, const char* column)
