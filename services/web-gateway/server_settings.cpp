@@ -3,6 +3,8 @@
 #include "handlers/middleware/error_pages.hpp"
 #include "handlers/middleware/public_routes.hpp"
 
+#include "coursegate/base/url.hpp"
+
 #include <algorithm>
 
 namespace coursegate::web_gateway {
@@ -18,6 +20,7 @@ http::server_settings make_server_settings(gateway& g, const config& cfg, const 
     // This is enough for a school behind one address.
     out.connections_per_address = std::min<std::size_t>(2'000, cfg.max_connections / 3);
     out.query_fields = 100;
+    out.plain_cookies = base::split_url(g.urls.site).scheme == "http" && base::has_loopback_host(g.urls.site);
     out.render_error = [&g](const http::request& request, http::response& response) {
         render_server_error(g.pages, request, response);
     };

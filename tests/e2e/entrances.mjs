@@ -44,7 +44,7 @@ async function enter(context, entrance, student) {
   await returnLink.waitFor();
   await assertAccessible(page, 'return to Telegram');
   await tap(returnLink);
-  await context.clearCookies({ name: /^__Host-/ }); // Telegram has none of the site's cookies
+  await context.clearCookies({ name: /^(?!student$)/ }); // Telegram has none of the site's cookies
   await tap(page.locator('#begin'));
   await tap(page.getByRole('button', { name: /▶️ Смотреть/ }).last());
   await app().frameLocator('iframe.player').locator('body[data-state=plays]').waitFor().finally(saveScreenshot);

@@ -94,7 +94,7 @@ await onEachScreen(site, async (page, screen) => {
     used = new URL(await person.getAttribute('href')).hash;
     await person.click();
   };
-  await forgetCookies(page, { name: '__Host-session' });
+  await forgetCookies(page, { name: 'session' });
   await clickBuy();
   await link('Sign in with Telegram').click();
   await link('Decline').click();

@@ -50,4 +50,11 @@ url_parts split_connection_url(std::string_view url)
     return split_url_up_to(url, url.npos);
 }
 
+bool has_loopback_host(std::string_view url)
+{
+    const auto host = split_url(url).host;
+    const bool is_ipv4 = host.find_first_not_of("0123456789.") == host.npos;
+    return host == "localhost" || host == "[::1]" || (is_ipv4 && host.starts_with("127."));
+}
+
 } // namespace coursegate::base

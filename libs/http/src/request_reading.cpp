@@ -1,6 +1,7 @@
 // How a connection reads its next request, and which requests it refuses without calling a handler.
 #include "exchange.hpp"
 #include "gather_write.hpp"
+#include "plain_cookies.hpp"
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/base/trace.hpp"
@@ -252,6 +253,8 @@ bool connection::validate_head(exchange& x, bool is_complete)
     auto& r = x.request;
     const auto& parser = *x.parser;
 
+    if (core_->settings.plain_cookies && r.headers.has("Cookie"))
+        r.headers.set("Cookie", with_prefixed_cookies(*r.headers.get("Cookie")));
     r.remote_address = caller_address(r.headers);
     const auto id = r.headers.get("X-Request-Id");
     r.request_id = id && is_request_id(*id) ? *id : base::to_string(base::new_uuid());

@@ -1,6 +1,7 @@
 // How a connection writes a response, and what the access log records.
 #include "exchange.hpp"
 #include "gather_write.hpp"
+#include "plain_cookies.hpp"
 
 #include "coursegate/log/log.hpp"
 
@@ -37,7 +38,10 @@ std::string connection::format_head(const exchange& x, const response& r, bool i
                           equals_ignore_case(name, "X-Content-Type-Options");
         out += name;
         out += ": ";
-        out += value;
+        if (core_->settings.plain_cookies && equals_ignore_case(name, "Set-Cookie"))
+            out += to_plain_cookie(value);
+        else
+            out += value;
         out += "\r\n";
     }
     if (core_->settings.security_headers) {

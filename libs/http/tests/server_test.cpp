@@ -25,6 +25,27 @@ TEST_CASE("a route gets its path parameters and query decoded")
     });
 }
 
+TEST_CASE("cookies lose their prefix and Secure only on a server that is set up for that")
+{
+    const auto echo_cookies = make_route("GET", "/", [](request& r) -> async::task<response> {
+        auto out = response::text(200, r.headers.get("Cookie").value_or(""));
+        out.headers.add("Set-Cookie", "__Host-session=new; Path=/; HttpOnly; Secure; SameSite=Lax");
+        co_return out;
+    });
+    const std::string cookies = "session=plain; __Host-session=stale; __Host-known=kept";
+    const auto from_loopback = get("/", "X-Forwarded-Proto: http\r\nCookie: " + cookies + "\r\n");
+    test_server({echo_cookies}).send_raw(from_loopback, [&](const auto& r) {
+        CHECK(r.body == cookies);
+        CHECK(r.headers.at("set-cookie") == "__Host-session=new; Path=/; HttpOnly; Secure; SameSite=Lax");
+    });
+    server_settings plain;
+    plain.plain_cookies = true;
+    test_server({echo_cookies}, plain).send_raw(from_loopback, [](const auto& r) {
+        CHECK(r.body == "session=plain; __Host-session=plain; __Host-known=kept");
+        CHECK(r.headers.at("set-cookie") == "session=new; Path=/; HttpOnly; SameSite=Lax");
+    });
+}
+
 TEST_CASE("of two patterns that fit, the literal one answers")
 {
     test_server s({text_route("GET", "/v1/grants/{id}", "one"),

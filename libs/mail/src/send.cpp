@@ -24,14 +24,6 @@ void init_curl_once()
         throw std::runtime_error("could not initialize libcurl");
 }
 
-// Mail to a server on this machine needs no encryption.
-bool is_loopback(std::string_view url)
-{
-    const auto host = base::split_url(url).host;
-    const bool is_ipv4 = host.find_first_not_of("0123456789.") == host.npos;
-    return host == "localhost" || host == "[::1]" || (is_ipv4 && host.starts_with("127."));
-}
-
 // libcurl reports neither the text of a reply nor the command that it answers, except in its trace.
 struct session_trace
 {
@@ -130,8 +122,9 @@ result send(const settings& s, const email_message& l)
     };
     set(CURLOPT_URL, s.url.expose().c_str());
     set(CURLOPT_PROTOCOLS_STR, "smtp,smtps");
-    set(CURLOPT_USE_SSL, static_cast<long>(is_loopback(s.url.expose()) ? CURLUSESSL_TRY : CURLUSESSL_ALL));
-    if (is_loopback(s.url.expose())) {
+    const bool is_local = base::has_loopback_host(s.url.expose()); // such mail needs no encryption
+    set(CURLOPT_USE_SSL, static_cast<long>(is_local ? CURLUSESSL_TRY : CURLUSESSL_ALL));
+    if (is_local) {
         set(CURLOPT_SSL_VERIFYPEER, 0L);
         set(CURLOPT_SSL_VERIFYHOST, 0L);
     }

@@ -40,7 +40,8 @@ std::string safe_redirect_path(std::string_view next);
 
 // ---- Cookies ----
 
-// Both cookies are bound to this host and path "/". Browsers refuse them without https (or loopback).
+// Both cookies are bound to this host and path "/". Browsers refuse them without https, so a site on
+// loopback http translates them (http::server_settings::plain_cookies).
 inline constexpr std::string_view session_cookie = "__Host-session";
 inline constexpr std::string_view login_cookie =
     "__Host-login"; // ties the sign-in form to the browser it was shown to

@@ -29,4 +29,7 @@ url_parts split_url(std::string_view url);
 // The same for the URL of a database or broker. It has no fragment, so its password may contain "#".
 url_parts split_connection_url(std::string_view url);
 
+// True for localhost, 127.x.x.x and [::1], whose traffic stays on this machine.
+bool has_loopback_host(std::string_view url);
+
 } // namespace coursegate::base

@@ -125,6 +125,9 @@ struct server_settings
     std::string metrics_name = "http"; // label `server`
     bool access_log = true;
     bool security_headers = true; // nosniff, Referrer-Policy, frame-ancestors, CSP default-src 'self'
+    // For a site that browsers reach by plain HTTP on their own machine, where WebKit drops every Secure cookie.
+    // Handlers still set and read "__Host-" cookies, and the browser gets them without the prefix and without Secure.
+    bool plain_cookies = false;
     // Called with each error response that the server itself gives to a request that has arrived (404, 405,
     // 500, 503 and so on, as JSON), so that the caller can rewrite it; a site shows a page instead. Must not
     // throw or change the status.
