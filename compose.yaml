@@ -47,7 +47,7 @@ services:
       DAEMON_TOKENS: "telegram-bot:${GATEWAY_TOKEN_TELEGRAM_BOT:-development-gateway-token-telegram-bot}"
       DAEMON_URLS: "telegram-bot=http://telegram-bot:8094"
       BOOMSTREAM_URL: "${BOOMSTREAM_URL-http://sandbox.localhost:8090}"
-      BOOMSTREAM_PLAY_URL: "${BOOMSTREAM_PLAY_URL-http://127.0.0.1:8090}"
+      BOOMSTREAM_PLAY_URL: "${BOOMSTREAM_PLAY_URL-http://localhost:8090}"
       APP_URL: "${APP_URL-http://127.0.0.1:8080}"
       CANARY_STUDENT: "${CANARY_STUDENT-canary@example.org}"
       STEPIK_COURSE_ID: "${STEPIK_COURSE_ID-247644}"

@@ -10,6 +10,7 @@ placeholders that depend on the deployment:
 
     {url:sandbox}     where our programs reach a service that has a PORT
     {site:sandbox}    where browsers reach it
+    {cross_site:sandbox}  the same under another host name, so that browsers treat it as a third party
     {secret:NAME}     generated on first use
     {daemon_tokens}   a token for each daemon that has a GATEWAY_TOKEN, as web-gateway reads them
     {daemon_urls}     where web-gateway reaches each daemon that has an INTERNAL_PORT (internal only)

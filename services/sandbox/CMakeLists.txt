@@ -5,7 +5,8 @@ coursegate_service(sandbox
 set(embedded_files
   course/247644.tsv course/recorded-row.tsv course/templates.json
   page/index.html page/page.css page/page.js page/helpers.js page/icon.svg page/player.css page/player.js
-  page/phone.html page/phone.css page/phone.js page/pay.html page/pay.css page/pay.js)
+  page/phone.html page/phone.css page/phone.js page/pay.html page/pay.css page/pay.js
+  videos/lists.mp4 videos/loops.mp4 videos/queries.mp4)
 list(TRANSFORM embedded_files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/ OUTPUT_VARIABLE embedded_paths)
 add_custom_command(
   OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp

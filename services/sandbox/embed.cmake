@@ -1,9 +1,10 @@
-# Writes OUTPUT, a C++ file that holds each of FILES (relative to FOLDER) as a raw string literal.
+# Writes OUTPUT, a C++ file that holds the bytes of each of FILES (relative to FOLDER).
 set(text "// Made by embed.cmake from the files named below.\n#include \"embedded.hpp\"\n\n")
+string(APPEND text "#pragma clang diagnostic ignored \"-Wc23-extensions\"\n")
+string(APPEND text "#pragma clang diagnostic ignored \"-Wc++11-narrowing\" // clang 19 embeds signed bytes\n\n")
 string(APPEND text "namespace coursegate::sandbox {\n\nstd::string_view embedded_file(std::string_view name)\n{\n")
-file(WRITE ${OUTPUT} "${text}")
 foreach(name IN LISTS FILES)
-  file(READ ${FOLDER}/${name} content)
-  file(APPEND ${OUTPUT} "    if (name == \"${name}\")\n        return R\"embedded(${content})embedded\";\n")
+  string(APPEND text "    if (name == \"${name}\") {\n        static const unsigned char bytes[] = {\n#embed \"${FOLDER}/${name}\"\n};\n")
+  string(APPEND text "        return {reinterpret_cast<const char*>(bytes), sizeof bytes};\n    }\n")
 endforeach()
-file(APPEND ${OUTPUT} "    return {};\n}\n\n} // namespace coursegate::sandbox\n")
+file(WRITE ${OUTPUT} "${text}    return {};\n}\n\n} // namespace coursegate::sandbox\n")

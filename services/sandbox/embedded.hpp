@@ -1,4 +1,4 @@
-// Files that are part of the program: course/*, page/*. See embed.cmake.
+// Files that are part of the program: course/*, page/*, videos/*.mp4. See embed.cmake.
 #pragma once
 
 #include <string_view>

@@ -21,6 +21,7 @@ export function launch({ isTimed = false } = {}) {
 // Runs `visit(page, screen)` on each screen; throws with everything that was wrong on it. `expected` are console messages
 // that the visit provokes on purpose, `others` the origins that it may reach besides.
 export async function onEachScreen(origin, visit, expected = [], others = []) {
+  const players = others.map((other) => other.replace('127.0.0.1', 'localhost')); // the sandbox's player is another site
   const browser = await launch();
   try {
     for (const [screen, shape] of Object.entries(screens)) {
@@ -33,7 +34,7 @@ export async function onEachScreen(origin, visit, expected = [], others = []) {
       });
       page.on('pageerror', (e) => wrong.push(`script: ${e.message}`));
       page.on('request', (r) => {
-        if (![origin, ...others, 'data:'].some((from) => r.url().startsWith(from))) wrong.push(`asked elsewhere: ${r.url()}`);
+        if (![origin, ...others, ...players, 'data:'].some((from) => r.url().startsWith(from))) wrong.push(`asked elsewhere: ${r.url()}`);
       });
       await visit(page, screen);
       const wider = await page.evaluate(() => document.scrollingElement.scrollWidth - window.innerWidth);

@@ -29,7 +29,8 @@ const host = `<!doctype html><html lang="en"><meta name="viewport" content="widt
 <style>body { margin: 0; height: 100vh; display: grid; grid-template-rows: 3rem 1fr auto; font: 1rem system-ui; background: #17212b }
 iframe { border: 0; width: 100%; height: 100% } button { font: inherit; color: #fff; background: none; border: 0; padding: .75rem }
 #main { font-weight: 600 } [hidden] { display: none }</style>
-<header><button id="back" hidden>←</button></header><iframe id="app" allow="autoplay; fullscreen; encrypted-media"></iframe>
+<header><button id="back" hidden>←</button></header><iframe id="app" allow="camera; microphone; geolocation; fullscreen"
+sandbox="allow-scripts allow-same-origin allow-popups allow-forms allow-modals allow-storage-access-by-user-activation"></iframe>
 <button id="main" hidden></button>
 <script>
 const app = document.querySelector('#app'), back = document.querySelector('#back'), main = document.querySelector('#main');

@@ -69,12 +69,10 @@ async function watch(page, lesson, checkPage) {
   assert.equal(page.url(), address); // in the place of its poster
   await checkPage('lesson-playing');
   await player.getByText(/^(?!0:00 )\d+:\d\d /).waitFor(); // it began by itself
-  const reported = page.waitForResponse((response) => response.url().endsWith('/watched') && response.request().postData().includes('position=120'));
-  await player.getByRole('slider').evaluate((slider) => { // at once, so that the video does not go on between the seek and the pause
-    slider.value = 120;
-    slider.dispatchEvent(new Event('change'));
-    document.querySelector('#play').click();
-  });
+  await player.getByRole('slider').fill('120');
+  await player.getByText(/^2:(?!0[0-2])/).waitFor(); // a position is stored only with played time
+  const reported = page.waitForResponse((response) => response.url().endsWith('/watched') && /position=1[23]\d/.test(response.request().postData()));
+  await player.getByRole('button', { name: 'Пауза' }).click();
   assert.equal((await reported).status(), 200);
   const source = await page.content();
   assert.ok(!source.includes('id_recovery') && !page.url().includes('play/'), 'a link stands in the page or its address');
@@ -84,7 +82,7 @@ async function watch(page, lesson, checkPage) {
   await page.goBack();
   await page.reload();
   await button.waitFor();
-  await page.getByText(/^Resume from 2:0/).waitFor();
+  await page.getByText(/^Resume from 2:[01]/).waitFor();
 
   // a link that was used tells so inside the frame, and the button there works
   await page.evaluate((src) => {

@@ -136,7 +136,7 @@ def test_the_person_overrules_the_players_config(world, probe):
 
 
 def test_the_player_is_asked_with_the_sites_referer(world, probe):
-    world.control("PUT", "/settings", {"protects_domain": True})
+    world.control("PUT", "/settings", {"allowed_domain": "school.example"})
     assert probe.run("--yes", APP_URL="https://school.example", **NO_STEPIK)["B8"] == "holds", probe.output
 
 

@@ -321,6 +321,8 @@ class World:
         if kind == "inner":  # web-gateway needs it before the daemon starts
             self.inner_ports[name] = self.inner_ports.get(name) or free_port()
             return f"http://127.0.0.1:{self.inner_ports[name]}"
+        if kind == "cross_site":
+            return self.resolve_placeholder("site", name).replace("127.0.0.1", "localhost")
         # Without a sandbox, use a closed port. With the real Stepik URL, daemons would reject the test secrets.
         return self.sandbox_url or "http://127.0.0.1:1" if name == "sandbox" else self.gateway_url or ""
 

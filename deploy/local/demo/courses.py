@@ -10,7 +10,7 @@ say = language_of(os.environ)
 Course = collections.namedtuple("Course", "id title cover lessons boomstream_key subscription")
 Lesson = collections.namedtuple("Lesson", "id section title poster tasks")  # `tasks` are the ids of gradable steps
 
-# The sandbox derives a video's length from its lesson's id. docs/operations/commands.md names the sixth lesson.
+# docs/operations/commands.md names the sixth lesson.
 _lesson_ids = itertools.count(1853868, 347)
 
 

@@ -28,6 +28,11 @@ def outline(course):
     return "\n".join("\t".join(map(str, row)) for row in rows)
 
 
+def sample_video(course, lesson):
+    """The name of a file in services/sandbox/videos."""
+    return "queries" if course is SQL else "loops" if lesson.poster.endswith("loops") else "lists"
+
+
 def write_sandbox_school(path):
     """Writes the file for SANDBOX_SCHOOL."""
     courses = (PYTHON, UNCONNECTED, SQL)  # the sandbox numbers their subscriptions in this order
@@ -41,6 +46,7 @@ def write_sandbox_school(path):
             {"outline": outline(c), "boomstream_api_key": c.boomstream_key, "free": c not in CONNECTED} for c in courses
         ],
         "images": [{"id": number, "path": str(ART / f"{name}.png")} for number, name in images.items()],
+        "videos": [{"id": lesson.id, "name": sample_video(c, lesson)} for c in courses for lesson in c.lessons],
     }
     path.write_text(json.dumps(school))
 

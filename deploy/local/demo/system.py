@@ -87,6 +87,8 @@ class System:
             return self.secret(name)
         if kind in ("url", "site"):
             return f"http://127.0.0.1:{self.ports[name]}"
+        if kind == "cross_site":
+            return f"http://localhost:{self.ports[name]}"
         if kind == "inner":
             return f"http://127.0.0.1:{self.inner_ports[name]}"
         if (kind, name) == ("database", "owner"):

@@ -38,7 +38,6 @@ struct settings
     bool quota_exceeded = false;      // addbuyer is refused
     bool false_success = false;       // addbuyer reports success, but the buyer does not exist afterwards
     bool empty_video_lists = false;   // listmedia and bulkinfo succeed without any video
-    bool protects_domain = false;     // the player refuses a request without a Referer
     bool api_key_ok = true;           // false: as if the project's key had been changed
     std::string list_shape = "array"; // array | item_list | item_object | rotating
     bool omit_status = false;         // leave Status out of a successful JSON response
@@ -50,8 +49,14 @@ struct settings
     bool buyers_begin_without_devices = false; // a new buyer has Recovery 0 until updatebuyer
     bool repeat_listed_buyers = false;         // listbuyers shows every buyer twice
     bool config_spends_activation = false;     // does /{code}/config count as a device?
-    std::string seek = "percent";              // the unit of the player's seek position: percent | seconds
     int boomstream_per_second = 0;             // HTTP 429 above it; 0: no limit
+
+    // Boomstream's player
+    std::string seek = "percent";  // the unit of a seek's position: percent | seconds
+    bool player_is_silent = false; // it plays, but posts no messages
+    std::string allowed_domain;    // the host that the Referer must name; empty: any, or none
+    std::string player_cookie =
+        "unused"; // unused | counts_devices (a visit without it is a new device) | required
 
     // Telegram; 0 means no limit
     int telegram_per_second = 30;       // messages per bot; also the burst size

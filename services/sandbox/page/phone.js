@@ -4,7 +4,7 @@ import { runAction, byId, call, element, initialLanguage, setCurrentStudent, cur
 const texts = {
   ru: {
     title: 'Телефон', subtitle: 'Здесь вы пишете боту от имени ученика: Telegram ненастоящий.', lessons: 'Уроки',
-    person: 'Кто вы', bot: 'С каким ботом', write: 'Сообщение', send: 'Отправить', commands: 'Команды', start: 'Начать',
+    person: 'Кто вы', bot: 'С каким ботом', client: 'Приложение', write: 'Сообщение', send: 'Отправить', commands: 'Команды', start: 'Начать',
     block: 'Заблокировать', unblock: 'Разблокировать', blocked: 'заблокирован', edited: 'изменено',
     photo: 'Фото',
     contact: (bot) => `Отправить боту «${bot}» ваш номер телефона?`, phone: (number) => `Номер телефона: +${number}`,
@@ -21,7 +21,7 @@ const texts = {
   },
   en: {
     title: 'Phone', subtitle: 'Chat with a bot as a student. Telegram is simulated.', lessons: 'Lessons',
-    person: 'Signed in as', bot: 'Chat with', write: 'Message', send: 'Send', commands: 'Commands', start: 'Start',
+    person: 'Signed in as', bot: 'Chat with', client: 'Client', write: 'Message', send: 'Send', commands: 'Commands', start: 'Start',
     block: 'Block', unblock: 'Unblock', blocked: 'blocked', edited: 'edited',
     photo: 'Photo',
     contact: (bot) => `Share your phone number with “${bot}”?`, phone: (number) => `Phone number: +${number}`,
@@ -357,10 +357,20 @@ const themes = {
     button_text_color: '#ffffff', secondary_bg_color: '#232e3c', accent_text_color: '#6ab2f2', subtitle_text_color: '#708599' },
 };
 const frame = byId('app-frame');
+// Telegram Web allows neither autoplay nor DRM (tweb, webApp.tsx). Android's web view has both, but no HTML full screen.
+const frameLimits = {
+  weba: {
+    allow: 'camera; microphone; geolocation; accelerometer; gyroscope; magnetometer; fullscreen',
+    sandbox: 'allow-scripts allow-same-origin allow-popups allow-forms allow-modals allow-storage-access-by-user-activation',
+  },
+  android: { allow: 'autoplay; encrypted-media; clipboard-write', sandbox: 'allow-scripts allow-same-origin allow-forms allow-modals' },
+};
 
 function openApp(url, initData) {
+  const platform = byId('client').value;
+  for (const [name, value] of Object.entries(frameLimits[platform])) frame.setAttribute(name, value);
   const launch = new URLSearchParams({ ...(initData && { tgWebAppData: initData }), tgWebAppVersion: '8.0',
-    tgWebAppPlatform: 'weba', tgWebAppThemeParams: JSON.stringify(themes[dark.matches]) });
+    tgWebAppPlatform: platform, tgWebAppThemeParams: JSON.stringify(themes[dark.matches]) });
   const joint = !url.includes('#') ? '#' : url.split('#')[1].includes('?') ? '&' : '?';
   byId('app-name').textContent = state.view.bot.first_name;
   frame.title = state.view.bot.first_name;
@@ -371,7 +381,17 @@ function openApp(url, initData) {
   byId('app-close').focus();
 }
 
+// Telegram's own full screen, in which its buttons float over the app.
+function setFullscreen(isOn) {
+  byId('app').classList.toggle('fullscreen', isOn);
+  if (isOn) byId('app').requestFullscreen?.().catch(() => {});
+  else if (document.fullscreenElement) document.exitFullscreen();
+  postToApp('fullscreen_changed', { is_fullscreen: isOn });
+  postToApp('content_safe_area_changed', { ...zeroInsets, top: isOn ? 48 : 0 });
+}
+
 function closeApp() {
+  setFullscreen(false);
   byId('app').hidden = true;
   frame.src = 'about:blank';
   byId('menu').focus();
@@ -386,6 +406,8 @@ const appEventHandlers = {
     width: frame.clientWidth, height: frame.clientHeight, is_expanded: true, is_state_stable: true }),
   web_app_request_safe_area: () => postToApp('safe_area_changed', zeroInsets),
   web_app_request_content_safe_area: () => postToApp('content_safe_area_changed', zeroInsets),
+  web_app_request_fullscreen: () => setFullscreen(true),
+  web_app_exit_fullscreen: () => setFullscreen(false),
   web_app_open_link: ({ url }) => window.open(url, '_blank', 'noopener'),
   web_app_open_invoice: ({ slug }) => runAction(async () => postToApp('invoice_closed', { slug, status: await pay(slug) })),
   web_app_open_tg_link: ({ path_full: path }) => {
@@ -409,6 +431,7 @@ window.addEventListener('message', (message) => {
   appEventHandlers[eventType]?.(eventData);
 });
 dark.addEventListener('change', () => { if (!byId('app').hidden) appEventHandlers.web_app_request_theme(); });
+document.addEventListener('fullscreenchange', () => document.fullscreenElement || setFullscreen(false)); // by Escape
 byId('app-close').addEventListener('click', closeApp);
 byId('app-back').addEventListener('click', () => postToApp('back_button_pressed'));
 byId('app-main').addEventListener('click', () => postToApp('main_button_pressed'));

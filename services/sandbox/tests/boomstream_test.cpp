@@ -256,6 +256,55 @@ TEST_CASE("the player plays for a buyer and is restricted for everybody else, al
     CHECK(p.send("GET", "/favicon.ico").status == 404);
 }
 
+TEST_CASE("a video's reported length is that of the file that it plays, which is served in ranges")
+{
+    sandbox_fixture p;
+    std::size_t total_bytes = 0;
+    for (const auto& video : sample_videos) {
+        const auto path = "/videos/" + std::string(video.name) + ".mp4";
+        const auto file = p.send("GET", path).body;
+        total_bytes += file.size();
+        const auto number_at = [&, header = file.find("mvhd")](
+                                   std::size_t offset) { // ISO/IEC 14496-12, 8.2.2
+            unsigned out = 0;
+            for (const char byte : file.substr(header + offset, 4))
+                out = out * 256 + static_cast<unsigned char>(byte);
+            return static_cast<int>(out);
+        };
+        CHECK(number_at(20) / number_at(16) == video.seconds);
+        CHECK(file.find("mp4a") != std::string::npos); // it has sound
+        const auto part = p.send("GET", path, {}, {{"Range", "bytes=4-7"}});
+        CHECK((part.status == 206 && part.body == "ftyp"));
+        CHECK(p.send("GET", path, {}, {{"Range", "bytes=100-"}}).body == file.substr(100));
+        CHECK(p.send("GET", path, {}, {{"Range", "bytes=9000000-"}}).status == 416);
+    }
+    CHECK(total_bytes <= 1'500'000);
+}
+
+TEST_CASE("the player can refuse other domains, and can depend on its cookie")
+{
+    sandbox_fixture p;
+    p.call_boomstream("ppv/addbuyer", add_buyer_body());
+    const std::string url = "/V1855854?id_recovery=123456789";
+    const auto activations_left = [&] {
+        return p.call_control("GET", "ledger").value["buyers"][0]["recovery"];
+    };
+    p.call_control(
+        "PUT", "settings", {{"allowed_domain", "school.example"}, {"player_cookie", "counts_devices"}});
+    CHECK(p.send("GET", url).status == 403);
+    CHECK(p.send("GET", url, {}, {{"Referer", "https://other.example/"}}).status == 403);
+    for (int visit = 0; visit < 2; ++visit)
+        CHECK(p.send("GET", url, {}, {{"Referer", "https://school.example/"}}).status == 200);
+    CHECK(activations_left() == 18);
+
+    p.call_control("PUT", "settings", {{"allowed_domain", ""}, {"player_cookie", "required"}});
+    CHECK(p.send("GET", url + "&exchanged=1").body.find("data-state=\"no_cookie\"") != std::string::npos);
+    for (int visit = 0; visit < 2; ++visit)
+        CHECK(p.send("GET", url, {}, {{"Cookie", "device=555555555"}}).body.find("<video") !=
+              std::string::npos);
+    CHECK(activations_left() == 17);
+}
+
 TEST_CASE("the player's config says whether a code works, and spends an activation only with the setting")
 {
     sandbox_fixture p;

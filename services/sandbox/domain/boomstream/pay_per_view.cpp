@@ -2,8 +2,6 @@
 
 #include "domain/boomstream/moscow_time.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 #include <algorithm>
 #include <cctype>
 
@@ -47,15 +45,6 @@ const std::error_category& ppv_category() noexcept
 std::error_code make_error_code(ppv_errc e) noexcept
 {
     return {static_cast<int>(e), ppv_category()};
-}
-
-std::string_view to_string(playback_result w)
-{
-    static constexpr base::enum_names<playback_result, 6> all{{{{playback_result::plays, "plays"},
-        {playback_result::no_code, "no_code"}, {playback_result::wrong_code, "wrong_code"},
-        {playback_result::expired, "expired"}, {playback_result::not_started, "not_started"},
-        {playback_result::no_activation, "no_activation"}}}};
-    return all.name_of(w);
 }
 
 std::string without_hyphens(std::string_view code)

@@ -3,7 +3,9 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/result.hpp"
+#include "domain/boomstream/sample_videos.hpp"
 #include "domain/seeded_random.hpp"
 
 #include <cstdint>
@@ -31,7 +33,7 @@ struct media_item
     std::string code; // 8 characters [A-Za-z0-9]
     std::string title;
     std::int64_t lesson = 0; // 0: belongs to no lesson
-    int seconds = 0;
+    sample_video file = sample_videos.front();
     base::time_point created_at{};
     bool is_processed = true; // until then it does not play
 };
@@ -92,8 +94,11 @@ enum class playback_result
     expired,
     not_started,
     no_activation, // a new device, and recovery is used up
+    wrong_domain,  // the project allows playback only on another site
+    no_cookie,     // the code is right, but the browser has not kept the player's cookie
 };
-std::string_view to_string(playback_result w);
+BOOST_DESCRIBE_ENUM(
+    playback_result, plays, no_code, wrong_code, expired, not_started, no_activation, wrong_domain, no_cookie)
 
 // Not thread safe.
 class project

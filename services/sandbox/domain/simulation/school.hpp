@@ -1,6 +1,7 @@
 // Courses, people and pictures that replace the recorded sample course. See "Another school" in the README.
 #pragma once
 
+#include "domain/boomstream/sample_videos.hpp"
 #include "domain/stepik/course.hpp"
 #include "domain/stepik/enrollment.hpp"
 
@@ -22,8 +23,17 @@ struct school
     std::string language = "ru";
     std::vector<std::string> first_names, last_names; // for students without a name; empty: Russian ones
     std::vector<person> people;
-    std::vector<listed_course> courses;         // empty: the recorded one
-    std::map<std::int64_t, std::string> images; // PNG files, by the id of a course or a lesson
+    std::vector<listed_course> courses;          // empty: the recorded one
+    std::map<std::int64_t, std::string> images;  // PNG files, by the id of a course or a lesson
+    std::map<std::int64_t, sample_video> videos; // by the id of a lesson
+
+    sample_video video_of(std::int64_t lesson) const
+    {
+        const auto chosen = videos.find(lesson);
+        return chosen != videos.end()
+                   ? chosen->second
+                   : sample_videos.at(static_cast<std::size_t>(lesson) % sample_videos.size());
+    }
 
     std::string localized(const char* english, const char* russian, const char* ukrainian) const
     {

@@ -381,7 +381,7 @@ void world::ensure_lesson_videos(const classroom& c)
                 continue;
             m.title = l.title;
             m.lesson = l.id;
-            m.seconds = 300 + static_cast<int>(l.id % 900);
+            m.file = school.video_of(l.id);
             m.created_at = now();
             subscription single;
             single.code = lesson_subscription_code(*p, l.id);

@@ -326,7 +326,7 @@ struct boomstream_api::impl
         if (of == nullptr || head.find("; name=\"file\"") == head.npos || head.find("ftyp") == head.npos)
             return http::response::error(400, "bad_upload", "no such upload is expected at this URL");
         info.detail = code + ", " + std::to_string(r.body.size()) + " bytes";
-        of->add_media({code, awaited->second.second, 0, 60, w.now()});
+        of->add_media({.code = code, .title = awaited->second.second, .created_at = w.now()});
         uploads.erase(awaited);
         return http::response::text(200, "OK");
     }

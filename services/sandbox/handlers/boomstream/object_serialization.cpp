@@ -96,8 +96,8 @@ json subscription_media_json(const media_item& m, const parameters& p)
     out["Width"] = "1920";
     out["Height"] = "1080";
     out["MediaStatus"] = m.is_processed ? "Done" : "Processing";
-    out["Duration"] = m.seconds;
-    out["DurationMillisecond"] = std::to_string(m.seconds * 1000);
+    out["Duration"] = m.file.seconds;
+    out["DurationMillisecond"] = std::to_string(m.file.seconds * 1000);
     out["PlayerCode"] = player_embed_html(m.code);
     out["DownloadLink"] = "";
     out["Poster"] = poster_json(m.code, p);
@@ -109,9 +109,9 @@ json subscription_media_json(const media_item& m, const parameters& p)
 json media_json(const media_item& m, const parameters& p)
 {
     return json{{"Code", m.code}, {"Title", m.title}, {"Type", "video"}, {"Width", "1920"},
-        {"Height", "1080"}, {"FileSize", std::to_string(m.seconds * 250'000LL)},
+        {"Height", "1080"}, {"FileSize", std::to_string(m.file.seconds * 250'000LL)},
         {"FileName", m.code + ".mp4"}, {"MediaStatus", m.is_processed ? "Done" : "Processing"},
-        {"Duration", m.seconds}, {"Description", ""}, {"CreatedAt", format_moscow_time(m.created_at)},
+        {"Duration", m.file.seconds}, {"Description", ""}, {"CreatedAt", format_moscow_time(m.created_at)},
         {"PlayerLink", "https://play.boomstream.com/" + m.code}, {"PlayerCode", player_embed_html(m.code)},
         {"Poster", poster_json(m.code, p)}, {"Timeline", json{{"PreviewsVtt", ""}}}};
 }

@@ -45,6 +45,12 @@ school read_school(const std::string& path)
     }
     for (auto& item : f.objects("images"))
         out.images[item.required_integer("id", 1, any_id)] = read_whole_file(item.required_text("path"));
+    for (auto& item : f.objects("videos")) {
+        const auto file = std::ranges::find(sample_videos, item.required_text("name"), &sample_video::name);
+        if (file == sample_videos.end())
+            throw bad_field("videos", "no sample video has this name");
+        out.videos[item.required_integer("id", 1, any_id)] = *file;
+    }
     f.reject_unknown();
     return out;
 }

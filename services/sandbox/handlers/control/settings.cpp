@@ -18,7 +18,7 @@ struct setting_spec
     const char* name;
     setting_field field;
     int min = 0, max = 0;                  // of numbers
-    std::vector<std::string> choices = {}; // of texts
+    std::vector<std::string> choices = {}; // of texts; empty: any
 };
 
 const std::vector<setting_spec>& setting_specs()
@@ -53,7 +53,6 @@ const std::vector<setting_spec>& setting_specs()
         {"quota_exceeded", &settings::quota_exceeded},
         {"false_success", &settings::false_success},
         {"empty_video_lists", &settings::empty_video_lists},
-        {"protects_domain", &settings::protects_domain},
         {"api_key_ok", &settings::api_key_ok},
         {"list_shape", &settings::list_shape, 0, 0, {"array", "item_list", "item_object", "rotating"}},
         {"omit_status", &settings::omit_status},
@@ -65,6 +64,9 @@ const std::vector<setting_spec>& setting_specs()
         {"repeat_listed_buyers", &settings::repeat_listed_buyers},
         {"config_spends_activation", &settings::config_spends_activation},
         {"seek", &settings::seek, 0, 0, {"percent", "seconds"}},
+        {"player_is_silent", &settings::player_is_silent},
+        {"allowed_domain", &settings::allowed_domain},
+        {"player_cookie", &settings::player_cookie, 0, 0, {"unused", "counts_devices", "required"}},
         {"boomstream_per_second", &settings::boomstream_per_second, 0, 1'000'000},
         {"telegram_per_second", &settings::telegram_per_second, 0, 1'000'000},
         {"telegram_chat_per_second", &settings::telegram_chat_per_second, 0, 1'000'000},
@@ -103,7 +105,7 @@ http::response update_settings(world& w, const http::request& r)
                 changed.*(*flag) = *v;
         }
         else if (const auto v = f.text(k.name)) {
-            if (std::ranges::find(k.choices, *v) == k.choices.end())
+            if (!k.choices.empty() && std::ranges::find(k.choices, *v) == k.choices.end())
                 throw bad_field(k.name, "invalid value: " + *v);
             changed.*std::get<std::string settings::*>(k.field) = *v;
         }

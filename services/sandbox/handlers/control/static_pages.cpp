@@ -1,10 +1,42 @@
 // The pages on which a person acts as a student or a buyer: static files, embedded; everything they show and do goes
-// through the control API.
+// through the control API. The sample videos are served here, too.
 #include "handlers/control/routes.hpp"
 
+#include "domain/boomstream/sample_videos.hpp"
+#include "domain/string_helpers.hpp"
 #include "embedded.hpp"
 
+#include <fmt/format.h>
+
 namespace coursegate::sandbox {
+namespace {
+
+// Browsers seek with a single range, "bytes=FIRST-" or "bytes=FIRST-LAST". Any other is ignored, as RFC 9110 allows.
+http::response video_response(std::string_view file, std::string_view range)
+{
+    auto out = http::response::text(200, "", "video/mp4");
+    out.headers.set("Accept-Ranges", "bytes");
+    const auto size = static_cast<std::int64_t>(file.size());
+    const auto dash = range.find('-');
+    const auto first = range.starts_with("bytes=") && dash != range.npos
+                           ? to_integer(range.substr(6, dash - 6))
+                           : std::nullopt;
+    const auto last = first ? std::min(to_integer(range.substr(dash + 1)).value_or(size), size - 1) : 0;
+    if (!first)
+        out.body = file;
+    else if (*first > last) {
+        out.status = 416;
+        out.headers.set("Content-Range", fmt::format("bytes */{}", size));
+    }
+    else {
+        out.status = 206;
+        out.headers.set("Content-Range", fmt::format("bytes {}-{}/{}", *first, last, size));
+        out.body = file.substr(static_cast<std::size_t>(*first), static_cast<std::size_t>(last - *first + 1));
+    }
+    return out;
+}
+
+} // namespace
 
 std::vector<http::route> page_routes()
 {
@@ -46,6 +78,13 @@ std::vector<http::route> page_routes()
                 response.headers.set("Content-Security-Policy",
                     "default-src 'self'; img-src http: https:; frame-src http: https:; frame-ancestors 'none'");
                 co_return response;
+            }});
+    }
+    for (const auto& video : sample_videos) {
+        const auto path = fmt::format("videos/{}.mp4", video.name);
+        out.push_back({"GET", "/" + path,
+            [file = embedded_file(path)](http::request& r) -> async::task<http::response> {
+                co_return video_response(file, r.headers.get("Range").value_or(""));
             }});
     }
     return out;

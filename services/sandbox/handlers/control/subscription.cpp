@@ -71,7 +71,7 @@ http::response set_video(world& w, const http::request& r)
     f.reject_unknown();
     const auto& code = r.path_parameters.at("code");
     const auto* const known = p.find_media(code);
-    auto video = known != nullptr ? *known : media_item{code, code, 0, 60, w.now()};
+    auto video = known != nullptr ? *known : media_item{.code = code, .title = code, .created_at = w.now()};
     video.is_processed = state == "ready";
     if (state == "deleted")
         p.remove_media(code);
