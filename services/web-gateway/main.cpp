@@ -71,7 +71,7 @@ try {
     rate_limiter api_limits{cfg.api_requests_per_minute};
     user_limits people;
     people.writes.set_limit(db, cfg.daily_audit_bytes);
-    student_services visitors{daemon.executor(), db};
+    student_services visitors{daemon.executor(), db, keys};
     page_updater news{daemon.executor(), db, feed, visitors.live, common.instance};
     listener.on_notification(std::string(session_channel), [&news] { news.recheck_sessions(); });
     gateway g{db, keys, feed, site, visitors, providers, passwords, messages, checks, api_limits, people,

@@ -110,6 +110,7 @@
 #include "coursegate/site/image_upload.hpp"
 #include "coursegate/site/role.hpp"
 #include "handlers/sign_in/connect_telegram.hpp"
+#include "handlers/student/stalled_player.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -534,7 +535,7 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/app/profile", with_mini_app_auth(g, app_language_form)},
         {"POST", "/app/profile/notifications", with_mini_app_auth(g, app_notifications_form)},
         {"GET", "/app/play/{secret_id}", open(app_play_route)},
-        {"POST", "/app/play/{secret_id}", open(stalled_app_player_route)},
+        {"POST", "/app/play/{secret_id}", open(stalled_player_route)},
         {"POST", "/app/play/{secret_id}/watched", open(watch_progress_route)},
         {"GET", "/app/posters/{poster_id}/{user_id}/{secret_proof}", open(app_poster_route)},
         // The admin area: monitoring
@@ -594,6 +595,11 @@ std::vector<http::route> routes(gateway& g)
             with_staff_auth(g, right::course, retry_migration_form)},
         {"GET", "/admin/courses/{course_id}/lessons/{lesson_id}/video",
             with_staff_auth(g, right::course, lesson_videos_page)},
+        {"GET", "/admin/courses/{course_id}/preview", with_staff_auth(g, right::course, course_preview_page)},
+        {"POST", "/admin/courses/{course_id}/preview",
+            with_staff_auth(g, right::course, course_preview_form)},
+        {"POST", "/admin/courses/{course_id}/lessons/{lesson_id}/playback",
+            with_staff_auth(g, right::course, confirm_playback_form)},
         {"GET", "/admin/courses/{course_id}/lessons/{lesson_id}/preview",
             with_staff_auth(g, right::course, video_preview_page)},
         {"POST", "/admin/courses/{course_id}/lessons/{lesson_id}/preview",

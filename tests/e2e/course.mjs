@@ -95,6 +95,7 @@ async function connectFirstCourse(page, checkPage) {
   await page.goto(`${site}/admin/courses/${course}`);
   await page.getByRole('button', { name: 'Run test' }).click();
   await page.getByText(/^Connection test on .*: passed/).waitFor({ timeout: 200_000 });
+  await page.getByRole('heading', { name: 'Last step: watch a video' }).waitFor();
   await checkPage('probe');
   await page.getByRole('link', { name: 'Back to lessons' }).click();
   await page.getByRole('link', { name: 'Set school name' }).click();

@@ -59,6 +59,7 @@ def add_students(world, students, lessons):
         LAST_NAMES,
         ids,
     )
+    world.sql("insert into catalog.player_statuses values (%s, 'reporting')", COURSE)
     stuck, away = ids[-STUCK:], ids[-STUCK - AWAY : -STUCK]
     world.sql(
         """update learning.enrollments set date_joined = now() - interval '40 days', last_viewed = now() - case

@@ -107,6 +107,17 @@ def video_sql(lesson, status, more=""):
     )
 
 
+def failed_playback_sql(course, more=""):
+    students = "from accounts.users where last_name = 'Watcher'"
+    return (
+        "insert into accounts.users (id, email, last_name)"
+        " select gen_random_uuid(), n || '@watchers.example', 'Watcher' from generate_series(1, 5) n on conflict do nothing;"
+        f" insert into catalog.lesson_media values ({course}, 20, 1, 'VIDEO020');"
+        f" insert into accounts.playback_attempts select {course}, 'VIDEO020', id, now() - interval '1 hour' {students}; {more}",
+        f"delete {students}; delete from catalog.lesson_media; delete from catalog.player_statuses",
+    )
+
+
 INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has one sync problem at a time.
     "stepik": unreadable_course_sql(5, "wrong_secret"),
     "stepik_unavailable": unreadable_course_sql(6, "stepik_unreachable"),
@@ -122,6 +133,8 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
     "video_not_in_subscription": video_sql(12, "not_in_subscription"),
     "video_processing": video_sql(13, "processing"),
     "video_not_checked": video_sql(14, "not_checked"),
+    "playback_failing": failed_playback_sql(6, "insert into catalog.player_statuses values (6, 'reporting')"),
+    "playback_not_confirmed": failed_playback_sql(7),
     "lesson_disabled": video_sql(
         15, "ready", "insert into learning.stepik_steps values (5, 1, 15, 1, 'choice', true, now(), null, false)"
     ),

@@ -5,14 +5,14 @@
 
 namespace coursegate::faults {
 
-BOOST_DESCRIBE_STRUCT(
-    course_readiness, (), (course_id, course_title, earned, ready, unchecked_videos, students_read_at))
+BOOST_DESCRIBE_STRUCT(course_readiness, (),
+    (course_id, course_title, earned, ready, unchecked_videos, students_read_at, has_videos, player_status))
 
 namespace {
 
 constexpr db::statement select_readiness{"faults.select_readiness", R"(
-    select course_id, course_title, earned, ready, unchecked_videos, students_read_at from catalog.v_course_readiness
-    where $1::bigint[] is null or course_id = any ($1) order by course_id)",
+    select course_id, course_title, earned, ready, unchecked_videos, students_read_at, has_videos, player_status
+    from catalog.v_course_readiness where $1::bigint[] is null or course_id = any ($1) order by course_id)",
     db::keep_plan()};
 
 } // namespace
@@ -30,6 +30,10 @@ std::vector<texts::phrase> course_readiness::sentences() const
     if (unchecked_videos > 0)
         out.push_back(
             {say("Videos not checked yet: {count}."), {{"count", std::to_string(unchecked_videos)}}});
+    if (needs_preview())
+        out.push_back({say("Playback is not confirmed yet.")});
+    if (player_status == faults::player_status::silent)
+        out.push_back({say("The player sends no reports, so playback is not monitored.")});
     return out;
 }
 

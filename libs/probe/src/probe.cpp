@@ -3,6 +3,8 @@
 #include "boomstream_checks.hpp"
 #include "stepik_checks.hpp"
 
+#include <nlohmann/json.hpp>
+
 namespace coursegate::probe {
 namespace {
 
@@ -36,6 +38,17 @@ async::task<result> run(settings s)
     co_await run_until_interrupted(current, 'B', at_boomstream.run());
     co_await at_boomstream.clean_up();
     co_return current.finish();
+}
+
+std::string with_player_status(const std::string& report, std::string_view player_status)
+{
+    auto out = nlohmann::ordered_json::parse(report);
+    out["player_status"] = out["playback_heard"] = nullptr;
+    if (!player_status.empty()) {
+        out["player_status"] = player_status;
+        out["playback_heard"] = player_status == "reporting";
+    }
+    return out.dump(2) + "\n";
 }
 
 } // namespace coursegate::probe

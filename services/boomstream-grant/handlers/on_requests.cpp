@@ -27,11 +27,14 @@ constexpr auto requests_queue = "boomstream-grant.requests";
 // The student is at a lesson's page, and either waits for its grant or has a player that did not start.
 void handle_waiting_student(db::transaction& tx, const events::device_reset_requested& e)
 {
-    mark_user_dirty(tx, e.user_id, call_priority::fresh); // the grant may not be planned yet
-    if (is_wait_request(tx, e.request_id))
+    const auto reason = load_lesson_request(tx, e.request_id);
+    const auto priority =
+        reason == lesson_request::automatic_repair ? call_priority::backfill : call_priority::fresh;
+    mark_user_dirty(tx, e.user_id, priority); // the grant may not be planned yet
+    if (reason == lesson_request::awaits_grant)
         finish_buyer_request(tx, e.request_id, true, "Boomstream requests for this lesson were prioritized.");
     else
-        repair_playback(tx, e.user_id, e.course_id, *e.lesson_id);
+        repair_playback(tx, e.user_id, e.course_id, *e.lesson_id, priority);
     prioritize_awaited_lessons(tx, {e.user_id});
 }
 

@@ -14,7 +14,15 @@ namespace coursegate::boomstream_grant {
 // queue. A call that is backing off keeps its time. Returns whether any call moved.
 bool prioritize_awaited_lessons(db::transaction& tx, const std::vector<base::uuid>& user_ids);
 
-// True if this device_reset_requested comes from a page that waits for a grant, not from a player that did not start.
-bool is_wait_request(db::transaction& tx, const base::uuid& request_id);
+// Why a lesson's page has sent device_reset_requested.
+enum class lesson_request
+{
+    awaits_grant,
+    automatic_repair, // its player has not started, perhaps only because autoplay is blocked
+    requested_repair, // the student has asked for help with the player
+};
+
+// The request must have been recorded (request_verification.hpp).
+lesson_request load_lesson_request(db::transaction& tx, const base::uuid& request_id);
 
 } // namespace coursegate::boomstream_grant

@@ -9,14 +9,16 @@
 namespace coursegate::boomstream_grant {
 namespace {
 
+// $4 is the priority. A backfill repeat leaves alone a buyer that has a call due anyway.
 constexpr db::statement schedule_repeats{"access.schedule_repeats", R"(
-    update buyers b set extend = true, repeated_at = now(), priority = 'fresh', is_deferred = false, due_at = 'epoch',
+    update buyers b set extend = true, repeated_at = now(), priority = $4::text, is_deferred = false, due_at = 'epoch',
       is_repeat = not b.extend and not exists (select from audit_findings f
         where f.kind = 'repeats_stopped' and f.subscription_code = b.subscription_code)
     from grants g
     where (g.user_id, g.course_id, g.lesson_id) = ($1, $2, $3) and b.user_id = $1 and b.subscription_code = g.subscription_code
       and b.scope = any (g.playable_scopes) and b.state = 'live' and b.request_deadline is null and b.ends_at > now()
-      and coalesce(b.repeated_at < now() - interval '1 minute', true))"};
+      and case when $4 = 'fresh' then coalesce(b.repeated_at < now() - interval '1 minute', true)
+        else coalesce(b.repeated_at < now() - interval '1 hour', true) and not b.extend and not b.renew end)"};
 
 // A buyer that had no devices may have got its first ones in the meantime, so 0 counts only after a higher value.
 constexpr db::statement record_reported_devices{"access.record_reported_devices", R"(
@@ -47,13 +49,13 @@ constexpr db::statement end_playback_requests{"access.end_playback_requests", R"
 
 } // namespace
 
-void repair_playback(
-    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id)
+void repair_playback(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id,
+    std::int64_t lesson_id, call_priority priority)
 {
     tx.exec(lock_students, std::vector{user_id});
-    tx.exec(schedule_repeats, user_id, course_id, lesson_id);
+    tx.exec(schedule_repeats, user_id, course_id, lesson_id, to_string(priority));
     request_video_checks(tx, course_id, lesson_id);
-    tx.wake_after_commit(fresh_topic);
+    tx.wake_after_commit(priority == call_priority::fresh ? fresh_topic : backfill_topic);
 }
 
 void record_repeated_calls(db::transaction& tx, const std::vector<call_outcome>& results)
@@ -61,8 +63,8 @@ void record_repeated_calls(db::transaction& tx, const std::vector<call_outcome>&
     for (const auto& result : results) {
         const auto& made = result.made;
         // Nobody waits for a backfill update, and there may be a million of them.
-        if (made.kind != call_kind::extend || made.priority != call_priority::fresh ||
-            made.request.activations)
+        const bool is_awaited = made.is_repeat || made.priority == call_priority::fresh;
+        if (made.kind != call_kind::extend || !is_awaited || made.request.activations)
             continue;
         bool has_side_effect = result.error && result.error->code == outcome::other_code;
         if (result.activations_left)

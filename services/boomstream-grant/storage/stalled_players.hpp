@@ -1,4 +1,5 @@
-// A player that does not start repeats its buyer's addbuyer with the same code, at most once a minute. That restores a
+// A player that does not start repeats its buyer's addbuyer with the same code, at most once a minute if the student asks
+// for help. If only the page asks, it is backfill, and happens at most once an hour. That restores a
 // buyer that Boomstream has lost, and the response says how many devices are left. The repeat is an ordinary due call
 // (provider_call_queue.hpp), so a crash retries it, and a lock that comes first turns it into a deletion.
 //
@@ -11,8 +12,8 @@
 namespace coursegate::boomstream_grant {
 
 // Makes the calls of the lesson's buyers due, and has its videos checked. Locks the student.
-void repair_playback(
-    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id);
+void repair_playback(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id,
+    std::int64_t lesson_id, call_priority priority);
 
 // Stores the devices that the responses report, and stops repeats that have had a side effect. The caller has locked
 // the students.

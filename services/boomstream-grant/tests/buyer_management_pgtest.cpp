@@ -121,6 +121,23 @@ TEST_CASE("a reached device limit is detected by one check, and devices are adde
     CHECK(s.stub.calls["updatebuyer"] == 1);
 }
 
+TEST_CASE("a page's own repair is backfill, and repeats a buyer's call once an hour")
+{
+    school s;
+    s.run_scenario([&]() -> async::task<void> {
+        co_await s.unlock_lesson();
+        s.sql("alter table accounts.requests alter reason set default 'automatic'");
+        for (const auto* age : {"59 minutes", "61 minutes"}) {
+            CHECK(s.remote_buyer("111111111").added == 1);
+            s.sql(std::string("update access.buyers set repeated_at = now() - interval '") + age + "'");
+            const auto id = co_await s.request_devices(11);
+            co_await s.until("repaired", [&] { return s.outcome_of(id) == "done"; });
+        }
+        CHECK(s.remote_buyer("111111111").added == 2);
+        CHECK(s.query_value("select priority from access.buyers") == "backfill");
+    });
+}
+
 TEST_CASE("a stalled player repeats its buyer's call once a minute, until a repeat has added devices")
 {
     school s;

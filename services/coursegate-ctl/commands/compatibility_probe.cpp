@@ -147,22 +147,40 @@ void print_verdicts(const probe::result& found)
     fmt::print("\n{}\n", format_probe_summary(found.summary));
 }
 
-// An installation is optional, so its absence or outage does not fail the command.
-void record_verdicts(const base::secret& database_url, std::int64_t course_id, const probe::summary& summary)
+// Returns the status of the course's player; nullopt without an installation that has the course. An installation is
+// optional, so its absence or outage does not fail the command.
+std::optional<faults::player_status> record_verdicts(
+    const base::secret& database_url, std::int64_t course_id, const probe::summary& summary)
 {
     if (database_url.empty() || is_probe_cancelled)
-        return;
+        return std::nullopt;
     db::settings owner;
     owner.url = database_url;
     owner.application_name = "coursegate-ctl";
     try {
         db::session session{owner};
-        if (save_probe_result(session, course_id, summary))
+        const auto player = save_probe_result(session, course_id, summary);
+        if (player)
             fmt::print("doctor and the course page now show this result.\n");
+        return player;
     }
     catch (const std::exception& e) {
         fmt::print("The result was not saved for doctor and the course page: {}\n", e.what());
     }
+    return std::nullopt;
+}
+
+std::string_view describe_playback(std::optional<faults::player_status> player)
+{
+    switch (player.value_or(faults::player_status::unconfirmed)) {
+    case faults::player_status::unconfirmed:
+        return "Playback has not been heard. Connect the course, and preview a video on the site.";
+    case faults::player_status::reporting:
+        return "Playback has been heard on the site.";
+    case faults::player_status::silent:
+        return "Playback has not been heard, although the author has seen a video play.";
+    }
+    return {};
 }
 
 } // namespace
@@ -196,10 +214,12 @@ int run_probe(runtime::environment& env, const std::vector<std::string>& argv)
 
     fmt::print("\n");
     print_verdicts(found);
-    if (!(report << found.report << std::flush))
+    const auto player = record_verdicts(database_url, s.course_id, found.summary);
+    fmt::print("{}\n", describe_playback(player));
+    if (!(report << probe::with_player_status(found.report, player ? base::name_of(*player) : "")
+                 << std::flush))
         throw std::runtime_error(path + " cannot be written");
     fmt::print("The redacted report is in {}. It was not sent anywhere.\n", path);
-    record_verdicts(database_url, s.course_id, found.summary);
     return found.summary.is_good() && !is_probe_cancelled ? 0 : 3; // the same code as `doctor`
 }
 

@@ -1,6 +1,6 @@
 #include "storage/probe_results.hpp"
 
-#include "coursegate/db/transaction.hpp"
+#include "coursegate/db/rows.hpp"
 
 #include <fmt/format.h>
 
@@ -15,7 +15,8 @@ constexpr db::statement upsert_probe{"ctl.upsert_probe", R"(
     insert into catalog.probes (course_id, finished_at, verdicts)
     select course_id, now(), $2::jsonb from catalog.courses where course_id = $1
     on conflict (course_id) do update set finished_at = now(),
-        verdicts = catalog.merged_verdicts(probes.verdicts, excluded.verdicts), report = null)"};
+        verdicts = catalog.merged_verdicts(probes.verdicts, excluded.verdicts), report = null
+    returning coalesce((select status from catalog.player_statuses where course_id = $1), 'unconfirmed') as player_status)"};
 
 } // namespace
 
@@ -31,10 +32,12 @@ std::vector<probe_result> read_probe_results(db::session& owner)
     });
 }
 
-bool save_probe_result(db::session& owner, std::int64_t course_id, const probe::summary& summary)
+std::optional<faults::player_status> save_probe_result(
+    db::session& owner, std::int64_t course_id, const probe::summary& summary)
 {
     return owner.transact([&](db::transaction& tx) {
-        return tx.exec(upsert_probe, course_id, summary.to_json()).affected_rows() > 0;
+        return db::get_first<faults::player_status>(
+            tx.exec(upsert_probe, course_id, summary.to_json()), "player_status");
     });
 }
 

@@ -3,6 +3,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/faults/player_status.hpp"
 #include "coursegate/probe/assumptions.hpp"
 
 #include <cstdint>
@@ -21,8 +22,9 @@ struct probe_result
 
 // Both throw db::unavailable.
 std::vector<probe_result> read_probe_results(db::session& owner);
-// False: the course is not connected.
-bool save_probe_result(db::session& owner, std::int64_t course_id, const probe::summary& summary);
+// Returns the status of the course's player. Nullopt: the course is not connected.
+std::optional<faults::player_status> save_probe_result(
+    db::session& owner, std::int64_t course_id, const probe::summary& summary);
 
 // "20 passed, 1 failed (S10), 5 not tested"
 std::string format_probe_summary(const probe::summary& summary);

@@ -29,9 +29,12 @@ constexpr db::statement delete_old_requests{"accounts.purge_requests",
     "delete from accounts.requests where request_id in (select request_id from accounts.requests"
     " where requested_at < now() - interval '30 days' limit $1)"};
 
-constexpr db::statement select_recent_lookup{"accounts.select_recent_lookup", R"(
-    select request_id from accounts.requests where kind = 'devices' and user_id = $1 and course_id = $2
-      and lesson_id = $3 and requested_at > now() - interval '2 minutes' and reason is distinct from 'waits'
+// $4: the request is automatic
+constexpr db::statement select_recent_repair{"accounts.select_recent_repair", R"(
+    select request_id from accounts.requests
+    where kind = 'devices' and user_id = $1 and course_id = $2 and lesson_id = $3 and reason <> 'waits'
+      and case when $4 then requested_at > now() - interval '1 hour'
+        else requested_at > now() - interval '2 minutes' and reason <> 'automatic' end
     order by requested_at desc limit 1)"};
 
 constexpr db::statement select_last_lesson_request{"accounts.last_wait_for_lesson", R"(
@@ -64,6 +67,24 @@ std::string lesson_audit_target(const base::uuid& user_id, std::int64_t course_i
 {
     return audit_user_name(user_id) + "/" + course_audit_target(course_id) + "/lesson/" +
            std::to_string(lesson_id);
+}
+
+// boomstream-grant reads the `reason` through accounts.v_requests.
+base::uuid create_device_request(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    std::int64_t course_id, std::optional<std::int64_t> lesson_id, const std::string& reason)
+{
+    auto o = new_request(by, "devices", course_id);
+    o.user_id = user_id;
+    o.lesson_id = lesson_id;
+    write_request(tx, o, reason);
+    events::device_reset_requested e;
+    e.request_id = o.request_id;
+    e.user_id = user_id;
+    e.course_id = course_id;
+    e.lesson_id = lesson_id;
+    e.actor = o.actor;
+    outbox::add(tx, service_name, e, cause_of(by));
+    return o.request_id;
 }
 
 // grant_requested and grant_revoke_requested have the same fields.
@@ -145,47 +166,30 @@ base::uuid request_boomstream_audit(
     return o.request_id;
 }
 
-base::uuid request_more_devices(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    std::int64_t course_id, std::optional<std::int64_t> lesson_to_check)
+base::uuid request_more_devices(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, std::int64_t course_id)
 {
-    if (lesson_to_check)
-        if (const auto last = tx.exec(select_recent_lookup, user_id, course_id, *lesson_to_check);
-            !last.empty())
-            return db::get<base::uuid>(last[0], "request_id");
-    auto o = new_request(by, "devices", course_id);
-    o.user_id = user_id;
-    o.lesson_id = lesson_to_check;
-    write_request(tx, o);
-    if (!lesson_to_check)
-        write_audit(tx, by, "devices.increase_limit",
-            audit_user_name(user_id) + "/" + course_audit_target(course_id), nullptr,
-            nlohmann::json{{"request_id", base::to_string(o.request_id)}});
-    events::device_reset_requested e;
-    e.request_id = o.request_id;
-    e.user_id = user_id;
-    e.course_id = course_id;
-    e.lesson_id = lesson_to_check;
-    e.actor = o.actor;
-    outbox::add(tx, service_name, e, cause_of(by));
-    return o.request_id;
+    const auto request_id = create_device_request(tx, by, user_id, course_id, std::nullopt, "");
+    write_audit(tx, by, "devices.increase_limit",
+        audit_user_name(user_id) + "/" + course_audit_target(course_id), nullptr,
+        nlohmann::json{{"request_id", base::to_string(request_id)}});
+    return request_id;
+}
+
+base::uuid request_playback_repair(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    std::int64_t course_id, std::int64_t lesson_id, bool is_automatic)
+{
+    if (const auto recent = tx.exec(select_recent_repair, user_id, course_id, lesson_id, is_automatic);
+        !recent.empty())
+        return db::get<base::uuid>(recent[0], "request_id");
+    return create_device_request(tx, by, user_id, course_id, lesson_id, is_automatic ? "automatic" : "");
 }
 
 void prioritize_lesson(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id)
 {
-    if (!tx.exec(select_last_lesson_request, user_id, course_id, lesson_id).empty())
-        return;
-    auto o = new_request(by, "devices", course_id);
-    o.user_id = user_id;
-    o.lesson_id = lesson_id;
-    write_request(tx, o, "waits");
-    events::device_reset_requested e;
-    e.request_id = o.request_id;
-    e.user_id = user_id;
-    e.course_id = course_id;
-    e.lesson_id = lesson_id;
-    e.actor = o.actor;
-    outbox::add(tx, service_name, e, cause_of(by));
+    if (tx.exec(select_last_lesson_request, user_id, course_id, lesson_id).empty())
+        create_device_request(tx, by, user_id, course_id, lesson_id, "waits");
 }
 
 base::uuid request_buyer_import(db::transaction& tx, const actor& by, std::int64_t course_id,

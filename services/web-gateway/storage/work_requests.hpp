@@ -43,11 +43,15 @@ base::uuid request_student_sync(db::transaction& tx, const actor& by, std::int64
 base::uuid request_boomstream_audit(
     db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int max_repairs);
 
-// Asks for new devices wherever the student has used them up in the course. With a lesson (its player did not
-// start) it restores a lost buyer and asks how many are left: then a request from the last two minutes is reused, and
-// nothing is audited.
-base::uuid request_more_devices(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    std::int64_t course_id, std::optional<std::int64_t> lesson_to_check = {});
+// Asks for new devices wherever the student has used them up in the course.
+base::uuid request_more_devices(
+    db::transaction& tx, const actor& by, const base::uuid& user_id, std::int64_t course_id);
+
+// The lesson's player did not start: asks to restore a lost buyer, and to find out how many devices are left. The
+// student's own request reuses one of the last two minutes. An automatic one reuses any of the last hour, and waits
+// behind fresh grants. Nothing is audited.
+base::uuid request_playback_repair(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    std::int64_t course_id, std::int64_t lesson_id, bool is_automatic);
 
 // The student is at a lesson that may wait in line behind other grants: its call to Boomstream is to go
 // first. Travels as device_reset_requested with the lesson, at most once in 5 s. A lost request costs only time.

@@ -42,7 +42,7 @@ struct gateway_dependencies
 {
     gateway_dependencies(async::executor ex, db::pool& db, const base::keyring& keys, feed_reader& feed,
         base::secret token, std::optional<course_settings> environment = {}, const gateway_stubs& p = {})
-        : visitors(ex, db), web(ex),
+        : visitors(ex, db, keys), web(ex),
           shared{db, keys, feed, site, visitors, p.providers ? *p.providers : providers, passwords, parked,
               p.checks ? *p.checks : checks, api_limits, people,
               make_site_urls(p.settings, "https://play.boomstream.com"), std::move(token), {},

@@ -67,9 +67,11 @@ TEST_CASE("an unlocked lesson offers its parts in order, the lesson on Stepik an
     CHECK_FALSE(c.b.get("/lessons/501").contains("rel=\"prev\""));
 
     // Boomstream may be framed here, and on no other page.
-    CHECK(page.header("Content-Security-Policy") ==
-          "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; "
-          "frame-src 'self' https://play.boomstream.com");
+    CHECK(
+        page.header("Content-Security-Policy") ==
+        "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'none'; "
+        "frame-src 'self' https://play.boomstream.com https://play.boomstream.net https://play.boomstream.dev "
+        "https://play.boomstream.org");
     CHECK(page.header("Referrer-Policy") == "strict-origin");
     CHECK(c.dashboard().header("Content-Security-Policy").find("boomstream") == std::string::npos);
 
@@ -79,13 +81,17 @@ TEST_CASE("an unlocked lesson offers its parts in order, the lesson on Stepik an
           "https://play.boomstream.com/BBBBBBB2?id_recovery=731904652");
 }
 
-TEST_CASE("the main action is the next lesson, unless the lesson itself is locked")
+TEST_CASE("the main action is the next lesson, unless the lesson itself is locked or unwatched")
 {
     classroom c;
     c.sign_in();
     const std::string solve_next = "<a class=\"button\" href=\"https://stepik.org/lesson/504/step/4\">";
     CHECK_FALSE(c.b.get("/lessons/503").contains(solve_next));
     c.set_grant(503, "confirmed", "now()");
+    CHECK_FALSE(c.b.get("/lessons/503").contains("<a class=\"button\""));
+    c.g.sql(
+        "insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at) values ('" +
+        c.anna + "', 5, 503, 1, now())");
     const auto page = c.b.get("/lessons/503");
     CHECK(page.contains("Lesson 3 of 4"));
     REQUIRE(page.contains(solve_next));
@@ -286,7 +292,7 @@ TEST_CASE("a stalled player is diagnosed once, and the page shows the result")
 
     c.g.sql("insert into fixture.v_buyer_requests values ('" + event.at("/data/request_id") + "', '" +
             c.anna + "', 5, 'done', '', now())");
-    CHECK(c.b.post(frame, {}).contains("You have access to this video, but the player failed to start."));
+    CHECK(c.b.post(frame, {}).contains("We have renewed it with Boomstream"));
     const auto use_up = [&] {
         c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna +
                 "', 5, 'SAAAAAAAA', now(), false)");

@@ -146,11 +146,11 @@ TEST_CASE("the shell can be framed by Telegram, runs no third-party script, and 
     {
         const auto page = c.telegram.get(path);
         CHECK(page.status == 200);
-        CHECK(
-            page.header("Content-Security-Policy") ==
-            "default-src 'self'; object-src 'none'; base-uri 'none'; "
-            "frame-ancestors 'self' https://web.telegram.org; frame-src 'self' https://play.boomstream.com; "
-            "media-src 'self' blob:; connect-src 'self'");
+        CHECK(page.header("Content-Security-Policy") ==
+              "default-src 'self'; object-src 'none'; base-uri 'none'; "
+              "frame-ancestors 'self' https://web.telegram.org; frame-src 'self' https://play.boomstream.com "
+              "https://play.boomstream.net https://play.boomstream.dev https://play.boomstream.org; "
+              "media-src 'self' blob:; connect-src 'self'");
         CHECK(page.header("X-Frame-Options").empty());
         CHECK(page.contains("href=\"https://t.me/coursegate_bot\""));
         CHECK(page.contains("href=\"https://watch.example.org/dashboard\""));
@@ -416,7 +416,7 @@ TEST_CASE("a video is played in the Mini App by a link that works once, without 
     const auto ask = [&] {
         json_document response;
         response.text = c.post(token, "/app/lessons/501/watch", watching).text;
-        return response.at("/frame");
+        return response.at("/url");
     };
     const auto frame = ask();
     REQUIRE(frame.starts_with("/app/play/"));
@@ -428,7 +428,8 @@ TEST_CASE("a video is played in the Mini App by a link that works once, without 
     CHECK(c.telegram.get(frame, {{"Sec-Fetch-Dest", "document"}}).status == 403);
     const auto playback = c.telegram.get(frame, app_iframe_headers);
     CHECK(playback.status == 302);
-    CHECK(playback.header("Location") == "https://play.boomstream.com/AAAAAAAA?id_recovery=731904652");
+    CHECK(playback.header("Location") ==
+          "https://play.boomstream.com/AAAAAAAA?id_recovery=731904652&use_fullscreen_mode=0");
     CHECK(playback.header("Cache-Control") == "no-store");
     CHECK(has(playback.header("Content-Security-Policy"), "frame-ancestors 'self' https://web.telegram.org"));
     const auto again = c.telegram.get(frame, app_iframe_headers);

@@ -83,6 +83,7 @@ class Verdict:
                 return f"no player ({refusal})"
         if code := re.search(r'data-state="plays" data-code="(\w+)', player):
             self.playing[student, lesson] = self.school.videos[code[1]]
+            browser.get(f"{frame}/watched", {"played": 1, "position": 1, "length": 150})
             return "open"
         try:
             diagnosis = browser.get(self._stalled_frames.setdefault((student, lesson), frame), {})

@@ -185,6 +185,8 @@ class YearShop(RenewalShop):
                 opener = urllib.request.build_opener(urllib.request.HTTPCookieProcessor(browser.cookies))
                 with opener.open(urllib.parse.urljoin(browser.site, html.unescape(frame[1])), timeout=30) as player:
                     s.person.players[part] = urllib.parse.urlsplit(player.url)
+                if self._plays(s.person.players[part]):
+                    browser.get(f"{html.unescape(frame[1])}/watched", {"played": 1, "position": 1, "length": 150})
         return self._plays(s.person.players.get(part))
 
     def _plays(self, player):

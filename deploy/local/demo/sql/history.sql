@@ -29,7 +29,9 @@ create temporary table watched as
 insert into accounts.lesson_views (course_id, lesson_id, user_id, first_at, last_at)
 select course_id, lesson_id, user_id, confirmed_at, confirmed_at from watched on conflict do nothing;
 
+insert into catalog.player_statuses (course_id, status) select distinct course_id, 'reporting' from watched on conflict do nothing;
+
 insert into accounts.playback_positions (user_id, course_id, lesson_id, part, position, played_seconds, ended_at, first_at, last_at)
-select user_id, course_id, lesson_id, 1, case when has_ended then 0 else 272 end, case when has_ended then 700 else 272 end,
+select user_id, course_id, lesson_id, 1, case when has_ended then 0 else 62 end, case when has_ended then 150 else 62 end,
     case when has_ended then confirmed_at end, confirmed_at, confirmed_at
 from watched on conflict do nothing;

@@ -1,6 +1,6 @@
 // The shop's pages: a poster becomes its player, and an order goes on after sign-in. Without this script each poster is a
 // link, and the buyer presses "Buy" once more.
-const { player, playerScript } = document.body.dataset;
+const blankPlayer = document.querySelector('#blank-player'); // the Mini App has none, and plays posters itself
 const intentTtl = 3_600_000; // ms; as long as the link in a sign-in email
 const unlockTimeout = 180_000; // for a bought video to open
 
@@ -18,9 +18,9 @@ async function boughtFrame(poster) {
     const form = page.querySelector('form.player');
     if (form) {
       const body = new URLSearchParams(new FormData(form));
-      return (await fetchPage(form.getAttribute('action'), { method: 'POST', body })).querySelector('iframe.player');
+      return (await fetchPage(form.getAttribute('action'), { method: 'POST', body })).querySelector('.playback');
     }
-    const waiting = page.querySelector('iframe.player');
+    const waiting = page.querySelector('.playback');
     if (waiting) return waiting;
     if (Date.now() - startedAt > 20_000 && !page.querySelector('[data-updating=true]')) break; // the lesson is to be passed first
     await new Promise((resolve) => { setTimeout(resolve, 1_500); });
@@ -28,33 +28,31 @@ async function boughtFrame(poster) {
   return null;
 }
 
+// Null for a trailer that is hosted elsewhere.
 function trailerFrame(poster) {
-  return Object.assign(document.createElement('iframe'), {
-    className: 'player',
-    src: poster.href,
-    title: poster.textContent.trim(),
-    allow: 'autoplay; encrypted-media; fullscreen; picture-in-picture',
-    referrerPolicy: 'strict-origin',
-  });
+  const frame = blankPlayer.content.querySelector('.playback').cloneNode(true);
+  Object.assign(frame.querySelector('iframe'), { src: poster.href, title: poster.textContent.trim() });
+  frame.querySelector('[data-window]').href = poster.href;
+  return frame.dataset.origins.split(' ').includes(poster.origin) ? frame : null;
 }
 
 const frameOf = {
   lesson: boughtFrame,
   trailer: trailerFrame,
-  free: async (poster) => (await fetchPage(poster.href)).querySelector('iframe.player'),
+  free: async (poster) => (await fetchPage(poster.href)).querySelector('.playback'),
 };
 const tried = new WeakSet(); // a tap on one of these follows the link, whose page says why nothing plays
 
 async function play(poster) {
   tried.add(poster);
-  const [frame] = await Promise.all([frameOf[poster.dataset.plays](poster), import(playerScript)]);
+  const [frame] = await Promise.all([frameOf[poster.dataset.plays](poster), import(blankPlayer.dataset.script)]);
   if (frame) poster.replaceWith(frame);
   return frame;
 }
 
 function autoplayPurchase() {
   const poster = document.querySelector('[data-starts]');
-  if (poster && !tried.has(poster)) play(poster);
+  if (blankPlayer && poster && !tried.has(poster)) play(poster);
 }
 new MutationObserver(autoplayPurchase).observe(document.body, { childList: true, subtree: true });
 autoplayPurchase();
@@ -132,10 +130,8 @@ document.addEventListener('click', async (event) => {
   if (!target) return;
   const { paymentMethod, plays } = target.dataset;
   if (paymentMethod) saveIntent(paymentMethod);
-  else if (!tried.has(target) && !event.ctrlKey && !event.metaKey && (plays !== 'trailer' || target.origin === player)) {
+  else if (blankPlayer && !tried.has(target) && !event.ctrlKey && !event.metaKey && (plays !== 'trailer' || trailerFrame(target))) {
     event.preventDefault();
-    const frame = await play(target);
-    if (frame) frame.focus();
-    else window.location.assign(target.href);
+    if (!await play(target)) window.location.assign(target.href);
   }
 });

@@ -4,6 +4,7 @@
 #include "domain/course.hpp"
 
 #include "coursegate/courses/access_trail.hpp"
+#include "coursegate/texts/localizer.hpp"
 
 #include <chrono>
 
@@ -14,5 +15,11 @@ inline constexpr std::chrono::seconds play_link_ttl{60};
 // Returns the part if the student may watch the lesson and has a working code for this video, even while another
 // part still waits for its code. Else nullptr.
 const media_part* watchable_part(const access_trail& t, int part);
+
+// Whether the student may watch a part that they have not yet seen to its end.
+bool has_unwatched_part(const access_trail& t);
+
+// The part's own title, or else "Part 2", or the lesson's name if it is the only part.
+std::string title_of_part(const texts::localizer& tr, const access_trail& t, const media_part& part);
 
 } // namespace coursegate::web_gateway

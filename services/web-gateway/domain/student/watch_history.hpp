@@ -3,13 +3,13 @@
 
 namespace coursegate::web_gateway {
 
-// A player reports every 15 seconds while it plays, and when it stops. Each report is cumulative since the
+// A player reports when its position has begun to advance, every 15 seconds while it plays, and when it stops. Each report is cumulative since the
 // player started, so the next report makes up for a lost one, and a duplicate or late report changes nothing.
 inline constexpr int heartbeat_seconds = 15;
 
 struct player_heartbeat
 {
-    int played = 0;   // seconds, since the player began
+    int played = 0;   // seconds in which the position advanced, since the player began
     int position = 0; // where in the video, in seconds
     int length = 0;   // of the video; 0: the player does not know
 };

@@ -3,7 +3,9 @@
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/catalog/courses.hpp"
+#include "storage/catalog/player_statuses.hpp"
 
+#include "coursegate/probe/probe.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -34,14 +36,29 @@ nlohmann::json group_results_by_verdict(const page_translator& tr, const probe::
     return out;
 }
 
+std::string_view describe_playback(player_status status)
+{
+    switch (status) {
+    case player_status::unconfirmed:
+        return say("Playback is not confirmed yet.");
+    case player_status::reporting:
+        return say("Playback is confirmed.");
+    case player_status::silent:
+        return say("The player sends no reports, so playback is not monitored.");
+    }
+    return {};
+}
+
 // `wrong`: why the form was rejected; may be empty.
 async::task<http::response> render_probe(gateway& g, const visitor& who, std::int64_t id, std::string wrong)
 {
     probe_status status;
     course_summary summary;
+    player_status player{};
     auto body = [&](db::transaction& tx) {
         summary = load_course_summary(tx, id);
         status = probe_status_of(tx, id);
+        player = load_player_status(tx, id);
         return require_course(tx, id, "course");
     };
     const auto c = co_await g.db.snapshot(body);
@@ -52,6 +69,9 @@ async::task<http::response> render_probe(gateway& g, const visitor& who, std::in
     data["may_start"] = !status.is_running && rights_of(who, right::owner).can_edit(id);
     if (status.finished_at && !status.is_running) {
         data["is_bad"] = !status.summary.is_good();
+        data["playback"] = tr.text(describe_playback(player));
+        data["is_confirmed"] = player != player_status::unconfirmed;
+        data["may_preview"] = rights_of(who, right::course).can_edit(id);
         data["has_report"] = status.has_report;
         data["groups"] = group_results_by_verdict(tr, status.summary);
     }
@@ -86,7 +106,11 @@ async::task<http::response> probe_page(gateway& g, http::request& request, const
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
     if (request.query.get("format") == "json") {
-        auto body = [&](db::transaction& tx) { return probe_report_of(tx, id); };
+        auto body = [&](db::transaction& tx) {
+            const auto stored = probe_report_of(tx, id);
+            return stored ? probe::with_player_status(*stored, base::name_of(load_player_status(tx, id)))
+                          : stored;
+        };
         if (auto report = co_await g.db.snapshot(body)) {
             auto out = http::response::text(200, std::move(*report), "application/json");
             out.headers.set("Content-Disposition", "attachment; filename=\"coursegate-probe.json\"");

@@ -5,11 +5,14 @@
 #include "handlers/catalog/media_view.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
+#include "storage/audit_log.hpp"
+#include "storage/catalog/player_statuses.hpp"
 #include "storage/catalog/video_previews.hpp"
+#include "storage/student/playback_attempts.hpp"
 
-#include "coursegate/base/encoding.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -35,6 +38,17 @@ std::string preview_blocker(
     return {};
 }
 
+std::string lesson_admin_path(std::int64_t course_id, std::int64_t lesson_id)
+{
+    return path_of_course(course_id) + "/lessons/" + std::to_string(lesson_id);
+}
+
+http::response redirect_to_preview(std::int64_t course_id, std::optional<std::int64_t> lesson_id)
+{
+    return http::response::redirect(
+        lesson_id ? lesson_admin_path(course_id, *lesson_id) + "/preview" : path_of_course(course_id));
+}
+
 } // namespace
 
 async::task<http::response> video_preview_page(gateway& g, http::request& request, const visitor& who)
@@ -43,7 +57,9 @@ async::task<http::response> video_preview_page(gateway& g, http::request& reques
     require_can_view(who, id);
     const bool may_watch = rights_of(who).can_edit(id); // support opens the page, but gets no code
     std::map<std::string, video_preview> previews;
+    player_status status{};
     auto body = [&](db::transaction& tx) {
+        status = load_player_status(tx, id);
         if (may_watch)
             previews = load_video_previews(tx, g.keys, id);
         return read_media_view(tx, g, id);
@@ -52,6 +68,7 @@ async::task<http::response> video_preview_page(gateway& g, http::request& reques
     const auto& l = require_course_lesson(v, path_id(request, "lesson_id"));
     const page_translator tr(g.pages, who);
     auto data = lesson_header_json(g, v.course, v.summary, l, who);
+    data["is_player_silent"] = status == player_status::silent;
     bool is_waiting = false;
     for (const auto& video : v.media.existing) {
         if (video.lesson_id != l.id)
@@ -65,9 +82,12 @@ async::task<http::response> video_preview_page(gateway& g, http::request& reques
             data["may_start"] = may_watch;
         else if (preview->code.empty())
             part["is_waiting"] = is_waiting = true;
-        else
-            part["frame"] = g.urls.player + "/" + base::percent_encode(video.boom_media) +
-                            "?id_recovery=" + base::percent_encode(preview->code.expose());
+        else {
+            part["frame"] = g.urls.player_frame_json(
+                g.urls.player_url(video.boom_media, preview->code.expose()), part["caption"]);
+            part["frame"]["autoplay"] = !data.contains("parts");
+            part["frame"]["confirm_path"] = lesson_admin_path(id, l.id) + "/playback";
+        }
         data["parts"].push_back(std::move(part));
     }
     auto out = render_admin_page(g, who, courses_path, "course_lesson_preview", std::move(data));
@@ -90,6 +110,52 @@ async::task<http::response> video_preview_form(gateway& g, http::request& reques
     };
     co_await g.db.transact(body);
     co_return http::response::redirect(request.path);
+}
+
+async::task<http::response> course_preview_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    require_can_view(who, id);
+    co_return redirect_to_preview(
+        id, co_await g.db.snapshot([&](db::transaction& tx) { return find_lesson_to_preview(tx, id); }));
+}
+
+async::task<http::response> course_preview_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    require_can_edit(who, id);
+    submitted_form(request).reject_unread_fields();
+    const auto by = who.as_actor(request);
+    const auto lesson_id = co_await g.db.transact([&](db::transaction& tx) {
+        const auto found = find_lesson_to_preview(tx, id);
+        if (require_course(tx, id, "course").has_boomstream_key && found)
+            request_video_previews(tx, by, id, *found);
+        return found;
+    });
+    co_return redirect_to_preview(id, lesson_id);
+}
+
+async::task<http::response> confirm_playback_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    require_can_edit(who, id);
+    const auto lesson_id = path_id(request, "lesson_id");
+    auto f = submitted_form(request);
+    const auto witness = f.text("witness");
+    if (witness != "player" && witness != "author")
+        throw invalid("witness", "The witness must be player or author.");
+    f.reject_unread_fields();
+    const auto by = who.as_actor(request);
+    co_await g.db.transact([&](db::transaction& tx) {
+        require_course(tx, id, "course");
+        if (witness == "player")
+            record_reporting_player(tx, g.keys, id);
+        else if (load_player_status(tx, id) != player_status::silent) {
+            record_silent_player(tx, g.keys, id);
+            write_audit(tx, by, "course.silent_player", "course/" + std::to_string(id), nullptr, nullptr);
+        }
+    });
+    co_return redirect_to_preview(id, lesson_id);
 }
 
 } // namespace coursegate::web_gateway

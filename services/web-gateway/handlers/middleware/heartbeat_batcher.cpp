@@ -4,13 +4,13 @@
 
 namespace coursegate::web_gateway {
 
-heartbeat_batcher::heartbeat_batcher(async::executor ex, db::pool& db)
+heartbeat_batcher::heartbeat_batcher(async::executor ex, db::pool& db, const base::keyring& keys)
     : batcher_(std::move(ex), 200,
-          [&db](std::vector<std::shared_ptr<heartbeat_report>> beats) -> async::task<void> {
+          [&db, &keys](std::vector<std::shared_ptr<heartbeat_report>> beats) -> async::task<void> {
               std::vector<heartbeat_report*> each;
               for (const auto& one : beats)
                   each.push_back(one.get());
-              auto body = [&each](db::transaction& tx) { record_heartbeats(tx, each); };
+              auto body = [&](db::transaction& tx) { record_heartbeats(tx, keys, each); };
               co_await db.transact(body);
           })
 {}

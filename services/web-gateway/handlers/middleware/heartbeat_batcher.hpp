@@ -15,7 +15,7 @@ namespace coursegate::web_gateway {
 class heartbeat_batcher
 {
 public:
-    heartbeat_batcher(async::executor ex, db::pool& db);
+    heartbeat_batcher(async::executor ex, db::pool& db, const base::keyring& keys);
 
     // Stores the report and fills in the results of record_heartbeats. After a crash before COMMIT, the next report
     // repeats the progress. If a crash follows COMMIT, that repetition adds nothing.

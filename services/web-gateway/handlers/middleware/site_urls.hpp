@@ -24,6 +24,13 @@ struct site_urls
     // The page where people link their Stepik account themselves; empty: only an admin can do it for them.
     std::string link_stepik_url() const;
 
+    // The origins that a player may have, separated by spaces: the configured one, and those of Boomstream.
+    std::string player_origins() const;
+    // Where `access_code` plays the video. The URL is as secret as the code.
+    std::string player_url(const std::string& boom_media, const std::string& access_code) const;
+    // The data of templates/player_frame.part.html, which every page uses for its player.
+    nlohmann::json player_frame_json(const std::string& src, const std::string& title) const;
+
     // These extend the page's Content-Security-Policy.
     void allow_player(http::response& page) const;
     void allow_live_streams(http::response& page) const;

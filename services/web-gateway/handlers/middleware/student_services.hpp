@@ -19,10 +19,10 @@ struct student_services
     static constexpr std::size_t query_batch_size = 8;
     static constexpr std::size_t max_concurrent_queries = 2;
 
-    student_services(async::executor ex, db::pool& db)
+    student_services(async::executor ex, db::pool& db, const base::keyring& keys)
         : course_reads(ex, db, query_batch_size, max_concurrent_queries, false),
-          home_reads(ex, db, query_batch_size, max_concurrent_queries), live(ex, db), heartbeats(ex, db),
-          sessions(ex, db)
+          home_reads(ex, db, query_batch_size, max_concurrent_queries), live(ex, db),
+          heartbeats(ex, db, keys), sessions(ex, db)
     {}
 
     courses::snapshot_loader course_reads; // batches students' reads of their courses

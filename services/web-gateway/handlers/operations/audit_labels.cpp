@@ -82,6 +82,7 @@ constexpr auto audit_action_labels = std::to_array<std::pair<std::string_view, s
     {"course.sweep", say("Stepik sync interval changed")},
     {"course.dismiss_checklist", say("Setup checklist dismissed")},
     {"course.preview", say("Video previewed")},
+    {"course.silent_player", say("Playback confirmed without a report from the player")},
     {"course.probe", say("Connection test started")},
     {"course.download", say("Student list exported")},
     {"course.subscription", say("Videos moved to another subscription")},

@@ -327,6 +327,11 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
     data["alerts"] = site::alerts_json(std::move(alerts));
     data["nothing_needed"] = !needs_attention && !is_paused;
     data["is_checked"] = std::ranges::all_of(found.readiness, &faults::course_readiness::is_checked);
+    const auto unconfirmed = std::ranges::find_if(found.readiness, &faults::course_readiness::needs_preview);
+    if (unconfirmed != found.readiness.end())
+        data["unconfirmed"] = {{"course_id", unconfirmed->course_id},
+            {"course_title", unconfirmed->course_title},
+            {"may_preview", rights_of(who, right::course).can_edit(unconfirmed->course_id)}};
     data["all_works"] = !needs_attention && !is_paused && data["failures"].empty();
     co_return render_admin_page(g, who, health_path, "health", std::move(data));
 }

@@ -104,7 +104,7 @@ http::response upstream_error_page(const gateway& g, int status, const reader& s
     return g.pages.error_page(status, seen_by);
 }
 
-// A fragment with data-embeds-player may frame the video player. Its script finds the player in the data of <body>.
+// A fragment with data-embeds-player may frame the video player. Its script copies the frame from <template id="blank-player">.
 bool embeds_player(const site::page_part& part)
 {
     return part.body.find(" data-embeds-player") != std::string::npos;
@@ -144,7 +144,7 @@ async::task<http::response> proxy_page(
     around["copies"] = response.part->body.find(" data-copy=\"") != std::string::npos;  // by copy.js
     around["shares"] = response.part->body.find(" data-share=\"") != std::string::npos; // by controls.js
     if (embeds_player(*response.part))
-        around["player_origin"] = origin_of(g.urls.player);
+        around["blank_player"] = g.urls.player_frame_json("", "");
     auto out = g.pages.wrap_in_layout(
         *response.part, around, reader_for_request(request, who), response.rest.status);
     if (embeds_player(*response.part))

@@ -4,7 +4,6 @@
 #include "storage/catalog/free_lessons.hpp"
 #include "storage/student/posters.hpp"
 
-#include "coursegate/base/encoding.hpp"
 #include "coursegate/courses/access_trail.hpp"
 #include "coursegate/site/markdown.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -64,9 +63,10 @@ async::task<http::response> free_lesson_page(gateway& g, http::request& request)
         const auto unnamed = videos.size() > 1
                                  ? tr.text(say("Part {number}"), {{"number", std::to_string(v.part)}})
                                  : v.lesson_title;
-        data["parts"].push_back({{"part_title", v.title.empty() ? unnamed : v.title},
-            {"frame", g.urls.player + "/" + base::percent_encode(v.boom_media) +
-                          "?id_recovery=" + base::percent_encode(v.hash)}});
+        const auto title = v.title.empty() ? unnamed : v.title;
+        auto frame = g.urls.player_frame_json(g.urls.player_url(v.boom_media, v.hash), title);
+        frame["autoplay"] = &v == &videos.front();
+        data["parts"].push_back({{"part_title", title}, {"frame", frame}});
     }
     auto out = g.pages.render("free_lesson", data, seen_by);
     g.urls.allow_player(out);

@@ -116,7 +116,7 @@ async::task<http::response> storefront_page(
 {
     const std::optional<visitor> nobody;
     auto data = co_await front_page_data(g, request, nobody, true);
-    data.update({{"shelf", shelf}, {"player_origin", origin_of(g.urls.player)}});
+    data.update({{"shelf", shelf}, {"blank_player", g.urls.player_frame_json("", "")}});
     auto out = g.pages.render("storefront", data, reader_of(request));
     g.urls.allow_player(out);
     co_return out;

@@ -107,6 +107,7 @@ public:
         out["parts"] = parts_json(p, waiting, codes);
         out["has_codes"] =
             std::ranges::any_of(out["parts"], [](const auto& part) { return part.contains("typed_code"); });
+        out["is_unwatched"] = has_unwatched_part(p.t);
         out["is_passed"] = p.t.progress && p.t.progress->passed;
         if (p.seen == display_state::open) {
             out["about_video"] = video_caption(p.t);
@@ -194,10 +195,7 @@ private:
             nlohmann::json one;
             one["part"] = m.part;
             one["several"] = p.t.media.size() > 1;
-            one["part_title"] = !m.title.empty() ? m.title
-                                : p.t.media.size() > 1
-                                    ? text(say("Part {number}"), {{"number", std::to_string(m.part)}})
-                                    : p.t.lesson.name();
+            one["part_title"] = title_of_part(make_localizer(), p.t, m);
             one["poster"] = m.poster;
             if (const auto position = resume_position(p.t, m.part); position > 0) {
                 one["position"] = courses::format_video_time(position);
@@ -205,9 +203,8 @@ private:
                 if (m.seconds > 0)
                     one["seconds"] = *m.seconds;
             }
-            one["frame"] = waiting && waiting->part == m.part
-                               ? "/play/" + derive_play_secret(g_, waiting->link_id)
-                               : std::string();
+            if (waiting && waiting->part == m.part)
+                one["frame"] = earned_frame_json(g_, player_host::site, *waiting, one["part_title"]);
             if (const auto code = codes.find(m.part); code != codes.end() && code->second.expose() != last) {
                 last = code->second.expose();
                 one["typed_code"] = input::format_access_code(last);

@@ -15,7 +15,6 @@
 #include "handlers/student/dashboard.hpp"
 #include "handlers/student/dashboard_html.hpp"
 #include "handlers/student/lesson.hpp"
-#include "handlers/student/player.hpp"
 #include "handlers/student/posters_and_covers.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/profile.hpp"
@@ -419,14 +418,6 @@ async::task<http::response> app_refresh_progress_form(gateway& g, http::request&
 {
     co_await refresh_progress_form(g, request, who);
     co_return no_content_response();
-}
-
-async::task<http::response> app_watch_form(gateway& g, http::request& request, const visitor& who)
-{
-    const auto link = co_await make_play_link(g, request, who);
-    nlohmann::json payload;
-    payload["frame"] = link.empty() ? std::string() : "/app/play/" + link;
-    co_return http::response::json(200, payload);
 }
 
 // Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and repeating the

@@ -18,7 +18,6 @@ async::task<http::response> app_courses_fragment(gateway& g, http::request& requ
 async::task<http::response> app_lesson_fragment(gateway& g, http::request& request, const visitor& who);
 // The actions. Check and language answer 204, and the app then reloads its fragment.
 async::task<http::response> app_refresh_progress_form(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> app_watch_form(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> app_language_form(gateway& g, http::request& request, const visitor& who);
 async::task<http::response> app_sign_out_form(gateway& g, http::request& request, const visitor& who);
 

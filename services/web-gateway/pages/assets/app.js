@@ -19,6 +19,7 @@ let olderAccount = telegram.savedState.olderAccount ?? ''; // where a new user l
 let stepikUrl = telegram.savedState.stepikUrl ?? ''; // signs in with Stepik in the browser, and leads back to Telegram
 let isLinking = false; // the user has gone to one of these two
 let pendingStep = null; // see runPendingStep()
+let fullscreenElement = null;
 
 // ---- Server requests ----
 
@@ -67,13 +68,34 @@ async function signIn() {
 
 // ---- Scripts of other daemons' pages (libs/site/README.md) ----
 
-window.miniApp = { request, show: navigate };
+window.miniApp = { request, show: navigate, setFullscreen };
 
 // A module runs once. The event tells the modules that already run that the view has changed.
 function runScripts() {
   document.dispatchEvent(new Event('part-shown'));
   for (const { href } of main.querySelectorAll('link[rel=modulepreload]')) import(href).catch(() => {}); // pages work without
 }
+
+// ---- Full screen ----
+
+// Telegram's apps have no HTML full screen. So `element` covers the app, and Telegram is asked to give the app the whole
+// screen. Null ends that.
+function setFullscreen(element) {
+  if (element === fullscreenElement) return;
+  fullscreenElement?.removeAttribute('data-fullscreen');
+  fullscreenElement = element;
+  element?.setAttribute('data-fullscreen', '');
+  telegram.setFullscreen(element !== null);
+  if (currentPath !== null) syncButtons();
+}
+
+// For Telegram's own buttons: the player has not asked for it, and has to be told.
+function leaveFullscreen() {
+  fullscreenElement?.dispatchEvent(new Event('fullscreen-left'));
+  setFullscreen(null);
+}
+
+telegram.on('fullscreen_changed', ({ is_fullscreen: isOn }) => isOn || leaveFullscreen());
 
 // ---- The tab bar ----
 
@@ -94,6 +116,7 @@ function showMessage(content) {
   currentPath = null;
   navigationId += 1;
   existingAccountHint.hidden = true;
+  setFullscreen(null);
   if (typeof content === 'string') main.innerHTML = extractFragment(content);
   else main.replaceChildren(content);
   telegram.mainButton(null);
@@ -133,7 +156,13 @@ const appUrlOf = (path) => `/app${isHome(path) ? path.slice(home.length) : path}
 // A free lesson is the same for everybody, so the app shows the middle of the site's own page.
 const isFree = (path) => /^\/free\/\d+\/\d+$/.test(path.split(/[?#]/)[0]);
 const fragmentUrlOf = (path) => (isFree(path) ? path : `/app/parts${path}`);
-const extractFragment = (html) => (/^<!doctype/i.test(html) ? new DOMParser().parseFromString(html, 'text/html').querySelector('main').innerHTML : html);
+
+function extractFragment(html) {
+  if (!/^<!doctype/i.test(html)) return html;
+  const content = new DOMParser().parseFromString(html, 'text/html').querySelector('main');
+  for (const frame of content.querySelectorAll('iframe.player')) frame.src += '&use_fullscreen_mode=0'; // as /app/play adds
+  return content.innerHTML;
+}
 
 async function navigate(path, remember = true) {
   const mine = (navigationId += 1);
@@ -170,12 +199,17 @@ function goBack() {
 // On a phone, the sticky price bar hides while the buy button is visible, as on the site.
 const buyButtonObserver = new IntersectionObserver((seen) => main.querySelector('.buy-bar')?.classList.toggle('away', seen.at(-1).isIntersecting));
 
+function syncButtons() {
+  telegram.backButton(fullscreenElement ? leaveFullscreen : currentPath === home ? null : goBack);
+  updateMainButton();
+}
+
 // After each change of what is shown: the title, the tabs and Telegram's buttons.
 function syncView() {
   document.title = `${main.querySelector('h1')?.textContent ?? ''} · ${document.body.dataset.school}`;
-  telegram.backButton(currentPath === home ? null : goBack);
+  if (!fullscreenElement?.isConnected) setFullscreen(null);
   syncTabs();
-  updateMainButton();
+  syncButtons();
   buyButtonObserver.disconnect();
   if (main.querySelector('.buy-bar')) buyButtonObserver.observe(main.querySelector('.offer .card .main'));
   existingAccountHint.hidden = !olderAccount;
@@ -238,9 +272,9 @@ telegram.on('invoice_closed', ({ status }) => {
 
 // ---- Telegram's main button ----
 
-// Telegram's main button does what the first button of the view does.
+// Telegram's main button does what the first button of the view does. It takes no room from a video.
 function updateMainButton(isBusy = false) {
-  const first = main.querySelector('.now .button:not(.plain), form.poster button, .check button');
+  const first = !fullscreenElement && !main.querySelector('.playback') && main.querySelector('.now .button:not(.plain), form.poster button, .check button');
   telegram.mainButton(first ? { text: first.textContent.trim(), does: () => first.click() } : null, isBusy);
 }
 
@@ -281,7 +315,7 @@ document.addEventListener('click', (event) => {
 main.addEventListener('submit', async (event) => {
   event.preventDefault();
   const form = event.target;
-  const button = form.querySelector('button');
+  const button = event.submitter ?? form.querySelector('button');
   if (button.disabled) return;
   button.disabled = true;
   updateMainButton(true);
@@ -297,11 +331,11 @@ main.addEventListener('submit', async (event) => {
 });
 
 async function submitForm(form, pressed) {
-  if (form.dataset.view) { // a video on another page
-    if (await navigate(form.dataset.view)) main.querySelector('form.player')?.requestSubmit();
+  const path = new URL(form.action).pathname;
+  if (path.endsWith('/watch')) {
+    await watch(form, pressed);
     return;
   }
-  const path = new URL(form.action).pathname;
   if (form.method === 'get') {
     await navigate(`${path}?${new URLSearchParams(new FormData(form))}`);
     return;
@@ -334,22 +368,22 @@ async function submitForm(form, pressed) {
     showMessage(await response.text());
     return;
   }
-  const frame = form.matches('.player') ? (await response.json()).frame : '';
-  if (frame) play(form, frame);
-  else await live.refresh(); // the result appears in the current view
+  await live.refresh(); // the result appears in the current view
 }
 
-// The player's link is made when it is asked for and works once: the frame comes with it.
-function play(form, address) {
-  const frame = document.createElement('iframe');
-  frame.className = 'player';
-  frame.title = form.dataset.title;
-  frame.allow = 'autoplay; encrypted-media; fullscreen; picture-in-picture';
-  frame.allowFullscreen = true;
-  frame.referrerPolicy = 'strict-origin';
-  frame.src = address;
-  form.replaceWith(frame);
-  frame.focus();
+// The player's link is made when it is asked for and works once: the frame comes with it. A video on another page loads
+// that page meanwhile.
+async function watch(form, pressed) {
+  const opensWindow = pressed?.name === 'window';
+  const fields = new FormData(form);
+  if (opensWindow) fields.append('window', '1');
+  const [response, isShown] = await Promise.all([
+    fetchOrThrow(`/app${new URL(form.action).pathname}`, fields), !form.dataset.view || navigate(form.dataset.view)]);
+  const { url, html } = await response.json();
+  const place = form.dataset.view ? main.querySelector(`#part-${fields.get('part')} form.player`) : form.closest('.playback, form.player');
+  if (!url) await live.refresh(); // that says why
+  else if (opensWindow) telegram.openExternalLink(new URL(url, window.location.origin));
+  else if (isShown && place?.isConnected) place.outerHTML = html;
 }
 
 // ---- Startup ----

@@ -78,30 +78,47 @@ function morph(old, now) {
   morphChildren(old, now);
 }
 
+// A frame restarts when it is moved. So the elements around a player stay where they are, as long as `now` offers its
+// video, and only what is between them is updated.
+const isPlayer = (node) => node.matches?.('.playback');
+const offersVideo = (node) => node.matches?.('.playback, .player:not(.closed)');
+const isCounterpart = (kept, child) => (isPlayer(kept) ? offersVideo(child)
+  : isSameNode(kept, child) && [...child.querySelectorAll('.player')].some(offersVideo));
+
 function morphChildren(old, now) {
-  let at = old.firstChild;
+  let from = old.firstChild;
+  const children = [...now.childNodes];
+  for (const kept of [...old.children].filter((one) => isPlayer(one) || one.querySelector('.playback'))) {
+    const index = children.findIndex((child) => isCounterpart(kept, child));
+    if (index < 0) continue;
+    morphRange(old, from, kept, children.splice(0, index));
+    const counterpart = children.shift();
+    if (!isPlayer(kept)) morph(kept, counterpart);
+    from = kept.nextSibling;
+  }
+  morphRange(old, from, null, children);
+}
+
+// Updates the children of `old` from `first` up to `end` to match `children`.
+function morphRange(old, first, end, children) {
+  let at = first;
   const drop = () => {
     const gone = at;
     at = at.nextSibling;
     if (!isLock(gone)) gone.remove();
   };
-  for (const child of [...now.childNodes]) {
-    if (at?.nodeName === 'IFRAME' && child.matches?.('.player')) { // it plays; the button is for those who don't watch yet
-      at = at.nextSibling;
-      if (at?.nodeName === 'P') at = at.nextSibling; // why it does not start: player.js
-      continue;
-    }
+  for (const child of children) {
     if (keyOf(child)) {
       let twin = at;
-      while (twin && !isSameNode(twin, child)) twin = twin.nextSibling;
-      while (twin && at !== twin) drop();
+      while (twin !== end && !isSameNode(twin, child)) twin = twin.nextSibling;
+      while (twin !== end && at !== twin) drop();
     } else while (at?.nodeType === Node.TEXT_NODE && child.nodeType !== Node.TEXT_NODE) drop(); // a blank between tags
-    if (at && isSameNode(at, child)) {
+    if (at !== end && isSameNode(at, child)) {
       morph(at, child);
       at = at.nextSibling;
     } else old.insertBefore(child, at);
   }
-  while (at) drop();
+  while (at !== end) drop();
 }
 
 const lessons = () => [...page.part.querySelectorAll('[data-lesson]')];
@@ -322,7 +339,7 @@ const part = document.querySelector('[data-from]');
 if (part) {
   let isLeaving = false; // by a form, which may sign out
   document.addEventListener('submit', (event) => {
-    isLeaving = !event.defaultPrevented;
+    isLeaving = !event.defaultPrevented && event.submitter?.formTarget !== '_blank';
     if (isLeaving) suspend();
   });
   window.addEventListener('pageshow', () => { isLeaving = false; });

@@ -200,6 +200,11 @@ export function mainButton(button, isBusy = false) {
     : { is_visible: false });
 }
 
+// Older clients keep their header, and so does one that responds with fullscreen_failed.
+export function setFullscreen(isOn) {
+  if (isAtLeast('8.0')) post(isOn ? 'web_app_request_fullscreen' : 'web_app_exit_fullscreen');
+}
+
 // Where the link is not for this page: Telegram shows an invoice, or opens a browser or a chat.
 export function openExternalLink(url) {
   const invoice = /^\/\$([\w-]+)$/.exec(url.pathname);

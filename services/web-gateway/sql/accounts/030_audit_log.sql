@@ -3,7 +3,8 @@
 -- boomstream-grant executes the requests recorded here, and reverts those marked as undone.
 create or replace view v_requests as
     select request_id, kind, course_id, lesson_id, user_id, stepik_user_id, requested_at, undone_at,
-           kind = 'devices' and reason is not distinct from 'waits' as is_waiting -- the student waits at the lesson's page
+           kind = 'devices' and reason is not distinct from 'waits' as is_waiting, -- the student waits at the lesson's page
+           kind = 'devices' and reason is not distinct from 'automatic' as is_automatic -- the page has asked, not the student
     from requests;
 
 -- web-gateway may only add and read rows of the audit log. Erasing a deleted account is the only change, so it runs

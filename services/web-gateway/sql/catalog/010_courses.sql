@@ -109,12 +109,32 @@ create or replace view v_course_readiness as
     select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, v.earned,
            greatest(v.ready - (select coalesce(sum(buyers), 0) from access.v_audit_findings f
                where f.course_id = c.course_id and f.kind = 'buyers_missing'), 0) as ready, v.unchecked_videos,
-           (select last_good_sweep_at from learning.v_course_health h where h.course_id = c.course_id) as students_read_at
+           (select last_good_sweep_at from learning.v_course_health h where h.course_id = c.course_id) as students_read_at,
+           exists (select from lesson_media m where m.course_id = c.course_id) as has_videos,
+           coalesce((select status from player_statuses p where p.course_id = c.course_id), 'unconfirmed') as player_status
     from courses c cross join lateral (
         select coalesce(sum(earned_count), 0) as earned, coalesce(sum(ready_count), 0) as ready,
                count(*) filter (where status = 'not_checked' or is_count_stale) as unchecked_videos
         from access.v_video_statuses s where s.course_id = c.course_id) v
     where state = 'connected' and coalesce(access_until > now(), true);
+
+-- The failed attempts that amount to a problem: those of the last five students on one video, or in one course. An attempt
+-- has failed after a minute. A video that Boomstream has reported as broken has a problem of its own.
+create or replace view failing_playback as
+    with failed as (
+        select course_id, boom_media, lesson_id, user_id, started_at,
+               course_started_at < now() - interval '1 minute' as is_since_last_playback,
+               count(*) over (partition by course_id, boom_media) as students_of_video
+        from accounts.playback_attempts a
+        join lesson_media using (course_id, boom_media)
+        where started_at < now() - interval '1 minute'
+          and not exists (select from access.v_video_statuses s
+              where (s.course_id, s.boom_media) = (a.course_id, a.boom_media) and s.status not in ('ready', 'not_checked')))
+    select course_id, boom_media, lesson_id, user_id, started_at
+    from failed
+    where students_of_video >= 5
+       or is_since_last_playback and course_id in (
+           select course_id from failed where is_since_last_playback group by course_id having count(distinct user_id) >= 5);
 
 -- All problems of web-gateway (libs/faults). Boomstream has a minute to report the type of a subscription.
 create or replace view v_problems as
@@ -127,6 +147,12 @@ create or replace view v_problems as
         from learning.v_structure s where (s.course_id, s.lesson_id) = (p.course_id, p.lesson_id)), '; '), 300), null
     from lesson_problems p where course_id in (select course_id from courses where coalesce(access_until > now(), true))
     group by kind, course_id
+    union all
+    select case when course_id in (select course_id from player_statuses) then 'playback_failing' else 'playback_not_confirmed' end,
+        course_id, null, min(started_at), null, count(distinct user_id), left(string_agg(distinct (select lesson_title
+        from learning.v_structure s where (s.course_id, s.lesson_id) = (f.course_id, f.lesson_id)), '; '), 300), null
+    from failing_playback f where course_id in (select course_id from courses where coalesce(access_until > now(), true))
+    group by course_id
     union all
     select 'former_author_keys', course_id, null, null, null, null, null, null from courses c
     where former_author_id is not null

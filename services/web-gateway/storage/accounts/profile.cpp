@@ -117,6 +117,8 @@ constexpr db::statement select_all{"accounts.all_about", R"(
           where w.user_id = $1),
           'watching', (select coalesce(jsonb_agg(to_jsonb(w) - 'user_id'), '[]') from accounts.playback_positions w
           where w.user_id = $1),
+          'playback_attempts', (select coalesce(jsonb_agg(to_jsonb(a) - 'user_id'), '[]') from accounts.playback_attempts a
+          where a.user_id = $1),
           'requests', (select coalesce(jsonb_agg(jsonb_build_object('request_id', request_id, 'kind', kind,
                   'course_id', course_id, 'lesson_id', lesson_id, 'requested_at', requested_at)), '[]')
           from accounts.requests where user_id = $1),
@@ -210,6 +212,9 @@ constexpr db::statement delete_student_expiries{
 
 constexpr db::statement erase_contact_notes{
     "accounts.erase_contact_notes", "delete from accounts.contact_notes where user_id = $1"};
+
+constexpr db::statement delete_attempts_of_user{
+    "accounts.delete_attempts_of_user", "delete from accounts.playback_attempts where user_id = $1"};
 
 constexpr db::statement delete_watching{
     "accounts.delete_watching_of", "delete from accounts.playback_positions where user_id = $1"};
@@ -388,6 +393,7 @@ anonymize_result anonymize_account(db::transaction& tx, const actor& by, const b
     tx.exec(erase_contact_notes, user_id);
     tx.exec(delete_watched, user_id);
     tx.exec(delete_watching, user_id);
+    tx.exec(delete_attempts_of_user, user_id);
     tx.exec(delete_blocked_senders, user_id);
     tx.exec(delete_student_expiries, user_id);
     tx.exec(anonymize_user, user_id);

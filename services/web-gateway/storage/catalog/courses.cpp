@@ -4,6 +4,7 @@
 #include "domain/errors.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/catalog/media.hpp"
+#include "storage/catalog/player_statuses.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/access_ended.hpp"
@@ -32,6 +33,10 @@ constexpr db::statement select_course{"catalog.course", R"(
 constexpr db::statement select_course_for_change{"catalog.course_for_change", R"(
     select *, boomstream_api_key_ciphertext is not null as has_boomstream_key from catalog.courses
     where course_id = $1 for update)"};
+
+constexpr db::statement select_boomstream_keys{"catalog.select_boomstream_keys", R"(
+    select course_id, boomstream_api_key_ciphertext from catalog.courses
+    where boomstream_api_key_ciphertext is not null order by course_id)"};
 
 constexpr db::statement insert_course{"catalog.insert_course", R"(
     insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext,
@@ -236,6 +241,7 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
         if (!inserted.empty()) {
             const put_course_result out{read_course(inserted[0]), true, true};
             record_key_owner(tx, by, desired);
+            inherit_player_status(tx, keys, desired.id);
             if (out.course.default_subscription)
                 register_subscriptions(tx, desired.id, {*out.course.default_subscription});
             write_audit(
@@ -284,6 +290,8 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
     if (out.students_losing_access > desired.students_losing_access)
         throw unconfirmed_expiry_error(out.students_losing_access);
     out.course = read_course(write_course(tx, update_course, after)[0]);
+    if (new_key)
+        inherit_player_status(tx, keys, desired.id);
     if (out.course.default_subscription)
         register_subscriptions(tx, desired.id, {*out.course.default_subscription});
     write_audit(tx, by, "course.change", course_audit_target(out.course), before_view, after_view);
@@ -365,6 +373,21 @@ course_keys load_course_keys(db::transaction& tx, const base::keyring& keys, std
     };
     out.stepik_client_secret = open("stepik_client_secret_ciphertext");
     out.boomstream_api_key = open("boomstream_api_key_ciphertext");
+    return out;
+}
+
+std::vector<std::int64_t> courses_with_same_key(
+    db::transaction& tx, const base::keyring& keys, std::int64_t course_id)
+{
+    const auto own_key = load_course_keys(tx, keys, course_id).boomstream_api_key;
+    if (!own_key)
+        return {course_id};
+    constexpr auto column = "boomstream_api_key_ciphertext";
+    std::vector<std::int64_t> out;
+    for (const auto& row : tx.exec(select_boomstream_keys))
+        if (const auto id = db::get<std::int64_t>(row, "course_id");
+            decrypts_to(keys, column, id, db::get_bytes(row, column), *own_key))
+            out.push_back(id);
     return out;
 }
 

@@ -53,6 +53,10 @@ struct course_keys
 };
 course_keys load_course_keys(db::transaction& tx, const base::keyring& keys, std::int64_t course_id);
 
+// The courses that have this course's Boomstream key, with itself, by ID. It decrypts the keys of all courses.
+std::vector<std::int64_t> courses_with_same_key(
+    db::transaction& tx, const base::keyring& keys, std::int64_t course_id);
+
 // Locks the course, and with it its media and rules, until the transaction ends.
 void lock_course(db::transaction& tx, std::int64_t course_id);
 

@@ -9,8 +9,8 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(
-    play_link, (), (link_id, session_id, user_id, course_id, lesson_id, part, is_used, diagnosis_request_id))
+BOOST_DESCRIBE_STRUCT(play_link, (),
+    (link_id, session_id, user_id, course_id, lesson_id, part, boom_media, opens_window, is_used))
 
 namespace {
 
@@ -20,16 +20,17 @@ constexpr db::statement delete_waiting{"accounts.delete_waiting",
 
 constexpr db::statement insert_play_link{"accounts.add_play_link", R"(
     insert into accounts.play_links (link_id, id_hash, session_id, user_id, course_id, lesson_id, part,
-        expires_at)
-    values ($1, $2, $3, $4, $5, $6, $7, now() + make_interval(secs => $8)))"};
+        boom_media, opens_window, expires_at)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, now() + make_interval(secs => $10)))"};
 
 constexpr db::statement select_unused_play_link{"accounts.waiting_play_link", R"(
     select *, used_at is not null as is_used from accounts.play_links where session_id = $1 and course_id = $2
-      and lesson_id = $3 and used_at is null and expires_at > now() order by created_at desc limit 1)"};
+      and lesson_id = $3 and used_at is null and expires_at > now() and not opens_window order by created_at desc limit 1)"};
 
 constexpr db::statement mark_play_link_used{"accounts.use_play_link", R"(
     update accounts.play_links set used_at = now()
     where session_id = $1 and id_hash = $2 and used_at is null and expires_at > now()
+      and coalesce(opens_window = $3::boolean, true)
     returning *, used_at is not null as is_used)"};
 
 constexpr db::statement select_play_link{"accounts.find_play_link", R"(
@@ -62,7 +63,7 @@ void add_play_link(db::transaction& tx, const actor& by, const play_link& link, 
 {
     tx.exec(delete_waiting, link.session_id, link.course_id, link.lesson_id);
     tx.exec(insert_play_link, link.link_id, db::bytea_param(id_hash), link.session_id, link.user_id,
-        link.course_id, link.lesson_id, link.part, play_link_ttl.count());
+        link.course_id, link.lesson_id, link.part, link.boom_media, link.opens_window, play_link_ttl.count());
     write_audit(tx, by, "video.watch",
         audit_user_name(link.user_id) + "/course/" + std::to_string(link.course_id) + "/lesson/" +
             std::to_string(link.lesson_id),
@@ -75,10 +76,11 @@ std::optional<play_link> find_unused_play_link(
     return db::read_first<play_link>(tx.exec(select_unused_play_link, session_id, course_id, lesson_id));
 }
 
-std::optional<play_link> consume_play_link(
-    db::transaction& tx, const base::uuid& session_id, const std::string& id_hash)
+std::optional<play_link> consume_play_link(db::transaction& tx, const base::uuid& session_id,
+    const std::string& id_hash, std::optional<bool> in_window)
 {
-    return db::read_first<play_link>(tx.exec(mark_play_link_used, session_id, db::bytea_param(id_hash)));
+    return db::read_first<play_link>(
+        tx.exec(mark_play_link_used, session_id, db::bytea_param(id_hash), in_window));
 }
 
 std::optional<play_link> find_play_link(

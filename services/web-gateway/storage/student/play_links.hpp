@@ -22,27 +22,28 @@ struct play_link
     std::int64_t course_id = 0;
     std::int64_t lesson_id = 0;
     int part = 1;
-    bool is_used = false; // the frame has been sent on to the player
-    // set if the player did not start: see request_more_devices in storage/work_requests.hpp
-    std::optional<base::uuid> diagnosis_request_id{};
+    std::string boom_media{};
+    bool opens_window = false; // it works in a window of its own instead of a frame
+    bool is_used = false;      // the browser has been sent on to the player
 };
 
 // Also writes the audit row, and deletes this session's unused links for the same lesson.
 void add_play_link(db::transaction& tx, const actor& by, const play_link& link, const std::string& id_hash);
 
-// This session's unused and unexpired link for the lesson.
+// This session's unused and unexpired link for a frame of the lesson.
 std::optional<play_link> find_unused_play_link(
     db::transaction& tx, const base::uuid& session_id, std::int64_t course_id, std::int64_t lesson_id);
 
-// Consumes the link. Nothing if it is used, expired, unknown or another session's. Of several concurrent
-// calls only one gets it.
-std::optional<play_link> consume_play_link(
-    db::transaction& tx, const base::uuid& session_id, const std::string& id_hash);
+// Consumes the link. Nothing if it is used, expired, unknown, another session's, or not made for where it is
+// opened. Nullopt for `in_window`: the browser does not say where. Of several concurrent calls only one gets it.
+std::optional<play_link> consume_play_link(db::transaction& tx, const base::uuid& session_id,
+    const std::string& id_hash, std::optional<bool> in_window);
 
 // Also finds used and expired links.
 std::optional<play_link> find_play_link(
     db::transaction& tx, const base::uuid& session_id, const std::string& id_hash);
 
+// The student has asked for help with this link's player.
 void record_lookup_request(db::transaction& tx, const base::uuid& link_id, const base::uuid& request_id);
 
 // Records that the link's video is played, for the course's statistics. The record outlives the link.
@@ -52,7 +53,7 @@ void record_video_view(db::transaction& tx, const play_link& link);
 // still report by them. Returns how many.
 int purge_play_links(db::transaction& tx, int limit);
 
-// Whether another player of this lesson has stalled in the session within ten minutes.
+// Whether the student has asked for help with another player of this lesson, in this session and within ten minutes.
 bool has_stalled_before(db::transaction& tx, const play_link& link);
 
 } // namespace coursegate::web_gateway

@@ -1,17 +1,21 @@
 #include "storage/student/watch_progress.hpp"
 
+#include "storage/catalog/player_statuses.hpp"
+#include "storage/student/playback_attempts.hpp"
+
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/transaction.hpp"
 
 #include <map>
+#include <set>
 #include <tuple>
 
 namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_players{"accounts.select_players", R"(
-    select l.link_id, l.id_hash, l.user_id, l.course_id, l.lesson_id, l.part, l.played_seconds as counted,
+    select l.link_id, l.id_hash, l.user_id, l.course_id, l.lesson_id, l.part, l.boom_media, l.played_seconds as counted,
       extract(epoch from now() - l.used_at)::int as lasts, coalesce(w.played_seconds, 0) as played_seconds,
       coalesce(w.position, 0) as position, w.ended_at is not null as to_the_end
     from accounts.play_links l left join accounts.playback_positions w on w.user_id = l.user_id and w.course_id = l.course_id
@@ -44,6 +48,7 @@ struct known_player
 {
     base::uuid link_id{};
     part_key key{};
+    std::string boom_media{};
     playback_session playback{};
 };
 
@@ -70,7 +75,8 @@ void save_watched_parts(db::transaction& tx, const std::map<part_key, known_part
 
 } // namespace
 
-void record_heartbeats(db::transaction& tx, const std::vector<heartbeat_report*>& all)
+void record_heartbeats(
+    db::transaction& tx, const base::keyring& keys, const std::vector<heartbeat_report*>& all)
 {
     std::vector<std::string> hashes;
     for (const auto* b : all)
@@ -82,6 +88,7 @@ void record_heartbeats(db::transaction& tx, const std::vector<heartbeat_report*>
         p.link_id = db::get<base::uuid>(r, "link_id");
         p.key = {db::get<base::uuid>(r, "user_id"), db::get<std::int64_t>(r, "course_id"),
             db::get<std::int64_t>(r, "lesson_id"), db::get<int>(r, "part")};
+        p.boom_media = db::get<std::string>(r, "boom_media");
         p.playback.counted = db::get<int>(r, "counted");
         p.playback.elapsed = db::get<int>(r, "lasts");
         auto& part = parts[p.key];
@@ -92,6 +99,7 @@ void record_heartbeats(db::transaction& tx, const std::vector<heartbeat_report*>
     }
     std::vector<base::uuid> links;
     std::vector<std::int64_t> counted;
+    std::set<std::pair<std::int64_t, std::string>> started_videos; // by course
     for (auto* b : all) {
         const auto found = players.find(b->id_hash);
         b->is_known = found != players.end();
@@ -99,8 +107,11 @@ void record_heartbeats(db::transaction& tx, const std::vector<heartbeat_report*>
             continue;
         auto& part = parts.at(found->second.key);
         b->resume_at = part.now.to_the_end ? 0 : part.now.position;
+        const bool is_first_playback = found->second.playback.counted == 0;
         if (!apply_heartbeat(part.now, found->second.playback, b->beat))
             continue;
+        if (is_first_playback)
+            started_videos.emplace(std::get<1>(found->second.key), found->second.boom_media);
         part.is_new = true;
         links.push_back(found->second.link_id);
         counted.push_back(found->second.playback.counted);
@@ -108,6 +119,10 @@ void record_heartbeats(db::transaction& tx, const std::vector<heartbeat_report*>
     save_watched_parts(tx, parts);
     if (!links.empty())
         tx.exec(update_players, links, counted);
+    for (const auto& [course_id, boom_media] : started_videos) {
+        clear_playback_attempts(tx, course_id, boom_media);
+        record_reporting_player(tx, keys, course_id);
+    }
 }
 
 } // namespace coursegate::web_gateway

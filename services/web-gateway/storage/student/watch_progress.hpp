@@ -3,6 +3,7 @@
 
 #include "domain/student/watch_history.hpp"
 
+#include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 
 #include <string>
@@ -18,7 +19,8 @@ struct heartbeat_report
     int resume_at = 0;     // result: where to resume, in seconds; 0: at the beginning
 };
 
-// Many players' reports at once.
-void record_heartbeats(db::transaction& tx, const std::vector<heartbeat_report*>& all);
+// Many players' reports at once. A player's first played second is evidence that the video works.
+void record_heartbeats(
+    db::transaction& tx, const base::keyring& keys, const std::vector<heartbeat_report*>& all);
 
 } // namespace coursegate::web_gateway

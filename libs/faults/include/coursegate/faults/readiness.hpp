@@ -3,6 +3,7 @@
 #pragma once
 
 #include "coursegate/db/pool.hpp"
+#include "coursegate/faults/player_status.hpp"
 #include "coursegate/texts/phrase.hpp"
 
 #include <optional>
@@ -20,7 +21,10 @@ struct course_readiness
     std::int64_t ready = 0; // Boomstream has confirmed both the video and the student's code
     std::int64_t unchecked_videos = 0;
     std::optional<base::time_point> students_read_at{}; // the end of the last complete sweep
+    bool has_videos = false;
+    faults::player_status player_status{};
 
+    bool needs_preview() const { return has_videos && player_status == faults::player_status::unconfirmed; }
     bool is_checked() const { return students_read_at && unchecked_videos == 0; }
     std::vector<texts::phrase> sentences() const;
 };

@@ -1,0 +1,26 @@
+// catalog.player_statuses. A Boomstream project is all the courses that have the same API key.
+#pragma once
+
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/db/pool.hpp"
+#include "coursegate/faults/player_status.hpp"
+
+#include <cstdint>
+
+namespace coursegate::web_gateway {
+
+using faults::player_status;
+
+player_status load_player_status(db::transaction& tx, std::int64_t course_id);
+
+// A player of this course has reported playback. That holds for its whole project.
+void record_reporting_player(db::transaction& tx, const base::keyring& keys, std::int64_t course_id);
+
+// The author has seen a video play, and its player reported nothing. So the attempts of the project's students prove
+// nothing, and are deleted.
+void record_silent_player(db::transaction& tx, const base::keyring& keys, std::int64_t course_id);
+
+// The course has got another key, and takes the status of that key's project.
+void inherit_player_status(db::transaction& tx, const base::keyring& keys, std::int64_t course_id);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,76 @@
+#include "storage/student/playback_attempts.hpp"
+
+#include "coursegate/db/rows.hpp"
+
+namespace coursegate::web_gateway {
+namespace {
+
+// Every reader of problems scans this table, and five students are enough for one.
+constexpr int max_attempts_per_video = 100;
+
+constexpr db::statement upsert_playback_attempt{"accounts.upsert_playback_attempt", R"(
+    insert into accounts.playback_attempts as a (course_id, boom_media, user_id)
+    select $1, $2, $3
+    where not exists (select from catalog.player_statuses where course_id = $1 and status = 'silent')
+      and not exists (select from accounts.playback_attempts where course_id = $1 and boom_media = $2 offset $4::int - 1)
+    on conflict (course_id, boom_media, user_id) do update set course_started_at = coalesce(a.course_started_at, now()))"};
+
+constexpr db::statement delete_playback_attempt{"accounts.delete_playback_attempt",
+    "delete from accounts.playback_attempts where course_id = $1 and boom_media = $2 and user_id = $3"};
+
+// A locked row belongs to a newer attempt, or to another playback that is clearing it.
+constexpr db::statement clear_attempts{"accounts.clear_attempts", R"(
+    with earlier as (
+      select course_id, boom_media, user_id
+      from accounts.playback_attempts
+      where course_id = $1 and (boom_media = $2 or course_started_at is not null)
+      for update skip locked),
+    of_this_video as (
+      delete from accounts.playback_attempts
+      where (course_id, boom_media, user_id) in (table earlier) and boom_media = $2)
+    update accounts.playback_attempts
+    set course_started_at = null
+    where (course_id, boom_media, user_id) in (table earlier) and boom_media <> $2)"};
+
+constexpr db::statement select_failing_video{"catalog.select_failing_video", R"(
+    select from catalog.failing_playback join catalog.player_statuses using (course_id)
+    where course_id = $1 and boom_media = $2 limit 1)"};
+
+constexpr db::statement select_lesson_to_preview{"catalog.select_lesson_to_preview", R"(
+    select lesson_id
+    from catalog.lesson_media
+    join learning.v_structure using (course_id, lesson_id)
+    left join access.v_video_statuses using (course_id, boom_media)
+    where course_id = $1
+    order by lesson_id in (select lesson_id from catalog.failing_playback where course_id = $1) desc,
+      status is distinct from 'ready', is_removed, module_position, lesson_position
+    limit 1)"};
+
+} // namespace
+
+void record_playback_attempt(db::transaction& tx, const play_link& link)
+{
+    tx.exec(upsert_playback_attempt, link.course_id, link.boom_media, link.user_id, max_attempts_per_video);
+}
+
+void withdraw_playback_attempt(db::transaction& tx, const play_link& link)
+{
+    tx.exec(delete_playback_attempt, link.course_id, link.boom_media, link.user_id);
+}
+
+void clear_playback_attempts(db::transaction& tx, std::int64_t course_id, const std::string& boom_media)
+{
+    tx.exec(clear_attempts, course_id, boom_media);
+}
+
+bool is_playback_failing(db::transaction& tx, const play_link& link)
+{
+    return !tx.exec(select_failing_video, link.course_id, link.boom_media).empty();
+}
+
+std::optional<std::int64_t> find_lesson_to_preview(db::transaction& tx, std::int64_t course_id)
+{
+    return db::get_first<std::int64_t>(tx.exec(select_lesson_to_preview, course_id), "lesson_id");
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,26 @@
+// accounts.playback_attempts: students whose player has not reported playback. The view catalog.failing_playback says
+// when they amount to a problem.
+#pragma once
+
+#include "storage/student/play_links.hpp"
+
+#include <optional>
+
+namespace coursegate::web_gateway {
+
+// The link's frame was sent on to the player. Nothing is recorded where players are known to be silent.
+void record_playback_attempt(db::transaction& tx, const play_link& link);
+
+// The student has opened the video in a window of its own, from which no report can reach us.
+void withdraw_playback_attempt(db::transaction& tx, const play_link& link);
+
+// A student's player has begun to play this video, so earlier failures are no longer the last attempts.
+void clear_playback_attempts(db::transaction& tx, std::int64_t course_id, const std::string& boom_media);
+
+// Whether the author is told that this link's video does not start.
+bool is_playback_failing(db::transaction& tx, const play_link& link);
+
+// A lesson whose video does not start, or else the first one that has a video. Nullopt: the course has no videos.
+std::optional<std::int64_t> find_lesson_to_preview(db::transaction& tx, std::int64_t course_id);
+
+} // namespace coursegate::web_gateway

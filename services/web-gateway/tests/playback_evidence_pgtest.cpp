@@ -1,0 +1,188 @@
+// Players that do not start: the student's way out, the silent repair, and what the author is told.
+#include "classroom_fixture.hpp"
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+using namespace coursegate::web_gateway::tests;
+
+namespace {
+
+struct watching_class : classroom
+{
+    watching_class()
+    {
+        set_grant(502, "confirmed", "now()");
+        sign_in();
+        g.sql(
+            "insert into accounts.users (id, email) select gen_random_uuid(), n || '@others.example' from generate_series(1, 4) n");
+    }
+
+    std::string request_link(int lesson, const std::string& window = "0")
+    {
+        json_document made;
+        made.text = b.post("/lessons/" + std::to_string(lesson) + "/watch",
+                         {{"csrf", b.csrf()}, {"course", "5"}, {"part", "1"}, {"window", window}},
+                         {{"Accept", "application/json"}})
+                        .text;
+        return made.at("/url");
+    }
+
+    page_response open_in(const std::string& link, const char* destination)
+    {
+        return b.get(link, {{"Sec-Fetch-Dest", destination}});
+    }
+
+    std::string open_player(int lesson)
+    {
+        const auto link = request_link(lesson);
+        REQUIRE(open_in(link, "iframe").status == 302);
+        return link;
+    }
+
+    void report(const std::string& link, int played)
+    {
+        REQUIRE(b.post(link + "/watched",
+                     {{"played", std::to_string(played)}, {"position", "2"}, {"length", "150"}})
+                    .status == 200);
+    }
+
+    void four_others_try(const std::string& video)
+    {
+        g.sql("insert into accounts.playback_attempts (course_id, boom_media, user_id) select 5, '" + video +
+              "', id from accounts.users where email like '%@others.example'");
+    }
+
+    void let_a_minute_pass()
+    {
+        g.sql("update accounts.playback_attempts set started_at = started_at - interval '61 s',"
+              " course_started_at = course_started_at - interval '61 s'");
+    }
+
+    std::string problems()
+    {
+        return g.query_value("select coalesce(string_agg(kind || ' ' || people || ' ' || detail, ', '), '')"
+                             " from catalog.v_problems where kind like 'playback%'");
+    }
+
+    std::string statuses()
+    {
+        return g.query_value(
+            "select coalesce(string_agg(course_id || ' ' || status, ', ' order by course_id), '') from catalog.player_statuses");
+    }
+
+    void set_key(int course, const std::string& key)
+    {
+        REQUIRE(g.call("PUT", "/v1/courses/" + std::to_string(course),
+                     R"({"stepik_client_id": "c", "stepik_client_secret": "s", "boomstream_api_key": ")" +
+                         key + "\"}")
+                    .status < 300);
+    }
+};
+
+} // namespace
+
+TEST_CASE("the failed attempts of the last five students are one problem, which a student's playback ends")
+{
+    watching_class c;
+    c.four_others_try("AAAAAAAA");
+    c.let_a_minute_pass();
+    CHECK(c.problems().empty());
+    c.report(c.open_player(502), 0); // a player that has only loaded
+    CHECK(c.problems().empty());
+    c.let_a_minute_pass();
+    CHECK(c.problems() == "playback_not_confirmed 5 Hello; Loops");
+    c.open_player(502); // a student counts once, and trying again hides nothing
+    CHECK(c.problems() == "playback_not_confirmed 5 Hello; Loops");
+
+    c.report(c.open_player(502), 1);
+    CHECK(c.problems().empty());
+    CHECK(c.statuses() == "5 reporting");
+
+    // The four are still the last who tried the first video, whatever else plays.
+    const auto stalled = c.open_player(501);
+    c.let_a_minute_pass();
+    c.report(c.open_player(502), 1);
+    CHECK(c.problems() == "playback_failing 5 Hello");
+    c.b.post(stalled, {});
+    c.g.sql(
+        "insert into fixture.v_buyer_requests select request_id, user_id, 5, 'done', '', now() from accounts.requests");
+    CHECK(c.b.post(stalled, {}).contains("Other students could not start the player either."));
+    c.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
+    auto author = c.signed_in_browser("author@example.org", "223456789");
+    CHECK(author.get("/admin/problems").contains("href=\"/admin/courses/5/preview\""));
+    CHECK(
+        author.get("/admin/courses/5/preview").header("Location") == "/admin/courses/5/lessons/501/preview");
+    CHECK(c.g.count_events("grant_revoke_requested") == 0);
+
+    c.report(stalled, 1);
+    CHECK(c.problems().empty());
+}
+
+TEST_CASE(
+    "a link for a window works once, only there and only while the lesson is unlocked, and is no failed attempt")
+{
+    watching_class c;
+    c.open_player(501);
+    CHECK(c.g.count_rows("accounts.playback_attempts") == 1);
+    const auto link = c.request_link(501, "1");
+    CHECK_FALSE(c.b.get("/lessons/501").contains(link));
+    CHECK(c.open_in(link, "iframe").status == 410);
+    CHECK(c.open_in(link, "document").header("Location") ==
+          "https://play.boomstream.com/AAAAAAAA?id_recovery=731904652");
+    CHECK(c.open_in(link, "document").status == 410);
+    CHECK(c.g.count_rows("accounts.playback_attempts") == 0);
+
+    const auto late = c.request_link(501, "1");
+    c.g.sql("update fixture.v_grants set state = 'revoked', revoked_at = now()");
+    CHECK(c.open_in(late, "document").status == 403);
+    CHECK(c.request_link(501, "1").empty());
+}
+
+TEST_CASE(
+    "a page repairs its player silently, once an hour, and the student's own request is never held back by that")
+{
+    watching_class c;
+    const fields automatic{{"automatic", "1"}};
+    const auto link = c.open_player(501);
+    CHECK(c.b.post(link, automatic).status == 202);
+    c.g.sql(
+        "insert into fixture.v_buyer_requests select request_id, user_id, 5, 'refused', '', now() from accounts.requests;"
+        "update accounts.requests set requested_at = now() - interval '59 minutes'");
+    CHECK(c.b.post(c.open_player(501), automatic).contains("\"sentence\":\"\"")); // no cause is known
+    CHECK(c.g.count_rows("accounts.v_requests where is_automatic") == 1);
+    c.g.sql("update accounts.requests set requested_at = now()");
+    CHECK(c.b.post(link, {}).status == 202);
+    CHECK(c.g.count_rows("accounts.v_requests where not is_automatic") == 1);
+}
+
+TEST_CASE("the author's word turns off the alarm and the silent repair for a project, until a player reports")
+{
+    watching_class c;
+    c.set_key(5, "one-key");
+    c.set_key(6, "one-key");
+    c.set_key(7, "other-key");
+    c.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
+    auto author = c.signed_in_browser("author@example.org", "223456789");
+    const auto confirm = [&](browser& who, const std::string& witness) {
+        return who.post("/admin/courses/5/lessons/501/playback", {{"csrf", who.csrf()}, {"witness", witness}})
+            .status;
+    };
+    c.four_others_try("AAAAAAAA");
+    c.open_player(501);
+    c.let_a_minute_pass();
+    CHECK(confirm(c.b, "author") == 403);
+    CHECK(confirm(author, "nobody") == 400);
+    CHECK_FALSE(c.problems().empty());
+
+    CHECK(confirm(author, "author") == 303);
+    CHECK(c.statuses() == "5 silent, 6 silent");
+    const auto link = c.open_player(501);
+    CHECK(c.b.post(link, {{"automatic", "1"}}).status == 200);
+    CHECK(c.g.count_rows("accounts.playback_attempts") + c.g.count_events("device_reset_requested") == 0);
+
+    c.report(link, 1);
+    CHECK(c.statuses() == "5 reporting, 6 reporting");
+    c.set_key(7, "one-key");
+    c.set_key(6, "third-key");
+    CHECK(c.statuses() == "5 reporting, 7 reporting");
+}
