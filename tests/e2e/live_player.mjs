@@ -25,6 +25,11 @@ async function inApp(page) {
   assert.ok(await video(page).evaluate((v) => v.muted));
   await page.getByRole('button', { name: 'Включить звук' }).click();
   assert.ok(await video(page).evaluate((v) => !v.muted));
+  await page.getByRole('button', { name: 'Во весь экран' }).click();
+  assert.deepEqual(await video(page).boundingBox(), { x: 0, y: 0, ...page.viewportSize() });
+  assert.ok(await page.evaluate(() => 'web_app_request_fullscreen' in window.told));
+  await page.evaluate(() => window.Telegram.WebView.receiveEvent('back_button_pressed'));
+  assert.equal((await video(page).boundingBox()).height < page.viewportSize().height, true, 'the back button leaves full screen first');
   assert.ok(await video(page).evaluate(async (v) => {
     const { refresh } = await import(document.body.dataset.refresher); // a stalled video may begin again meanwhile
     const { src } = v;

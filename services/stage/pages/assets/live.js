@@ -112,6 +112,8 @@ class Player {
         this.#update();
       });
     }
+    // In Telegram's apps the video's own button does nothing.
+    on(box.querySelector('.live-fullscreen'), 'click', () => window.miniApp.setFullscreen(box));
     on(box.querySelector('.live-sound'), 'click', () => {
       video.muted = false;
       video.focus();
@@ -192,6 +194,7 @@ class Player {
     box.querySelector('.live-sound').hidden = !isLive || !video.muted;
     video.hidden = message !== null && !(this.picture.isInUse && video.videoWidth > 0); // a break keeps the last frame
     video.controls = message === null;
+    box.querySelector('.live-fullscreen').hidden = message !== null || !window.miniApp;
   }
 
   // The viewer's page has other parts after the end. Reloads are staggered for large streams.
