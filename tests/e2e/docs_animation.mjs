@@ -1,6 +1,6 @@
 // docs_animation.mjs LINKS SIMULATOR: records docs/screenshots/en/unlock.gif from an English deploy/demo, in which Ann passes her
 // next lesson. The arguments are origins that the demo prints, usually http://127.0.0.1:8070 and http://127.0.0.1:8090.
-// Three real pages are captured before and after the pass. The pauses are fixed, so a busy machine gives the same result.
+// Three real pages are captured before and after the pass, and then her video as it plays. The pauses are fixed, so a busy machine gives the same result.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -36,7 +36,25 @@ async function capture(page) {
   return `data:image/png;base64,${(await page.screenshot()).toString('base64')}`;
 }
 
-// Returns the three screens before and after the pass, and the position of the button that passes the lesson.
+// Plays the video, and then captures it frame by frame, so that a busy machine leaves no gaps.
+async function capturePlayback(site) {
+  await site.locator('form.poster button').click();
+  const video = site.frameLocator('iframe.player').locator('video');
+  await video.evaluate((one) => new Promise((moved) => { one.addEventListener('timeupdate', () => one.currentTime > 0.3 && moved()); }));
+  await video.evaluate((one) => { one.playbackRate = 0; });
+  const frames = [];
+  for (let frame = 0; frame < 5 * FRAMES_PER_SECOND; frame += 1) {
+    await video.evaluate((one, time) => new Promise((shown) => {
+      one.requestVideoFrameCallback(shown);
+      one.currentTime = time;
+    }), 0.5 + (3 * frame) / FRAMES_PER_SECOND);
+    frames.push(await capture(site));
+  }
+  return frames;
+}
+
+// Returns the three screens before and after the pass, the site while the video plays, and the position of the button that
+// passes the lesson.
 async function passNextLesson(browser) {
   const { lesson } = (await control(`students/${ANN}`)).lessons.find(({ passed, total }) => passed < total);
   const site = await openAs(browser, links, 'student', { viewport: SCREEN, deviceScaleFactor: 1.5, locale: 'en', bypassCSP: true });
@@ -68,10 +86,10 @@ async function passNextLesson(browser) {
   await button.click();
   await site.locator('form.poster').waitFor();
   await telegram.locator('.said:visible', { hasText: title }).waitFor({ timeout: 120_000 });
-  return { font, before, after: await captureAll(), tap: { x: box.x + box.width / 2, y: box.y + box.height / 2 } };
+  return { font, before, after: await captureAll(), playing: await capturePlayback(site), tap: { x: box.x + box.width / 2, y: box.y + box.height / 2 } };
 }
 
-async function renderFrames(browser, { font, before, after, tap }) {
+async function renderFrames(browser, { font, before, after, playing, tap }) {
   const stage = await browser.newPage({ viewport: { width: 1200, height: 620 }, deviceScaleFactor: 1.5 });
   await stage.setContent(readFileSync(new URL('docs_animation.html', import.meta.url), 'utf8'));
   await stage.addStyleTag({ content: font });
@@ -101,7 +119,9 @@ async function renderFrames(browser, { font, before, after, tap }) {
   await show(0.2, 0, 0, 0.7);
   await show(1.2, 1);
   await show(1.2, 2);
-  await show(3, 3);
+  await show(1.2, 3);
+  for (after[1] of playing) await show(0.1, 3);
+  await show(0.5, 3);
   return frames;
 }
 

@@ -22,6 +22,7 @@ SELECTIONS = [
 # These routes are requested, too, but may reject or redirect. Every other route must show its page to somebody.
 WITHOUT_SAMPLE = (
     r"^/(me|openapi.yaml|go/.*|p/.*|profile/sign-in-methods|admin/health|admin/rewards/templates|app/parts/live)$|/order$",  # redirects
+    r"^/admin/courses/[^/]+/preview$",  # redirects to a lesson's preview
     r"^/(login|connect)/|/confirm$",  # steps of signing in
     r"/play/|^/block-sender|^/(t|calendar|ticket-calendar)/",  # need a token
     r"^/school/|/(signatures|pictures)/|^/events/.*/posters/|/(picture|file|download)$",  # uploaded files

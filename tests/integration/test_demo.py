@@ -19,6 +19,7 @@ import zoneinfo
 import pytest
 from languages import language_of
 from support import monitoring
+from support.node import SCREENSHOTS, run_node
 from support.programs import all_programs
 from support.world import COURSE, ROOT, Failed, Visitor, call, eventually, services
 from visitor import Refused
@@ -154,6 +155,20 @@ def demo(demos):
 @pytest.fixture
 def site(demo):
     return site_of(demo)
+
+
+@pytest.mark.long("browser")
+@pytest.mark.optimised
+@pytest.mark.parametrize("engine", ["chromium", "firefox", "webkit"])
+def test_each_engine_gets_through_the_first_day_and_a_checkout(engine):
+    with tempfile.TemporaryDirectory(prefix="coursegate-demo-") as parent, contextlib.ExitStack() as stack:
+        os.chmod(parent, 0o711)  # the database's user has to walk through
+        demo = Demo(pathlib.Path(parent) / engine)
+        stack.callback(demo.save_logs)
+        stack.callback(demo.stop, signal.SIGINT)
+        demo.wait_for_output("The demo is running")
+        links, sandbox = (demo.wait_for_output(rf"(http://\S+)/{path}")[1] for path in ("author", "phone"))
+        run_node("demo_tour.mjs", engine, links, sandbox, SCREENSHOTS)
 
 
 @pytest.mark.parametrize("modules, reason", [("shop", "'shop' is not a module"), ("fulfilment", "requires billing")])

@@ -292,7 +292,7 @@ def tip_by_each_payment_method(e, anna, boris):
     world.wait_ready("stage")
     assert e.notifications(by_card) == [("Борис О.", "Спасибо <b>за урок</b>", "1500.00", "RUB")]
     assert box_office.receipts_of(e.school, by_card) == [("payment", "full_payment", "cashless", "1500.00")]
-    paid = boris.get(f"/purchases/{by_card}")
+    paid = boris.get(f"/purchases/{by_card}").partition("<main")[2]
     assert (
         f'href="{e.page}" data-back' in paid
         and "Оплачено. Спасибо!" in paid

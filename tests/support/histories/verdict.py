@@ -123,6 +123,9 @@ class FinalVerdict(Verdict):
         health = self.school.visitor("author").get("/admin/problems")
         figures = re.findall(r"Earned videos that are ready: (\d+) of (\d+)", health)
         counts = [str(sum(lesson.course is course for _, lesson in self.playing)) for course in self.school.courses]
-        if figures != list(zip(counts, counts)) or "All systems operational" not in health:
+        unplayed = [course.id for course, count in zip(self.school.courses, counts) if count == "0"]
+        asks_for_preview = any(f'action="/admin/courses/{course_id}/preview"' in health for course_id in unplayed)
+        heading = "Playback is not confirmed" if asks_for_preview else "All systems operational"
+        if figures != list(zip(counts, counts)) or heading not in health:
             found.append(f"{counts} videos play, but Health shows {figures} under {re.findall('<h1>(.*)<', health)}")
         return found

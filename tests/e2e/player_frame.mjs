@@ -1,0 +1,182 @@
+// player_frame.mjs PART PICTURES FACTS: the frame around the player, for test_watching.py. PART is a function below.
+import assert from 'node:assert/strict';
+import { assertAccessible } from './axe.mjs';
+import { flags, launch, screens } from './browser.mjs';
+import { signInByLink } from './sign_in.mjs';
+
+const [part, images, facts] = process.argv.slice(2);
+const { site, sandbox, email, author, lesson, telegramId } = JSON.parse(facts);
+const UPRIGHT = { width: 320, height: 568 };
+const SIDEWAYS = [{ width: 568, height: 320 }, { width: 851, height: 310 }, { width: 932, height: 430 }];
+const START_TIMEOUT_MS = 10_000; // of player.js
+
+async function control(method, path, body) {
+  const response = await fetch(`${sandbox}/control/${path}`, { method, body: body && JSON.stringify(body) });
+  assert.ok(response.ok, `${path}: ${response.status}`);
+  return response.json();
+}
+
+const watchButton = (view) => view.locator('form.player button');
+const videoIn = (view) => view.frameLocator('iframe.player').locator('video');
+const positionOf = (video) => video.evaluate((one) => one.currentTime);
+
+// Also fails if the video has started again since `from`.
+async function assertMoves(video, from = 0) {
+  assert.ok(await positionOf(video) >= from, 'the video has restarted');
+  await video.evaluate((one) => new Promise((moved) => {
+    const start = one.currentTime;
+    one.addEventListener('timeupdate', () => one.currentTime > start + 0.2 && moved());
+  }));
+  return positionOf(video);
+}
+
+// The frame is inside the view, and nothing of ours covers one of its corners.
+const waitUntilFits = (view) => view.waitForFunction(() => {
+  const frame = document.querySelector('iframe.player');
+  const { left, top, right, bottom, height } = frame.getBoundingClientRect();
+  const corners = [left + 12, right - 12].flatMap((x) => [top + 2, bottom - 2].map((y) => document.elementFromPoint(x, y)));
+  return corners.every((corner) => corner === frame) && height >= Math.min(window.innerHeight, (window.innerWidth * 9) / 16) - 24;
+});
+
+async function turnPhone(page, view, name) {
+  let position = await assertMoves(videoIn(view));
+  for (const size of SIDEWAYS.flatMap((sideways) => [sideways, UPRIGHT])) {
+    await page.setViewportSize(size);
+    await waitUntilFits(view);
+    await page.screenshot({ path: `${images}/player-${name}-${size.width}.png`, scale: 'css' });
+    position = await assertMoves(videoIn(view), position);
+  }
+}
+
+// Lets the wait for the player end at once.
+async function skipStartTimeout(page) {
+  await page.locator('.playback').waitFor();
+  await page.clock.runFor(START_TIMEOUT_MS);
+}
+
+async function onTheSite(page) {
+  await page.setViewportSize(UPRIGHT);
+  await signInByLink(page, site, email);
+  await page.goto(`${site}/lessons/${lesson}`);
+  assert.equal(await page.locator('.up-next :is(button, .button):not(.plain)').count(), 0, 'a filled button skips the video');
+  await watchButton(page).click();
+  await turnPhone(page, page, 'site');
+
+  // Live updates add and remove elements before the player and beside it.
+  const position = await positionOf(videoIn(page));
+  for (const extra of ['<p class="notice" id="extra">Hello</p><div></div>', '']) {
+    await page.route(`${site}/lessons/${lesson}?*`, async (route) => {
+      const response = await route.fetch({ headers: { ...await route.request().allHeaders(), 'if-none-match': '' } });
+      await route.fulfill({ response, body: (await response.text()).replace(/<div class="place |<form class="player /g, `${extra}$&`) });
+    });
+    await page.evaluate(() => window.dispatchEvent(new Event('online')));
+    await page.locator('#extra').first().waitFor({ state: extra ? 'attached' : 'detached' });
+    await assertMoves(videoIn(page), position);
+  }
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+}
+
+// On the simulated phone, the bot's menu button leads to the video.
+async function openMiniApp(page, client) {
+  await page.goto('about:blank');
+  await page.goto(`${sandbox}/phone#${telegramId}`);
+  await page.locator('#client').selectOption(client);
+  await page.locator('#menu').click();
+  const app = await (await page.locator('#app-frame').elementHandle()).contentFrame();
+  await videoIn(app).waitFor();
+  return app;
+}
+
+async function inTelegram(page) {
+  let app = await openMiniApp(page, 'android');
+  assert.equal(await videoIn(app).evaluate(() => document.fullscreenEnabled), false);
+  await turnPhone(page, app, 'android');
+  await page.setViewportSize(SIDEWAYS[1]);
+  for (let time = 0; time < 2; time += 1) { // the player's button still works after the back button
+    const position = await positionOf(videoIn(app));
+    await app.frameLocator('iframe.player').locator('#fullscreen[aria-pressed=false]').click();
+    await page.locator('#app.fullscreen').waitFor();
+    assert.deepEqual(await app.locator('iframe.player').boundingBox(), { x: 0, y: 0, ...SIDEWAYS[1] });
+    await page.screenshot({ path: `${images}/player-android-fullscreen.png`, scale: 'css' });
+    await page.locator('#app-back').click();
+    await page.locator('#app:not(.fullscreen)').waitFor();
+    await assertMoves(videoIn(app), position);
+    await assertMoves(videoIn(app));
+    await assertMoves(videoIn(app)); // by now the page listens to the button again
+  }
+  await page.locator('#app-back').click();
+  await app.getByRole('heading', { name: 'Home', exact: true }).waitFor();
+
+  // Telegram Web passes on no DRM, so the way out is offered at once.
+  await page.setViewportSize(screens.phone.viewport);
+  await control('PUT', 'settings', { player_is_silent: true });
+  app = await openMiniApp(page, 'weba');
+  assert.equal(await videoIn(app).evaluate(() => document.featurePolicy.allowsFeature('encrypted-media')), false);
+  await page.screenshot({ path: `${images}/player-web.png`, scale: 'css' });
+  const [window] = await Promise.all([page.context().waitForEvent('page'), app.getByRole('button', { name: 'Open in a new window' }).click({ timeout: 8_000 })]);
+  await window.locator('#play').click();
+  await assertMoves(window.locator('video'));
+  await window.close();
+  await control('PUT', 'settings', { player_is_silent: false });
+}
+
+// Boomstream has lost the buyer, and the locked player posts `loaded` and focus events.
+async function withLostBuyer(page) {
+  await page.clock.install();
+  await signInByLink(page, site, email);
+  await page.goto(`${site}/lessons/${lesson}`);
+  await watchButton(page).click();
+  await page.frameLocator('iframe.player').locator('input[name=id_recovery]').click();
+  await page.evaluate(() => { // and another window claims that it plays
+    for (const time of [1, 2, 3, 4]) window.postMessage({ method: 'time', time, duration: 100 }, '*');
+  });
+  const repaired = page.waitForResponse((response) => response.request().postData() === 'automatic=1' && response.status() === 200);
+  await skipStartTimeout(page);
+  await repaired;
+  assert.equal(await page.locator('.playback .error').count(), 0, 'a failure is shown without a cause');
+  assert.ok((await control('GET', 'ledger')).buyers.some((buyer) => buyer.live && buyer.created === 2), 'the buyer was not restored');
+  await assertAccessible(page, 'the offer of help');
+  await page.screenshot({ path: `${images}/player-help.png`, scale: 'css' });
+  await page.getByRole('button', { name: 'Fix playback' }).click();
+  await page.getByRole('button', { name: 'Try again' }).click();
+  await assertMoves(videoIn(page));
+}
+
+async function inPreview(page) {
+  await page.clock.install();
+  await signInByLink(page, site, author);
+  await page.goto(`${site}/admin/problems`);
+  await page.getByRole('heading', { name: 'Playback is not confirmed' }).waitFor();
+  await page.screenshot({ path: `${images}/player-health.png`, scale: 'css' });
+  await control('PUT', 'settings', { player_is_silent: true });
+  await page.getByRole('button', { name: 'Preview' }).click();
+  await videoIn(page).waitFor();
+  await skipStartTimeout(page);
+  await page.screenshot({ path: `${images}/player-preview.png`, scale: 'css', fullPage: true });
+  await control('PUT', 'settings', { player_is_silent: false });
+  await page.getByRole('button', { name: 'The video is playing' }).click();
+  await page.getByText('playback is not monitored').waitFor();
+  await page.getByText('Playback is confirmed.').waitFor();
+  await page.goto(`${site}/admin/problems`);
+  await page.getByText('Earned videos that are ready').waitFor();
+  assert.doesNotMatch(await page.locator('main').innerText(), /not confirmed|not monitored/);
+}
+
+flags.push('--autoplay-policy=document-user-activation-required');
+const browser = await launch();
+try {
+  for (const visit of { screens: [onTheSite, inTelegram], help: [inPreview, withLostBuyer] }[part]) {
+    const page = await (await browser.newContext({ ...screens.phone, deviceScaleFactor: 1, locale: 'en-GB' })).newPage();
+    page.setDefaultTimeout(120_000);
+    const errors = [];
+    page.on('pageerror', (error) => errors.push(error.message));
+    await visit(page).catch(async (error) => {
+      await page.screenshot({ path: `${images}/player-failed.png` });
+      throw error;
+    });
+    assert.deepEqual(errors, []);
+    await page.context().close();
+  }
+} finally {
+  await browser.close();
+}
