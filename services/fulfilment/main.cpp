@@ -48,8 +48,7 @@ try {
     daemon.run_periodically(std::chrono::minutes(5), "waiting-work",
         [&db]() -> async::task<void> { co_await db.transact(notify_pending_reviews); });
     daemon.run_periodically(std::chrono::minutes(5), "stored-bytes", [&db, &limits]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) { measure_storage_usage(tx, limits); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { measure_storage_usage(tx, limits); });
     });
     // The task queue stops first: that releases the waiting workers, so the server has no requests to wait
     // for.

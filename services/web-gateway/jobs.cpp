@@ -61,13 +61,11 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
         std::chrono::seconds(15), "invitations", [&g] { return queue_invitation_emails(g); });
     // Crash before COMMIT: the next run writes the event. After COMMIT: the outbox has it.
     daemon.run_when(course_access_has_ended, "expired-access", [&db]() -> async::task<void> {
-        auto body = [](db::transaction& tx) { publish_access_ended(tx); };
-        co_await db.transact(body);
+        co_await db.transact([](db::transaction& tx) { publish_access_ended(tx); });
     });
     // Crash before COMMIT: the next run copies. After COMMIT: the outbox has the events.
     daemon.run_when(course_copy_is_due, "course-copies", [&db]() -> async::task<void> {
-        auto body = [](db::transaction& tx) { finish_course_copy(tx); };
-        co_await db.transact(body);
+        co_await db.transact([](db::transaction& tx) { finish_course_copy(tx); });
     });
     daemon.run_when(type_check_is_due, "subscription types", [&g] { return sync_subscription_types(g); });
     daemon.run_when(course_is_untitled, "course-titles",

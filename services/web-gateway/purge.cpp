@@ -37,8 +37,7 @@ async::task<void> purge_in_batches(db::pool& db, std::string what, int (*forget)
     int total = 0;
     int gone = purge_batch_size;
     while (gone == purge_batch_size) {
-        auto body = [&](db::transaction& tx) { return forget(tx, purge_batch_size); };
-        gone = co_await db.transact(body);
+        gone = co_await db.transact([&](db::transaction& tx) { return forget(tx, purge_batch_size); });
         total += gone;
     }
     if (total > 0)

@@ -228,10 +228,8 @@ constexpr db::statement select_outbox_has_rows{
 
 async::task<bool> outbox_is_empty(db::pool& pool)
 {
-    const auto poll_once = [](db::transaction& tx) {
-        return !db::get<bool>(tx.exec(select_outbox_has_rows)[0], "any");
-    };
-    co_return co_await pool.read_once(poll_once);
+    co_return co_await pool.read_once(
+        [](db::transaction& tx) { return !db::get<bool>(tx.exec(select_outbox_has_rows)[0], "any"); });
 }
 
 // PostgreSQL's background maintenance since startup, which may explain a slow round.

@@ -74,8 +74,8 @@ struct purchase_handler
         w.email = "buyer@example.org";
         w.code = code;
         w.payment_method = "transfer";
-        auto create_order = [&](db::transaction& tx) { return place_order(tx, w); };
-        const auto placed = co_await database.transact(create_order);
+        const auto placed =
+            co_await database.transact([&](db::transaction& tx) { return place_order(tx, w); });
         if (!placed.payment_id)
             co_return http::response::error(409, "refused", "The order did not come to be.");
         co_await money.poll_payment_now(*placed.payment_id);

@@ -38,8 +38,8 @@ struct use_unit_handler
         params.package_id = package;
         site::actor by;
         by.who = "user/bench";
-        auto body = [&](db::transaction& tx) { return create_submission(tx, by, who, params); };
-        const auto used = co_await db.transact(body);
+        const auto used =
+            co_await db.transact([&](db::transaction& tx) { return create_submission(tx, by, who, params); });
         if (!used.created)
             co_return http::response::error(409, "refused", "No unit is left.");
         co_return http::response::json(200, {{"task", used.created->number}});

@@ -131,7 +131,7 @@ async::task<permits> call_budget::impl::request_permits(const priority_class& l,
     const int calls = tracks_slots() ? std::min(share, callers) : share;
     const int mine = in_flight();
     reported_at = steady::now();
-    const auto body = [&](db::transaction& tx) {
+    co_await pool.autocommit([&](db::transaction& tx) {
         const auto row = tx.exec(take_calls, options.provider, options.holder, calls, l.is_urgent,
             options.per_second, options.max_concurrent_total, mine, options.lease.count())[0];
         out.calls = db::get<int>(row, "taken");
@@ -140,9 +140,7 @@ async::task<permits> call_budget::impl::request_permits(const priority_class& l,
             out.retry_in = microseconds(quiet);
             out.why = errc::backoff;
         }
-    };
-    co_await pool.autocommit(
-        body); // if in doubt: booked twice at worst; the next statement corrects the count
+    }); // if in doubt: booked twice at worst; the next statement corrects the count
     reported_slots = mine + out.calls;
     if (out.calls > 0) {
         ready = std::exchange(out.calls, 0);

@@ -80,15 +80,13 @@ student_snapshot read_student_snapshot(db::transaction& tx, const base::uuid& us
 async::task<student_snapshot> load_student_snapshot(
     db::pool& db, const base::uuid& user_id, bool with_home_items)
 {
-    auto at_once = [&](db::transaction& tx) {
-        return load_student_facts(tx, user_id, true, with_home_items);
-    };
-    auto seen = co_await db.read_once(at_once);
+    auto seen = co_await db.read_once(
+        [&](db::transaction& tx) { return load_student_facts(tx, user_id, true, with_home_items); });
     if (seen)
         co_return make_snapshot(user_id, std::move(*seen));
     // Use one snapshot: otherwise a finished check could be shown with results from before it.
-    auto in_steps = [&](db::transaction& tx) { return read_student_snapshot(tx, user_id, with_home_items); };
-    co_return co_await db.snapshot(in_steps);
+    co_return co_await db.snapshot(
+        [&](db::transaction& tx) { return read_student_snapshot(tx, user_id, with_home_items); });
 }
 
 struct snapshot_loader::pending_load
@@ -105,10 +103,8 @@ snapshot_loader::snapshot_loader(
               std::vector<base::uuid> ids;
               for (const auto& one : all)
                   ids.push_back(one->user_id);
-              auto check = [&](db::transaction& tx) {
-                  return load_facts_for_students(tx, ids, with_home_items_);
-              };
-              auto seen = co_await db_.read_once(check);
+              auto seen = co_await db_.read_once(
+                  [&](db::transaction& tx) { return load_facts_for_students(tx, ids, with_home_items_); });
               // If a student is in the batch twice (from two chats), the second request falls back
               // to its own read.
               for (const auto& one : all)

@@ -196,15 +196,14 @@ TEST_CASE("bodies run beside each other on as many connections as set, the rest 
     db::pool pool(f.loop.get_executor(), f.options);
     std::atomic<int> now{0}, peak{0}, ended{0};
     const auto one = [&]() -> async::task<void> {
-        const auto body = [&](db::transaction&) {
+        co_await pool.transact([&](db::transaction&) {
             const int n = ++now;
             int seen = peak;
             while (n > seen && !peak.compare_exchange_weak(seen, n))
                 ;
             testkit::eventually(20s, [&] { return peak == 3; });
             --now;
-        };
-        co_await pool.transact(body);
+        });
         ++ended;
     };
     for (int i = 0; i < 9; ++i)
@@ -221,8 +220,7 @@ TEST_CASE("stopping lets what was queued finish and refuses the rest")
     db::pool pool(f.loop.get_executor(), f.options);
     std::atomic<int> ended{0};
     const auto one = [&](int id) -> async::task<void> {
-        const auto body = [id](db::transaction& tx) { tx.exec(insert_item, id, std::to_string(id)); };
-        co_await pool.transact(body);
+        co_await pool.transact([id](db::transaction& tx) { tx.exec(insert_item, id, std::to_string(id)); });
         ++ended;
     };
     for (int i = 0; i < 20; ++i)

@@ -24,12 +24,11 @@ TEST_CASE("a transaction commits and gives its value to the awaiting coroutine's
 
     std::thread::id inside, after;
     const auto n = testkit::run(f.loop, [&]() -> async::task<int> {
-        const auto body = [&](db::transaction& tx) {
+        const int value = co_await pool.transact([&](db::transaction& tx) {
             inside = std::this_thread::get_id();
             tx.exec(insert_item, 1, "one");
             return 42;
-        };
-        const int value = co_await pool.transact(body);
+        });
         after = std::this_thread::get_id();
         co_return value;
     });
@@ -142,7 +141,7 @@ TEST_CASE("two transactions that deadlock both succeed")
     std::atomic<int> runs{0}, ended{0};
     const auto touch = [&](std::int64_t first, std::int64_t second) -> async::task<void> {
         bool again = false;
-        const auto body = [&, first, second](db::transaction& tx) mutable {
+        co_await pool.transact([&, first, second](db::transaction& tx) mutable {
             ++runs;
             constexpr db::statement rename{
                 "test.rename", "update items set name = name || '.' where id = $1"};
@@ -151,8 +150,7 @@ TEST_CASE("two transactions that deadlock both succeed")
                 both.arrive_and_wait(); // each holds what the other wants
             again = true;
             tx.exec(rename, second);
-        };
-        co_await pool.transact(body);
+        });
         ++ended;
     };
     boost::asio::co_spawn(f.loop, touch(1, 2), boost::asio::detached);

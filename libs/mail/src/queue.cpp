@@ -193,19 +193,18 @@ async::task<void> queue::stop()
 async::task<std::chrono::microseconds> queue::send_next()
 {
     if (const auto now = std::chrono::steady_clock::now(); now >= next_purge_at_) {
-        auto forget = [this](db::transaction& tx) {
+        co_await db_.transact([this](db::transaction& tx) {
             tx.exec(delete_old, !server_.has_value());
             tx.exec(delete_old_bounces);
-        };
-        co_await db_.transact(forget);
+        });
         next_purge_at_ = now + purge_interval;
     }
     if (!server_)
         co_return std::chrono::duration_cast<std::chrono::microseconds>(purge_interval);
     if (const auto left = paused_until_ - std::chrono::steady_clock::now(); left.count() > 0)
         co_return std::chrono::ceil<std::chrono::microseconds>(left);
-    auto claim = [this](db::transaction& tx) { return claim_due_email(tx, server_->daily_budget); };
-    auto due = co_await db_.transact(claim);
+    auto due = co_await db_.transact(
+        [this](db::transaction& tx) { return claim_due_email(tx, server_->daily_budget); });
     if (!due)
         co_return db::fallback_interval;
     const auto done = co_await deliver(*due);
@@ -226,8 +225,8 @@ async::task<result> queue::deliver(queued_email& l)
         co_return done;
     }
     try {
-        auto compose = [&](db::transaction& tx) { return compose_email(tx, hooks_, l); };
-        const auto text = co_await db_.transact(compose);
+        const auto text =
+            co_await db_.transact([&](db::transaction& tx) { return compose_email(tx, hooks_, l); });
         if (!text) {
             done.why = "the email is no longer needed";
             co_return done;
@@ -254,27 +253,26 @@ async::task<result> queue::deliver(queued_email& l)
 async::task<void> queue::record_result(const queued_email& l, const result& done)
 {
     std::function<void()> then;
-    auto body = [&](db::transaction& tx) {
+    const auto state = co_await transact_with_retry(db_, [&](db::transaction& tx) {
         then = nullptr;
         const auto rows =
             done.outcome == outcome::accepted
                 ? tx.exec(mark_sent, l.id)
                 : tx.exec(mark_failed, l.id, to_string(done.outcome), done.why, to_string(done.cause));
         // No row: this attempt's claim expired, and another attempt has finished the email.
-        const auto state = rows.empty() ? std::string() : db::get<std::string>(rows[0], "state");
-        if (state.empty() || state == "waiting")
-            return state;
+        const auto out = rows.empty() ? std::string() : db::get<std::string>(rows[0], "state");
+        if (out.empty() || out == "waiting")
+            return out;
         tx.exec(clear_text, l.id);
         if (done.outcome == outcome::refused && done.cause == failure_cause::address)
             tx.exec(insert_bounce, l.to);
         if (hooks_.on_finished)
             then = hooks_.on_finished(tx, l,
-                state == "sent"          ? final_status::sent
-                : state == "unconfirmed" ? final_status::unconfirmed
-                                         : final_status::failed);
-        return state;
-    };
-    const auto state = co_await transact_with_retry(db_, body);
+                out == "sent"          ? final_status::sent
+                : out == "unconfirmed" ? final_status::unconfirmed
+                                       : final_status::failed);
+        return out;
+    });
     if (then)
         then();
     if (done.outcome != outcome::accepted)

@@ -108,8 +108,7 @@ TEST_CASE_METHOD(queue_fixture, "an email leaves as soon as its transaction has 
     mail::queue queue(loop.get_executor(), pool, settings_for(server));
     testkit::run(loop, [&]() -> async::task<void> {
         co_await queue.start();
-        auto body = [](db::transaction& tx) { mail::enqueue(tx, ticket_email()); };
-        co_await pool.transact(body);
+        co_await pool.transact([](db::transaction& tx) { mail::enqueue(tx, ticket_email()); });
         const bool there =
             co_await testkit::eventually_async(10s, [&] { return server.emails().size() == 1; });
         CHECK(there);

@@ -387,11 +387,10 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         last_polled = now;
         bool is_empty = false;
         try {
-            const auto read_backlog = [](db::transaction& tx) {
+            const auto [oldest, rows] = co_await pool.read_once([](db::transaction& tx) {
                 const auto row = tx.exec(select_backlog)[0];
                 return std::pair(db::get<double>(row, "oldest"), db::get<std::int64_t>(row, "waiting"));
-            };
-            const auto [oldest, rows] = co_await pool.read_once(read_backlog);
+            });
             oldest_seconds.set(oldest);
             waiting.set(static_cast<double>(rows));
             const std::lock_guard lock(mutex);

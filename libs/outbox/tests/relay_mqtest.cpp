@@ -88,8 +88,7 @@ TEST_CASE("every committed event arrives once, with its envelope as properties")
         co_await pool.start();
         co_await publisher.start();
         co_await relay.start();
-        const auto body = [&](db::transaction& tx) { outbox::add_envelopes(tx, all); };
-        co_await pool.transact(body);
+        co_await pool.transact([&](db::transaction& tx) { outbox::add_envelopes(tx, all); });
     });
     CHECK(f.wait_until(30s, [&] { return f.outbox_row_count() == 0; }));
     testkit::run(f.loop, [&]() -> async::task<void> {

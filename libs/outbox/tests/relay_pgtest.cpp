@@ -254,8 +254,7 @@ TEST_CASE("a stream of in-memory rows does not keep the table's rows waiting")
             e.id = base::new_uuid();
             e.source = "/test";
             e.type = "thing_done";
-            const auto body = [&](db::transaction& tx) { outbox::add_envelope(tx, e); };
-            co_await pool.transact(body);
+            co_await pool.transact([&](db::transaction& tx) { outbox::add_envelope(tx, e); });
             ++written;
         }
     };

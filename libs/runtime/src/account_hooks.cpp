@@ -24,21 +24,18 @@ struct account_follower
 
     async::task<events::verdict> on_account_linked(const events::account_linked& e) const
     {
-        auto body = [&](db::transaction& tx) { apply_hooks(tx, hooks, e.user_id, e.merged_into); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { apply_hooks(tx, hooks, e.user_id, e.merged_into); });
         co_return events::verdict::ack();
     }
 
     async::task<void> apply_missed_account_changes()
     {
         const auto began = base::now();
-        auto ended = [this](db::transaction& tx) {
+        const auto all = co_await db.transact([this](db::transaction& tx) {
             return db::column<base::uuid>(tx.exec(select_ended_since, since), "user_id");
-        };
-        const auto all = co_await db.transact(ended);
+        });
         for (const auto& user_id : all) {
-            auto body = [&](db::transaction& tx) { apply_hooks(tx, hooks, user_id); };
-            co_await db.transact(body);
+            co_await db.transact([&](db::transaction& tx) { apply_hooks(tx, hooks, user_id); });
         }
         since = began - std::chrono::hours(1); // the overlap covers late commits and clocks that differ
         if (hooks.purge)

@@ -106,8 +106,7 @@ struct slice_daemon::parts
             queues.push_back(std::move(one.queue));
             ids.push_back(std::move(one.message_id));
         }
-        const auto body = [&](db::transaction& tx) { outbox::mark_handled(tx, queues, ids); };
-        co_await database.transact(body);
+        co_await database.transact([&](db::transaction& tx) { outbox::mark_handled(tx, queues, ids); });
     }
 
     const slice_settings configuration;

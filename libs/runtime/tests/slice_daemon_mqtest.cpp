@@ -40,8 +40,7 @@ private:
         e.time = base::now();
         e.subject = journal_.back();
         e.data = "{}";
-        auto add = [&e](db::transaction& tx) { outbox::add_envelope(tx, e); };
-        co_await db_.transact(add);
+        co_await db_.transact([&e](db::transaction& tx) { outbox::add_envelope(tx, e); });
     }
 
     std::string name_;

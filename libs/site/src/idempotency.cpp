@@ -141,11 +141,10 @@ async::task<http::response> idempotent_write(db::pool& db, const base::keyring& 
     const http::request& request, const actor& by, std::function<stored_response(db::transaction&)> work)
 {
     const auto once_only = idempotent_call_of(request, by);
-    auto body = [&](db::transaction& tx) {
+    const auto done = co_await db.transact([&](db::transaction& tx) {
         const std::function<stored_response()> now = [&] { return work(tx); };
         return run_idempotent(tx, keys, once_only, now);
-    };
-    const auto done = co_await db.transact(body);
+    });
     co_return to_response(done);
 }
 

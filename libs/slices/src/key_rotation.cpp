@@ -83,11 +83,10 @@ async::task<void> load_lookup_key(db::pool& db, const slice& s, base::keyring& k
     const base::encryption_context owner{table, "key_ciphertext", "t"};
     const auto fresh = keys.encrypt(owner, base::secret(base::random_bytes(32)));
     const auto known = keys.encrypt(owner, keys.lookup_key());
-    const auto keep = [&](db::transaction& tx) {
+    const auto box = co_await db.transact([&](db::transaction& tx) {
         return db::get_bytes(
             tx.exec(save_lookup_key, db::bytea_param(fresh), db::bytea_param(known))[0], "key_ciphertext");
-    };
-    const auto box = co_await db.transact(keep);
+    });
     auto key = keys.decrypt(owner, box);
     if (!key.has_value())
         throw base::bad_configuration(
@@ -103,8 +102,8 @@ async::task<void> reencrypt_columns(db::pool& db, const slice& s, const base::ke
     for (const auto& c : s.boxes) {
         tally one;
         for (std::int64_t page = 0; page == 0 || page < one.pages; page += pages_at_once) {
-            const auto seal = [&](db::transaction& tx) { return reencrypt_pages(tx, c, keys, page); };
-            one = co_await db.transact(seal);
+            one =
+                co_await db.transact([&](db::transaction& tx) { return reencrypt_pages(tx, c, keys, page); });
             all.reencrypted += one.reencrypted;
             all.undecryptable += one.undecryptable;
         }

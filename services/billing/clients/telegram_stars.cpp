@@ -67,8 +67,8 @@ async::task<account_mode> stars::verify_account(const provider_account& a)
 {
     using texts::say;
     validate_receipt_issuer(a);
-    const auto body = [&](db::transaction& tx) { return find_seller_bot(tx, a.seller_id); };
-    const auto bot = co_await db_.read_once(body);
+    const auto bot =
+        co_await db_.read_once([&](db::transaction& tx) { return find_seller_bot(tx, a.seller_id); });
     if (!bot)
         throw validation_error(
             "provider", say("To accept Stars, you need your own bot that is not shared with other sellers."));
@@ -80,8 +80,8 @@ async::task<payment_response> stars::create_payment(const provider_account& a, c
 {
     bool is_wanted = false;
     for (auto pause = 20ms; pause < 3s; pause *= 2) {
-        const auto body = [&](db::transaction& tx) { return find_payment_status(tx, a, p, is_wanted); };
-        const auto response = co_await db_.transact(body);
+        const auto response = co_await db_.transact(
+            [&](db::transaction& tx) { return find_payment_status(tx, a, p, is_wanted); });
         if (response)
             co_return *response;
         is_wanted = true;
@@ -104,15 +104,14 @@ async::task<refund_response> stars::refund(const provider_account&, const refund
         out.detail = "manual";
         co_return out;
     }
-    const auto body = [&](db::transaction& tx) {
-        auto charge = find_star_charge(tx, r.payment);
+    const auto charge = co_await db_.transact([&](db::transaction& tx) {
+        auto result = find_star_charge(tx, r.payment);
         const bool is_answered =
-            charge && (charge->returned_at || charge->refused_request == r.provider_idempotency_key);
-        if (charge && !is_answered)
-            request_star_refund(tx, charge->charge_id, r.provider_idempotency_key);
-        return charge;
-    };
-    const auto charge = co_await db_.transact(body);
+            result && (result->returned_at || result->refused_request == r.provider_idempotency_key);
+        if (result && !is_answered)
+            request_star_refund(tx, result->charge_id, r.provider_idempotency_key);
+        return result;
+    });
     if (charge && charge->returned_at) {
         out.transition = refund_trigger::returned;
         out.provider_object_id = charge->charge_id;
@@ -126,14 +125,13 @@ async::task<refund_response> stars::refund(const provider_account&, const refund
 
 async::task<bool> stars::release_saved_method(const provider_account&, std::string token)
 {
-    const auto body = [&](db::transaction& tx) { return request_star_cancellation(tx, token); };
-    co_return co_await db_.transact(body);
+    co_return co_await db_.transact(
+        [&](db::transaction& tx) { return request_star_cancellation(tx, token); });
 }
 
 async::task<transaction_page> stars::list_reversals(const provider_account&, const payment_request& p)
 {
-    const auto body = [&](db::transaction& tx) { return find_star_charge(tx, p); };
-    const auto c = co_await db_.read_once(body);
+    const auto c = co_await db_.read_once([&](db::transaction& tx) { return find_star_charge(tx, p); });
     transaction_page out;
     if (c && c->returned_at)
         out.refunds.push_back(
@@ -151,10 +149,9 @@ async::task<transaction_page> stars::list_transactions(
 {
     int skip = 0;
     std::from_chars(from.data(), from.data() + from.size(), skip);
-    const auto body = [&](db::transaction& tx) {
+    const auto charges = co_await db_.read_once([&](db::transaction& tx) {
         return list_star_charges(tx, a.account_id, since, skip, charges_per_page);
-    };
-    const auto charges = co_await db_.read_once(body);
+    });
     transaction_page out;
     for (const auto& c : charges) {
         const money amount{c.stars, currency::stars};

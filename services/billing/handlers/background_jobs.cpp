@@ -34,8 +34,7 @@ async::task<void> run_in_batches(db::pool& db, std::function<int(db::transaction
 
 async::task<void> sync_listings_and_eligibility(db::pool& db)
 {
-    auto follow = [](db::transaction& tx) { sync_listings(tx); };
-    co_await db.transact(follow);
+    co_await db.transact([](db::transaction& tx) { sync_listings(tx); });
     for (bool has_more = true; has_more;)
         has_more = co_await db.transact(revoke_ineligible_order);
 }

@@ -25,8 +25,7 @@ struct on_course_structure_synced
     async::task<events::verdict> operator()(
         const events::course_structure_synced& e, events::message_context&) const
     {
-        auto body = [&](db::transaction& tx) { sync_module_entitlements(tx, e.course_id); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { sync_module_entitlements(tx, e.course_id); });
         co_return events::verdict::ack();
     }
 };
@@ -66,8 +65,7 @@ struct on_listings_changed
 
     async::task<events::verdict> operator()(const events::listings_changed& e, events::message_context&) const
     {
-        auto body = [&](db::transaction& tx) { sync_listings(tx, e.course_id); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { sync_listings(tx, e.course_id); });
         co_await create_requested_codes(db);
         co_return events::verdict::ack();
     }
@@ -88,8 +86,7 @@ struct on_free_order_requested
         }
         catch (const site::request_error&) { // a retry would be refused, too
         }
-        auto notify = [&](db::transaction& tx) { notify_guest_order_failed(tx, e); };
-        co_await db.transact(notify);
+        co_await db.transact([&](db::transaction& tx) { notify_guest_order_failed(tx, e); });
         co_return events::verdict::ack();
     }
 };

@@ -20,8 +20,7 @@ struct on_stars_paid
         const events::stars_paid& e, events::message_context& context) const
     {
         const auto because = context.envelope.as_cause();
-        const auto body = [&](db::transaction& tx) { record_star_charge(tx, e, because); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { record_star_charge(tx, e, because); });
         co_return events::verdict::ack();
     }
 };
@@ -33,8 +32,7 @@ struct on_stars_request_completed
     async::task<events::verdict> operator()(
         const events::stars_request_completed& e, events::message_context&) const
     {
-        const auto body = [&](db::transaction& tx) { schedule_stars_poll(tx, e.payment_id); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { schedule_stars_poll(tx, e.payment_id); });
         co_return events::verdict::ack();
     }
 };

@@ -90,8 +90,8 @@ async::task<std::chrono::microseconds> payment_worker::process_due_payments()
 {
     while (calls_.running() < max_concurrent_calls) {
         const auto capacity = static_cast<int>(max_concurrent_calls - calls_.running());
-        auto body = [&](db::transaction& tx) { return claim_due_payments(tx, keys_, capacity); };
-        auto due = co_await db_.transact(body);
+        auto due = co_await db_.transact(
+            [&](db::transaction& tx) { return claim_due_payments(tx, keys_, capacity); });
         for (auto& one : due) {
             const auto p = with_return_url(std::move(one));
             calls_.spawn("billing.payment", [this, p] { return poll_payment(p); });
@@ -123,8 +123,7 @@ async::task<void> payment_worker::poll_payment(payment_ptr p)
         log::warning("payment status is unknown, will retry",
             {{"provider", p->account.provider}, {"payment", base::to_string(p->request.payment_id)},
                 {"detail", response.detail}});
-    auto body = [&](db::transaction& tx) { record_provider_response(tx, *p, response); };
-    co_await db_.transact(body);
+    co_await db_.transact([&](db::transaction& tx) { record_provider_response(tx, *p, response); });
 }
 
 async::task<void> payment_worker::poll_payment_and_signal(payment_ptr p, std::shared_ptr<async::signal> done)
@@ -135,8 +134,8 @@ async::task<void> payment_worker::poll_payment_and_signal(payment_ptr p, std::sh
 
 async::task<bool> payment_worker::poll_payment_now(const base::uuid& payment_id)
 {
-    auto body = [&](db::transaction& tx) { return claim_payment(tx, keys_, payment_id); };
-    auto taken = co_await db_.transact(body);
+    auto taken =
+        co_await db_.transact([&](db::transaction& tx) { return claim_payment(tx, keys_, payment_id); });
     if (!taken) { // a worker is already asking, after the provider's webhook: its response comes in a moment
         co_await async::sleep_for(400ms);
         co_return false;
@@ -157,11 +156,10 @@ async::task<std::chrono::microseconds> payment_worker::process_due_subscriptions
         co_return busy_poll;
     const auto capacity = static_cast<int>(max_concurrent_calls / 2 - calls_.running());
     std::vector<due_release> releases;
-    auto body = [&](db::transaction& tx) {
+    const auto due = co_await db_.transact([&](db::transaction& tx) {
         releases = claim_due_releases(tx, keys_, capacity);
         return claim_due_subscriptions(tx, capacity);
-    };
-    const auto due = co_await db_.transact(body);
+    });
     for (auto& r : releases) {
         const auto one = std::make_shared<const due_release>(std::move(r));
         calls_.spawn("billing.release_method", [this, one] { return release_method(one); });
@@ -177,8 +175,8 @@ async::task<payment_response> payment_worker::charge_once(provider& by, payment_
     auto out = co_await by.find_charge(p->account, p->request);
     if (!out.is_known || out.transition)
         co_return out;
-    auto check = [&](db::transaction& tx) { return may_charge(tx, p->request.payment_id); };
-    const bool is_wanted = co_await db_.snapshot(check);
+    const bool is_wanted =
+        co_await db_.snapshot([&](db::transaction& tx) { return may_charge(tx, p->request.payment_id); });
     if (!is_wanted) {
         out.transition = payment_trigger::refused; // reconciliation finds a call that was still under way
         out.detail = "order_closed";
@@ -210,8 +208,8 @@ async::task<std::chrono::microseconds> payment_worker::process_due_refunds()
 {
     while (calls_.running() < max_concurrent_calls) {
         const auto capacity = static_cast<int>(max_concurrent_calls - calls_.running());
-        auto body = [&](db::transaction& tx) { return claim_due_refunds(tx, keys_, capacity); };
-        auto due = co_await db_.transact(body);
+        auto due = co_await db_.transact(
+            [&](db::transaction& tx) { return claim_due_refunds(tx, keys_, capacity); });
         for (auto& r : due) {
             const auto one = std::make_shared<const due_refund>(std::move(r));
             calls_.spawn("billing.refund", [this, one] { return send_refund(one); });
@@ -236,8 +234,7 @@ async::task<void> payment_worker::send_refund(refund_ptr r)
         log::warning("refund status is unknown, will retry",
             {{"provider", r->account.provider}, {"refund", base::to_string(r->request.refund_id)},
                 {"detail", response.detail}});
-    auto body = [&](db::transaction& tx) { record_provider_response(tx, *r, response); };
-    co_await db_.transact(body);
+    co_await db_.transact([&](db::transaction& tx) { record_provider_response(tx, *r, response); });
 }
 
 // ---- Refunds and disputes that began at the provider ----
@@ -248,12 +245,11 @@ async::task<std::chrono::microseconds> payment_worker::process_due_reversals()
         co_return busy_poll;
     const auto capacity = static_cast<int>(max_concurrent_calls - calls_.running());
     std::optional<base::time_point> next;
-    auto body = [&](db::transaction& tx) {
+    auto due = co_await db_.transact([&](db::transaction& tx) {
         auto taken = claim_due_reversals(tx, keys_, capacity);
         next = next_reversals_poll_time(tx);
         return taken;
-    };
-    auto due = co_await db_.transact(body);
+    });
     for (auto& r : due) {
         const auto one = std::make_shared<const due_reversals>(std::move(r));
         calls_.spawn("billing.reversals", [this, one] { return fetch_reversals(one); });
@@ -276,8 +272,7 @@ async::task<void> payment_worker::fetch_reversals(std::shared_ptr<const due_reve
             {{"provider", due->account.provider}, {"payment", base::to_string(due->payment.payment_id)},
                 {"detail", e.what()}});
     }
-    auto body = [&](db::transaction& tx) { record_reversals(tx, *due, listed); };
-    co_await db_.transact(body);
+    co_await db_.transact([&](db::transaction& tx) { record_reversals(tx, *due, listed); });
 }
 
 // ---- Receipts ----
@@ -289,12 +284,11 @@ async::task<std::chrono::microseconds> payment_worker::process_due_receipts()
         co_return busy_poll;
     const auto capacity = static_cast<int>(max_concurrent_calls / 2 - calls_.running());
     std::vector<receipt_check> checks;
-    auto body = [&](db::transaction& tx) {
+    auto due = co_await db_.transact([&](db::transaction& tx) {
         auto taken = claim_due_receipts(tx, keys_, capacity);
         checks = claim_receipt_checks(tx, keys_, capacity - static_cast<int>(taken.size()));
         return taken;
-    };
-    auto due = co_await db_.transact(body);
+    });
     for (auto& r : due) {
         const auto one = std::make_shared<const due_receipt>(std::move(r));
         calls_.spawn("billing.receipt", [this, one] { return send_final_receipt(one); });
@@ -312,8 +306,7 @@ async::task<void> payment_worker::send_final_receipt(std::shared_ptr<const due_r
     receipt_response response;
     if (auto* by = provider_by_name(due->account.provider))
         response = co_await by->issue_final_receipt(due->account, due->payment);
-    auto body = [&](db::transaction& tx) { record_provider_response(tx, *due, response); };
-    co_await db_.transact(body);
+    co_await db_.transact([&](db::transaction& tx) { record_provider_response(tx, *due, response); });
 }
 
 async::task<void> payment_worker::poll_receipt_status(std::shared_ptr<const receipt_check> due)
@@ -322,8 +315,8 @@ async::task<void> payment_worker::poll_receipt_status(std::shared_ptr<const rece
     if (auto* by = provider_by_name(due->account.provider))
         status = co_await by->fetch_receipt_status(
             due->account, due->receipt.provider_object_id, due->receipt.is_for_refund());
-    auto body = [&](db::transaction& tx) { save_receipt_status(tx, due->receipt.receipt_id, status); };
-    co_await db_.transact(body);
+    co_await db_.transact(
+        [&](db::transaction& tx) { save_receipt_status(tx, due->receipt.receipt_id, status); });
 }
 
 // ---- Accounts and reconciliation ----
@@ -348,13 +341,12 @@ async::task<void> payment_worker::verify_and_save_account(site::actor by, accoun
     if (t.currencies.empty())
         throw validation_error(
             "currencies", texts::say("This payment method does not support any of these currencies."));
-    auto find = [&](db::transaction& tx) { return build_candidate_account(tx, keys_, w); };
-    t.account = co_await db_.transact(find);
+    t.account =
+        co_await db_.transact([&](db::transaction& tx) { return build_candidate_account(tx, keys_, w); });
     t.account.mode = co_await there->verify_account(t.account);
     if (!w.secret.empty())
         co_await check_subscriber_cards(*there, t.account, w.subscriptions_affected);
-    auto keep = [&](db::transaction& tx) { save_provider_account(tx, keys_, by, t); };
-    co_await db_.transact(keep);
+    co_await db_.transact([&](db::transaction& tx) { save_provider_account(tx, keys_, by, t); });
 }
 
 // Cards are saved in one account at the provider. The oldest and the newest differ if the seller has moved before. The
@@ -362,8 +354,8 @@ async::task<void> payment_worker::verify_and_save_account(site::actor by, accoun
 async::task<void> payment_worker::check_subscriber_cards(
     provider& by, const provider_account& account, std::int64_t confirmed)
 {
-    auto find = [&](db::transaction& tx) { return list_subscriber_cards(tx, account.account_id); };
-    const auto cards = co_await db_.read_once(find);
+    const auto cards = co_await db_.read_once(
+        [&](db::transaction& tx) { return list_subscriber_cards(tx, account.account_id); });
     if (std::ssize(cards) <= confirmed)
         co_return;
     const std::array samples{cards.front(), cards.back()};
@@ -386,8 +378,7 @@ async::task<void> payment_worker::refresh_account_mode(provider& by, const provi
     };
     try {
         const auto mode = co_await by.verify_account(account);
-        auto body = [&](db::transaction& tx) { save_account_mode(tx, account, mode); };
-        co_await db_.transact(body);
+        co_await db_.transact([&](db::transaction& tx) { save_account_mode(tx, account, mode); });
     }
     catch (const site::request_error& e) {
         report(e);
@@ -401,8 +392,8 @@ async::task<void> payment_worker::refresh_account_mode(provider& by, const provi
 // later, and no discrepancy is recorded twice.
 async::task<std::chrono::microseconds> payment_worker::reconcile_payments()
 {
-    auto take = [&](db::transaction& tx) { return claim_due_reconciliation(tx, keys_); };
-    const auto due = co_await db_.transact(take);
+    const auto due =
+        co_await db_.transact([&](db::transaction& tx) { return claim_due_reconciliation(tx, keys_); });
     if (!due)
         co_return 30s;
     auto* by = provider_by_name(due->account.provider);
@@ -417,8 +408,7 @@ async::task<std::chrono::microseconds> payment_worker::reconcile_payments()
             page = co_await by->list_transactions(due->account, due->since, from);
             for (const auto& p : page.payments)
                 paid->push_back(p.provider_object_id);
-            auto body = [&](db::transaction& tx) { reconcile_transaction_page(tx, *due, page); };
-            co_await db_.transact(body);
+            co_await db_.transact([&](db::transaction& tx) { reconcile_transaction_page(tx, *due, page); });
         } while (!page.next.empty());
     }
     catch (const base::dependency_down& e) {
@@ -428,8 +418,7 @@ async::task<std::chrono::microseconds> payment_worker::reconcile_payments()
     }
     if (!page.is_supported)
         paid.reset();
-    auto body = [&](db::transaction& tx) { finish_reconciliation(tx, *due, paid); };
-    co_await db_.transact(body);
+    co_await db_.transact([&](db::transaction& tx) { finish_reconciliation(tx, *due, paid); });
     co_return 0s;
 }
 

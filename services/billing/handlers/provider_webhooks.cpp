@@ -17,8 +17,8 @@ async::task<http::response> handle_provider_webhook(const context& ctx, http::re
 {
     const auto name = request.path_parameters.at("provider");
     const auto token = request.path_parameters.at("secret_token");
-    auto look_up = [&](db::transaction& tx) { return find_account_by_webhook(tx, ctx.keys, name, token); };
-    const auto account = co_await ctx.db.transact(look_up);
+    const auto account = co_await ctx.db.transact(
+        [&](db::transaction& tx) { return find_account_by_webhook(tx, ctx.keys, name, token); });
     const auto* by = ctx.payments.find_provider(name);
     if (!account || !by)
         throw site::not_found("Payment webhook endpoint not found.");
@@ -29,19 +29,18 @@ async::task<http::response> handle_provider_webhook(const context& ctx, http::re
         throw site::request_error(
             site::error_kind::forbidden, site::slug::forbidden, "Webhook verification failed.");
     }
-    auto store = [&](db::transaction& tx) { schedule_payment_poll(tx, account->account_id, *hint); };
-    co_await ctx.db.transact(store);
+    co_await ctx.db.transact(
+        [&](db::transaction& tx) { schedule_payment_poll(tx, account->account_id, *hint); });
     co_return http::response::json(200, {{"ok", true}});
 }
 
 async::task<bool> is_known_webhook_url(const context& ctx, http::request& request)
 {
     const auto& in_path = request.path_parameters;
-    auto look_up = [&](db::transaction& tx) {
+    co_return co_await ctx.db.transact([&](db::transaction& tx) {
         return find_account_by_webhook(tx, ctx.keys, in_path.at("provider"), in_path.at("secret_token"))
             .has_value();
-    };
-    co_return co_await ctx.db.transact(look_up);
+    });
 }
 
 } // namespace

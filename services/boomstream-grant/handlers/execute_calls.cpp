@@ -144,9 +144,9 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
             for (const auto& [course, at] : health_recorded_at_)
                 if (steady::now() - at < health_write_interval)
                     recently_healthy.insert(course);
-            auto body = [&results, &recently_healthy](
-                            db::transaction& tx) { return save_call_results(tx, results, recently_healthy); };
-            const auto done = co_await db_.transact(body);
+            const auto done = co_await db_.transact([&results, &recently_healthy](db::transaction& tx) {
+                return save_call_results(tx, results, recently_healthy);
+            });
             after_settlement(done);
             co_return;
         }

@@ -121,15 +121,14 @@ struct on_course_changed
 
     async::task<events::verdict> operator()(const E& event, events::message_context& context) const
     {
-        auto body = [&event](db::transaction& tx) {
+        const int marked = co_await db.transact([&event](db::transaction& tx) {
             delete_obsolete_findings(tx, event.course_id);
             wake_jobs(tx);
             if constexpr (std::is_same_v<E, events::lesson_media_changed>)
                 for (const auto lesson_id : event.lesson_ids)
                     request_video_checks(tx, event.course_id, lesson_id);
             return mark_course_dirty(tx, event.course_id);
-        };
-        const int marked = co_await db.transact(body);
+        });
         context.log.info("course changed, students queued for reconciliation",
             {{"course_id", event.course_id}, {"students", marked}});
         co_return events::verdict::ack();
@@ -144,9 +143,9 @@ struct on_course_connected
     async::task<events::verdict> operator()(
         const events::course_connected& event, events::message_context& context) const
     {
-        auto body = [&event](db::transaction& tx) {
+        const int marked = co_await db.transact([&event](db::transaction& tx) {
             // Lock students before buyers, as the workers do, to avoid deadlocks.
-            const int marked = mark_course_dirty(tx, event.course_id);
+            const int out = mark_course_dirty(tx, event.course_id);
             delete_obsolete_findings(tx, event.course_id);
             schedule_key_probe_now(tx, event.course_id);
             request_lost_code_audit(tx, event.course_id);
@@ -154,9 +153,8 @@ struct on_course_connected
             retry_blocked_calls(tx, event.course_id);
             retry_group_migrations(tx, event.course_id);
             wake_jobs(tx);
-            return marked;
-        };
-        const int marked = co_await db.transact(body);
+            return out;
+        });
         context.log.info("course connected, students queued for reconciliation",
             {{"course_id", event.course_id}, {"students", marked}});
         co_return events::verdict::ack();
@@ -170,20 +168,18 @@ void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, co
     // The worker starts work while the marks are flushed to disk; the messages are acknowledged after the flush. If
     // this process or the database crashes earlier, the messages are redelivered, and marking is idempotent.
     auto write_passes = [&db](std::vector<dirty_pass> all) -> async::task<void> {
-        auto body = [&all](db::transaction& tx) { return mark_passes_dirty(tx, all); };
-        const auto written_by = co_await db.autocommit(body);
+        const auto written_by =
+            co_await db.autocommit([&all](db::transaction& tx) { return mark_passes_dirty(tx, all); });
         if (written_by.empty())
             co_return; // earlier messages marked all these students, and wait for the flush themselves
         const bool is_urgent = std::any_of(all.begin(), all.end(),
             [](const dirty_pass& mark) { return mark.priority == call_priority::fresh; });
         if (is_urgent)
             co_await async::sleep_for(flush_delay);
-        auto flush = [&written_by](db::transaction& tx) { flush_dirty_marks(tx, written_by); };
-        co_await db.autocommit(flush);
+        co_await db.autocommit([&written_by](db::transaction& tx) { flush_dirty_marks(tx, written_by); });
     };
     auto write_students = [&db](std::vector<dirty_student> all) -> async::task<void> {
-        auto body = [&all](db::transaction& tx) { mark_students_dirty(tx, all); };
-        co_await db.autocommit(body);
+        co_await db.autocommit([&all](db::transaction& tx) { mark_students_dirty(tx, all); });
         std::vector<base::uuid> accounts;
         for (const auto& mark : all)
             if (mark.user_id != base::uuid{})

@@ -67,14 +67,13 @@ struct on_manual_request
         const auto message = context.message_id();
         const recorded_request written{
             e.request_id, is_grant ? "grant" : "revoke", e.course_id, e.lesson_id, e.user_id};
-        auto body = [&](db::transaction& tx) {
+        const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
                 return false;
             if (outbox::is_first_delivery(tx, context.handler, message))
                 add_grant_request(tx, e.user_id, r, e.message_to_student);
             return true;
-        };
-        const bool is_known = co_await db.transact(body);
+        });
         if (!is_known)
             co_return reject_unrecorded_request();
         context.log.info(is_grant ? "grant requested" : "revoke requested",
@@ -101,14 +100,13 @@ struct on_undo_requested
         r.at = context.envelope.time;
         const auto message = context.message_id();
         const recorded_request written{e.request_id, e.kind, e.course_id, e.lesson_id, e.user_id, !is_reset};
-        auto body = [&](db::transaction& tx) {
+        const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
                 return false;
             if (outbox::is_first_delivery(tx, context.handler, message))
                 (is_reset ? reset_lesson : undo_grant_request)(tx, e.user_id, r);
             return true;
-        };
-        const bool is_known = co_await db.transact(body);
+        });
         if (!is_known)
             co_return reject_unrecorded_request();
         context.log.info(
@@ -132,14 +130,13 @@ struct on_audit_requested
         a.actor = e.actor;
         const auto message = context.message_id();
         const recorded_request written{e.request_id, "audit", e.course_id};
-        auto body = [&](db::transaction& tx) {
+        const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
                 return false;
             if (outbox::is_first_delivery(tx, context.handler, message))
                 add_audit(tx, a);
             return true;
-        };
-        const bool is_known = co_await db.transact(body);
+        });
         co_return is_known ? events::verdict::ack() : reject_unrecorded_request();
     }
 };
@@ -159,7 +156,7 @@ struct on_device_reset_requested
         r.user_id = e.user_id;
         r.actor = e.actor;
         const recorded_request written{e.request_id, "devices", e.course_id, e.lesson_id, e.user_id};
-        auto body = [&](db::transaction& tx) {
+        const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
                 return false;
             if (!add_buyer_request(tx, r))
@@ -170,8 +167,7 @@ struct on_device_reset_requested
                 finish_buyer_request(
                     tx, e.request_id, false, "The student has no Boomstream access in this course.");
             return true;
-        };
-        const bool is_known = co_await db.transact(body);
+        });
         if (!is_known)
             co_return reject_unrecorded_request();
         context.log.info(e.lesson_id ? "playback failure reported" : "more devices requested",
@@ -201,7 +197,7 @@ struct on_buyer_import_requested
             r.user_id = *user;
         std::string skip_reason;
         const recorded_request written{e.request_id, "takeover", e.course_id, std::nullopt, r.user_id};
-        auto body = [&](db::transaction& tx) {
+        const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
                 return false;
             if (!add_buyer_request(tx, r))
@@ -224,8 +220,7 @@ struct on_buyer_import_requested
             finish_buyer_request(
                 tx, e.request_id, skip_reason.empty(), skip_reason.empty() ? "Buyer imported." : skip_reason);
             return true;
-        };
-        const bool is_known = co_await db.transact(body);
+        });
         if (!is_known)
             co_return reject_unrecorded_request();
         context.log.info(

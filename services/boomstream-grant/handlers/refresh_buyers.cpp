@@ -15,11 +15,10 @@ namespace coursegate::boomstream_grant {
 
 async::task<void> workers::refresh_buyers()
 {
-    auto body = [this](db::transaction& tx) {
+    auto limits = co_await db_.transact([this](db::transaction& tx) {
         finish_playback_requests(tx);
         return claim_unknown_device_limits(tx, keys_);
-    };
-    auto limits = co_await db_.transact(body);
+    });
     for (auto& n : limits)
         calls_.spawn(
             "device limit", [this, n = std::move(n)] { return fetch_device_limit(n.course_id, n.buyer); });
@@ -43,8 +42,7 @@ async::task<void> workers::fetch_device_limit(std::int64_t course_id, access buy
             co_return;
         number = int{default_activations}; // with no devices the player would refuse these buyers forever
     }
-    auto work = [&](db::transaction& tx) { save_device_limit(tx, subscription, *number); };
-    co_await db_.transact(work);
+    co_await db_.transact([&](db::transaction& tx) { save_device_limit(tx, subscription, *number); });
 }
 
 } // namespace coursegate::boomstream_grant

@@ -80,8 +80,8 @@ bool record_rejected_list(
 
 async::task<void> workers::start_subscription_check()
 {
-    auto body = [this](db::transaction& tx) { return claim_subscription_check(tx, keys_); };
-    auto due = co_await db_.transact(body);
+    auto due =
+        co_await db_.transact([this](db::transaction& tx) { return claim_subscription_check(tx, keys_); });
     if (due && !stopping_)
         calls_.spawn("subscriptions", [this, check = std::move(*due)] { return check_subscriptions(check); });
 }
@@ -111,17 +111,16 @@ async::task<void> workers::check_subscriptions(subscription_check check)
                 problems[code] = videos.has_value() ? "" : videos.error().message;
         }
     }
-    auto save = [&](db::transaction& tx) {
+    co_await db_.transact([&](db::transaction& tx) {
         for (const auto& [code, problem] : problems)
             record_subscription_problem(tx, check.course_id, code, problem);
-    };
-    co_await db_.transact(save);
+    });
 }
 
 async::task<std::chrono::microseconds> workers::run_next_audit()
 {
-    auto body = [this](db::transaction& tx) { return claim_next_audit(tx, keys_, audit_lease_duration()); };
-    auto next = co_await db_.transact(body);
+    auto next = co_await db_.transact(
+        [this](db::transaction& tx) { return claim_next_audit(tx, keys_, audit_lease_duration()); });
     if (!next)
         co_return audit_poll_interval;
     try { // any instance restarts a failed audit when its claim expires
@@ -151,11 +150,10 @@ async::task<call_result<std::vector<listed_buyer>>> workers::list_for_audit(
         auto permit = co_await acquire_permit(a.course_id, call_priority::fresh);
         bool slot = false;
         bool mine = false;
-        auto body = [&](db::transaction& tx) {
+        co_await db_.transact([&](db::transaction& tx) {
             mine = renew_audit_claim(tx, a, audit_lease_duration());
             slot = mine && permit && acquire_list_permit(tx, subscription);
-        };
-        co_await db_.transact(body);
+        });
         if (!slot) {
             permit.reset();
             if (!mine)
@@ -211,14 +209,13 @@ async::task<void> workers::run_audit(audit_start a)
             end.failed = subscription + ": " + why.message;
             break;
         }
-        auto work = [&](db::transaction& tx) {
-            comparison c;
+        const auto c = co_await db_.transact([&](db::transaction& tx) {
+            comparison out;
             record_subscription_problem(tx, a.request.course_id, subscription, "");
-            c.findings = compare_buyer_list(tx, keys_, a.course, subscription, *listed, requested_at);
-            repair_within_budget(tx, a, max_repairs, c);
-            return c;
-        };
-        const auto c = co_await db_.transact(work);
+            out.findings = compare_buyer_list(tx, keys_, a.course, subscription, *listed, requested_at);
+            repair_within_budget(tx, a, max_repairs, out);
+            return out;
+        });
         max_repairs -= c.repairs;
         end.repaired += c.repairs;
         for (std::size_t i = 0; i < c.findings.size(); ++i) {
@@ -243,8 +240,8 @@ async::task<void> workers::run_audit(audit_start a)
             {{"kind", "more"}, {"detail", std::to_string(left_out) + " more findings are not listed."}});
     end.findings = kept.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
     const int daily = settings_.daily_audit_budget;
-    auto finish = [&a, &end, daily](db::transaction& tx) { finish_audit(tx, a.request, end, daily); };
-    co_await db_.transact(finish);
+    co_await db_.transact(
+        [&a, &end, daily](db::transaction& tx) { finish_audit(tx, a.request, end, daily); });
     log::info("audit finished",
         {{"course_id", a.request.course_id}, {"dry_run", a.request.dry_run}, {"missing", end.missing},
             {"extra", end.extra}, {"wrong_expiry_count", end.wrong_expiry_count}, {"repaired", end.repaired},

@@ -15,8 +15,7 @@ async::task<void> workers::sync_video_metadata()
 {
     if (is_syncing_videos_ || stopping_)
         co_return;
-    auto body = [this](db::transaction& tx) { return claim_due_videos(tx, keys_); };
-    auto due = co_await db_.transact(body);
+    auto due = co_await db_.transact([this](db::transaction& tx) { return claim_due_videos(tx, keys_); });
     if (!due)
         co_return;
     is_syncing_videos_ = true;
@@ -50,8 +49,7 @@ async::task<void> workers::fetch_video_metadata(videos_due due)
         co_return;
     }
     co_await check_videos(due, *known);
-    auto note = [&](db::transaction& tx) { save_video_metadata(tx, due, *known); };
-    co_await db_.transact(note);
+    co_await db_.transact([&](db::transaction& tx) { save_video_metadata(tx, due, *known); });
 
     std::vector<stored_poster> posters;
     for (const auto& v : *known) {
@@ -71,8 +69,7 @@ async::task<void> workers::fetch_video_metadata(videos_due due)
     }
     if (posters.empty())
         co_return;
-    auto keep = [&](db::transaction& tx) { save_posters(tx, due.course_id, posters); };
-    co_await db_.transact(keep);
+    co_await db_.transact([&](db::transaction& tx) { save_posters(tx, due.course_id, posters); });
 }
 
 async::task<void> workers::check_videos(videos_due& due, const std::vector<video_info>& known)

@@ -15,8 +15,7 @@ namespace coursegate::boomstream_grant {
 
 async::task<std::chrono::microseconds> workers::poll_unresolved()
 {
-    auto body = [](db::transaction& tx) { return find_unresolved_work(tx); };
-    const auto what = co_await db_.read_once(body);
+    const auto what = co_await db_.read_once([](db::transaction& tx) { return find_unresolved_work(tx); });
     if (what.calls) {
         co_await retry_unknown_outcome_calls();
         co_await verify_all_migrations();
@@ -43,8 +42,8 @@ async::task<void> workers::retry_unknown_outcome_calls()
 
 async::task<void> workers::verify_all_migrations()
 {
-    auto body = [this](db::transaction& tx) { return find_unverified_lists(tx, keys_); };
-    auto all = co_await db_.transact(body);
+    auto all =
+        co_await db_.transact([this](db::transaction& tx) { return find_unverified_lists(tx, keys_); });
     for (auto& u : all)
         if (reading_.insert(u.subscription).second)
             calls_.spawn("verify buyers", [this, u = std::move(u)] { return verify_migrations(u); });
@@ -65,8 +64,8 @@ async::task<void> workers::verify_migrations(unverified_list u)
     auto permit = co_await acquire_permit(u.course_id, call_priority::backfill);
     if (!permit)
         co_return;
-    auto take = [this, &u](db::transaction& tx) { return claim_unverified_moves(tx, keys_, u); };
-    const auto calls = co_await db_.transact(take);
+    const auto calls = co_await db_.transact(
+        [this, &u](db::transaction& tx) { return claim_unverified_moves(tx, keys_, u); });
     if (calls.empty())
         co_return;
     auto key = u.api_key;
@@ -82,8 +81,7 @@ async::task<void> workers::verify_migrations(unverified_list u)
                 {"message", why.message}});
         if (why.code == outcome::misconfigured) {
             const std::map<std::int64_t, std::string> bad{{u.course_id, why.message}};
-            auto body = [&bad](db::transaction& tx) { record_api_key_health(tx, {}, bad); };
-            co_await db_.transact(body);
+            co_await db_.transact([&bad](db::transaction& tx) { record_api_key_health(tx, {}, bad); });
             health_recorded_at_.erase(u.course_id);
         }
         co_return;
@@ -102,8 +100,8 @@ async::task<void> workers::verify_migrations(unverified_list u)
         }
         all.push_back(std::move(r));
     }
-    auto body = [&all](db::transaction& tx) { return save_verifications(tx, all); };
-    const auto done = co_await db_.transact(body);
+    const auto done =
+        co_await db_.transact([&all](db::transaction& tx) { return save_verifications(tx, all); });
     log::info("code migrations verified", {{"course_id", u.course_id}, {"subscription", u.subscription},
                                               {"moves", calls.size()}, {"present", present}});
     after_settlement(done);
@@ -111,8 +109,8 @@ async::task<void> workers::verify_migrations(unverified_list u)
 
 async::task<void> workers::probe_due_keys()
 {
-    auto body = [this](db::transaction& tx) { return claim_key_probes(tx, keys_, read_courses(tx)); };
-    auto due = co_await db_.transact(body);
+    auto due = co_await db_.transact(
+        [this](db::transaction& tx) { return claim_key_probes(tx, keys_, read_courses(tx)); });
     for (auto& p : due)
         calls_.spawn("probe", [this, p = std::move(p)] { return probe_key(p); });
 }
@@ -129,16 +127,14 @@ async::task<void> workers::probe_key(key_probe p)
         if (!response.has_value() && response.error().code != outcome::rejected) {
             if (response.error().code == outcome::misconfigured) {
                 const std::map<std::int64_t, std::string> bad{{p.course_id, response.error().message}};
-                auto note = [&bad](db::transaction& tx) { record_api_key_health(tx, {}, bad); };
-                co_await db_.transact(note);
+                co_await db_.transact([&bad](db::transaction& tx) { record_api_key_health(tx, {}, bad); });
                 health_recorded_at_.erase(p.course_id);
             }
             co_return;
         }
     }
     const std::set<std::int64_t> good{p.course_id};
-    auto note = [&good](db::transaction& tx) { record_api_key_health(tx, good, {}); };
-    co_await db_.transact(note);
+    co_await db_.transact([&good](db::transaction& tx) { record_api_key_health(tx, good, {}); });
     if (!p.was_bad)
         co_return;
     log::info("Boomstream API key works again", {{"course_id", p.course_id}});

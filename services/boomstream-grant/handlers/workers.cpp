@@ -147,8 +147,8 @@ void workers::sleep_until_work_is_due()
 
 async::task<bool> workers::has_pending_work(call_priority priority)
 {
-    auto body = [priority](db::transaction& tx) { return boomstream_grant::has_pending_work(tx, priority); };
-    co_return co_await db_.read_once(body);
+    co_return co_await db_.read_once(
+        [priority](db::transaction& tx) { return boomstream_grant::has_pending_work(tx, priority); });
 }
 
 // Returns true if the queue should run again at once.
@@ -164,12 +164,12 @@ async::task<bool> workers::run_round(work_queue& queue)
     round_result round;
     try {
         const auto claim = claim_duration();
-        auto body = [this, &queue, &permit, max_students, has_older_calls, claim](db::transaction& tx) {
-            const auto calls = has_older_calls ? due_calls::yes : due_calls::no;
-            return reconcile_round(tx, known_courses_, keys_, queue.priority, max_students, permit.calls,
-                calls, claim, queue.scheduler, limiter_);
-        };
-        round = co_await db_.transact(body);
+        round = co_await db_.transact(
+            [this, &queue, &permit, max_students, has_older_calls, claim](db::transaction& tx) {
+                const auto calls = has_older_calls ? due_calls::yes : due_calls::no;
+                return reconcile_round(tx, known_courses_, keys_, queue.priority, max_students, permit.calls,
+                    calls, claim, queue.scheduler, limiter_);
+            });
     }
     catch (...) {
         // The commit is in doubt. If the claim was committed, its request_deadline passes and the call is retried.
@@ -201,11 +201,10 @@ async::task<bool> workers::run_round(work_queue& queue)
 
 async::task<void> workers::enqueue_unfinished_students()
 {
-    auto body = [](db::transaction& tx) {
+    co_await db_.transact([](db::transaction& tx) {
         recover_lost_requests(tx);
         mark_unfinished_dirty(tx);
-    };
-    co_await db_.transact(body);
+    });
 }
 
 async::task<void> workers::enqueue_due_students()
@@ -215,17 +214,16 @@ async::task<void> workers::enqueue_due_students()
 
 async::task<void> workers::enqueue_stale_students()
 {
-    auto body = [](db::transaction& tx) { mark_stale_dirty(tx, full_sweep_interval, stale_batch_size); };
-    co_await db_.transact(body);
+    co_await db_.transact(
+        [](db::transaction& tx) { mark_stale_dirty(tx, full_sweep_interval, stale_batch_size); });
 }
 
 async::task<void> workers::request_daily_audits()
 {
-    auto body = [](db::transaction& tx) {
+    co_await db_.transact([](db::transaction& tx) {
         add_daily_audits(tx);
         purge_buyer_requests(tx);
-    };
-    co_await db_.transact(body);
+    });
 }
 
 async::task<void> workers::migrate_shared_codes()
@@ -248,8 +246,8 @@ async::task<void> workers::migrate_shared_codes()
 async::task<void> workers::migrate_from_groups()
 {
     co_await db_.autocommit(retire_former_buyers);
-    auto body = [this](db::transaction& tx) { start_group_migrations(tx, settings_.max_concurrent_moves); };
-    co_await db_.transact(body);
+    co_await db_.transact(
+        [this](db::transaction& tx) { start_group_migrations(tx, settings_.max_concurrent_moves); });
 }
 
 async::task<void> workers::report_health()
@@ -262,17 +260,16 @@ async::task<void> workers::report_health()
         std::pair<int, int> students;
         bool is_paused = false;
     };
-    auto body = [this, &circuit, rate](db::transaction& tx) {
-        backlog_counts counts;
-        counts.is_paused = are_writes_paused(tx);
+    const auto counts = co_await db_.transact([this, &circuit, rate](db::transaction& tx) {
+        backlog_counts out;
+        out.is_paused = are_writes_paused(tx);
         finish_device_renewals(tx); // requests whose buyers were lost and recreated meanwhile
         budget::save_provider_state(tx, "boomstream", circuit, rate);
         flag_unreadable_api_keys(tx, keys_, read_courses(tx));
-        counts.grants = count_pending_grants(tx);
-        counts.students = count_dirty(tx);
-        return counts;
-    };
-    const auto counts = co_await db_.transact(body);
+        out.grants = count_pending_grants(tx);
+        out.students = count_dirty(tx);
+        return out;
+    });
     static auto& fresh = metrics::get_gauge(
         "coursegate_grants_waiting", "Unconfirmed grants, by priority", {{"priority", "fresh"}});
     static auto& backfill = metrics::get_gauge(

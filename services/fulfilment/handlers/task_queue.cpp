@@ -60,8 +60,8 @@ async::task<std::vector<task>> task_queue::wait_and_lease_tasks(
     waiter_guard mine(waiting_, executor_);
     const auto deadline = std::chrono::steady_clock::now() + (can_wait ? std::min(wait, max_wait) : 0s);
     for (;;) {
-        auto body = [&](db::transaction& tx) { return lease_tasks(tx, what, params); };
-        auto given = co_await db_.transact(body);
+        auto given =
+            co_await db_.transact([&](db::transaction& tx) { return lease_tasks(tx, what, params); });
         const auto rest = std::chrono::duration_cast<std::chrono::microseconds>(
             deadline - std::chrono::steady_clock::now());
         if (!given.empty() || rest <= 0us || is_stopping_)
@@ -74,22 +74,21 @@ async::task<std::vector<task>> task_queue::wait_and_lease_tasks(
 
 async::task<report_result> task_queue::submit_report(lease_report r)
 {
-    auto body = [&](db::transaction& tx) { return fulfilment::apply_worker_report(tx, r); };
-    co_return co_await db_.transact(body);
+    co_return co_await db_.transact(
+        [&](db::transaction& tx) { return fulfilment::apply_worker_report(tx, r); });
 }
 
 async::task<std::chrono::microseconds> task_queue::sweep_expired_leases()
 {
-    auto expired = [](db::transaction& tx) { return reclaim_expired_leases(tx, expiry_batch_size); };
-    const auto taken = co_await db_.transact(expired);
+    const auto taken = co_await db_.transact(
+        [](db::transaction& tx) { return reclaim_expired_leases(tx, expiry_batch_size); });
     if (taken == expiry_batch_size)
         co_return 0us;
     wake_waiting_workers(); // no NOTIFY is sent when a failed task's retry delay ends
-    auto next = [](db::transaction& tx) {
+    const auto at = co_await db_.transact([](db::transaction& tx) {
         return std::min(next_retry_time(tx).value_or(base::time_point::max()),
             next_lease_expiry(tx).value_or(base::time_point::max()));
-    };
-    const auto at = co_await db_.transact(next);
+    });
     const auto now = base::now();
     co_return at < now + db::fallback_interval ? std::max(base::duration(at - now), min_poll_delay)
                                                : db::fallback_interval;
@@ -99,8 +98,8 @@ async::task<std::chrono::microseconds> task_queue::check_worker_liveness()
 {
     static auto& silent = metrics::get_gauge("coursegate_unresponsive_workers",
         "Workers that let a lease expire and have been inactive for two lease periods");
-    auto body = [](db::transaction& tx) { return flag_unresponsive_workers(tx); };
-    const auto found = co_await db_.transact(body);
+    const auto found =
+        co_await db_.transact([](db::transaction& tx) { return flag_unresponsive_workers(tx); });
     silent.set(found);
     co_return liveness_poll;
 }

@@ -31,10 +31,8 @@ TEST_CASE(
         for (int i = 0; i < 64; ++i)
             attempts.spawn("try", [&]() -> async::task<void> {
                 const auto params = w.make_submission();
-                auto body = [&](db::transaction& tx) {
-                    return create_submission(tx, test_actor(), anna, params);
-                };
-                const auto used = co_await pool.transact(body);
+                const auto used = co_await pool.transact(
+                    [&](db::transaction& tx) { return create_submission(tx, test_actor(), anna, params); });
                 made += used.created ? 1 : 0;
                 notified += !used.created && used.left.next_submission_at > base::now() ? 1 : 0;
             });

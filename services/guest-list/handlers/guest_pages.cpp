@@ -37,7 +37,7 @@ async::task<http::response> render_guests_page(
     std::vector<guest_link> made;
     nlohmann::json actions;
     site::contact_links contacts;
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await db.transact([&](db::transaction& tx) {
         actions = site::audience_actions(tx, who, "guests");
         known = site::course_titles(tx, permissions.editable_courses());
         active = site::active_course_titles(tx, permissions.editable_courses());
@@ -45,8 +45,7 @@ async::task<http::response> render_guests_page(
         auto out = list_guests(tx, permissions);
         contacts = {tx, who, out, &guest::user_id, site::right::free_access};
         return out;
-    };
-    const auto found = co_await db.transact(body);
+    });
 
     const site::page_translator tr(pages, who);
     nlohmann::json data{{"error", error}, {"none", found.empty()}, {"no_course", active.empty()},
@@ -87,15 +86,14 @@ async::task<http::response> invite_form(
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     guest made;
-    auto body = [&](db::transaction& tx) {
+    const auto error = co_await catch_form_error_text(pages, who, db.transact([&](db::transaction& tx) {
         invitation i;
         i.course_id = site::validate_stepik_id(entered.course, "course");
         i.email = site::validate_email(entered.email, "email");
         i.until = parse_end_date(entered.until, who);
         require_can_edit(who, i.course_id);
         made = invite_guest(tx, by, i);
-    };
-    const auto error = co_await catch_form_error_text(pages, who, db.transact(body));
+    }));
     if (!error.empty())
         co_return co_await render_guests_page(db, pages, who, entered, error);
     // A pending guest needs a message from the author, and that page provides the text.
@@ -108,8 +106,7 @@ async::task<http::response> remove_guest_form(db::pool& db, http::request& reque
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { remove_guest(tx, by, rights_of(who), id); };
-    co_await db.transact(body);
+    co_await db.transact([&](db::transaction& tx) { remove_guest(tx, by, rights_of(who), id); });
     co_return http::response::redirect(path);
 }
 

@@ -17,8 +17,8 @@ using site::visitor;
 
 async::task<http::response> list_guests_route(db::pool& db, const visitor& who)
 {
-    auto body = [&](db::transaction& tx) { return list_guests(tx, rights_of(who)); };
-    const auto found = co_await db.transact(body);
+    const auto found =
+        co_await db.transact([&](db::transaction& tx) { return list_guests(tx, rights_of(who)); });
     co_return http::response::json(200, {{"guests", json_of(found)}});
 }
 
@@ -33,14 +33,13 @@ async::task<http::response> invite_guest_route(
     body.reject_unread_fields();
     site::require_can_edit(rights_of(who), i.course_id, "course_id");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(db, addresses.keys, request, by, [&](db::transaction& tx) {
         const auto made = invite_guest(tx, by, i);
         auto out = json_of(made);
         if (!made.has_account)
             out["url"] = addresses.url_of({true, made.guest_id});
         return site::json_response(201, out);
-    };
-    co_return co_await site::idempotent_write(db, addresses.keys, request, by, work);
+    });
 }
 
 async::task<http::response> remove_guest_route(
@@ -48,11 +47,10 @@ async::task<http::response> remove_guest_route(
 {
     const auto id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(db, keys, request, by, [&](db::transaction& tx) {
         remove_guest(tx, by, rights_of(who), id);
         return site::stored_response{204, ""};
-    };
-    co_return co_await site::idempotent_write(db, keys, request, by, work);
+    });
 }
 
 } // namespace

@@ -17,8 +17,8 @@ constexpr const char* own_path = "/invitations";
 
 async::task<http::response> render_my_invitations(db::pool& db, const site::pages& pages, const visitor& who)
 {
-    auto body = [&](db::transaction& tx) { return list_user_invitations(tx, who.user_id); };
-    const auto found = co_await db.transact(body);
+    const auto found =
+        co_await db.transact([&](db::transaction& tx) { return list_user_invitations(tx, who.user_id); });
     const site::page_translator tr(pages, who);
     nlohmann::json data{{"none", found.empty()}, {"invitations", nlohmann::json::array()}};
     for (const auto& one : found)
@@ -35,10 +35,9 @@ async::task<http::response> accept_or_decline_form(
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await db.transact([&](db::transaction& tx) {
         (accepts ? accept_invitation : decline_invitation)(tx, by, who.user_id, id);
-    };
-    co_await db.transact(body);
+    });
     co_return http::response::redirect(own_path);
 }
 

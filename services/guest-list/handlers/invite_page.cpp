@@ -32,13 +32,12 @@ async::task<http::response> show_invitation(
     const auto to = invitation_from_path(ctx, request);
     if (!to)
         co_return invitation_not_found_page(ctx, who);
-    auto body = [&](db::transaction& tx) {
+    const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
         if (to->is_personal && !who.user_id.is_nil())
             match_user_invitations(
                 tx, who.user_id); // the address was verified a moment ago, and its event is on the way
         return load_invitation_card(tx, *to, who.user_id);
-    };
-    const auto card = co_await ctx.db.transact(body);
+    });
     if (!card)
         co_return invitation_not_found_page(ctx, who);
 
@@ -61,12 +60,11 @@ async::task<http::response> accept_invitation_form(
     if (!to)
         co_return invitation_not_found_page(ctx, who);
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const bool is_in = co_await ctx.db.transact([&](db::transaction& tx) {
         (to->is_personal ? accept_by_link : redeem_link)(tx, by, who.user_id, to->id);
         const auto card = load_invitation_card(tx, *to, who.user_id);
         return card && card->state == "in";
-    };
-    const bool is_in = co_await ctx.db.transact(body);
+    });
     // The invitation page explains why access was denied.
     co_return http::response::redirect(is_in ? "/dashboard" : ctx.urls.path_of(*to));
 }

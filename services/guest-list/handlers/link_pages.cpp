@@ -51,10 +51,9 @@ nlohmann::json share_message_json(const link_context& ctx, const site::page_tran
 async::task<http::response> show_link_form(
     const link_context& ctx, const visitor& who, link_input entered, std::string error)
 {
-    auto body = [&](db::transaction& tx) {
+    const auto known = co_await ctx.db.transact([&](db::transaction& tx) {
         return site::active_course_titles(tx, rights_of(who).editable_courses());
-    };
-    const auto known = co_await ctx.db.transact(body);
+    });
     auto data = site::json_of(entered);
     data["link_name"] = entered.name; // `name` is reserved for the current user on every page
     data.erase("name");
@@ -82,23 +81,24 @@ async::task<http::response> new_link_form(const link_context& ctx, http::request
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string link_id;
-    auto body = [&](db::transaction& tx) {
-        guest_link params;
-        params.course_id = site::validate_stepik_id(entered.course, "course");
-        params.name = site::validate_line(entered.name, "name", max_name_length);
-        params.usage_limit =
-            static_cast<int>(site::validate_number(entered.usage_limit, "usage_limit", 1, max_uses));
-        params.expires_at = parse_end_date(
-            entered.expires, who, "expires", say("The link expiry date must be today or later."));
-        params.until = parse_end_date(entered.until, who);
-        require_can_edit(who, params.course_id);
-        const auto make = [&] {
-            return site::json_response(201, site::json_of(create_link(tx, by, who.user_id, params).link_id));
-        };
-        link_id = nlohmann::json::parse(site::run_idempotent(tx, ctx.urls.keys, call, make).body)
-                      .get<std::string>();
-    };
-    const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            guest_link params;
+            params.course_id = site::validate_stepik_id(entered.course, "course");
+            params.name = site::validate_line(entered.name, "name", max_name_length);
+            params.usage_limit =
+                static_cast<int>(site::validate_number(entered.usage_limit, "usage_limit", 1, max_uses));
+            params.expires_at = parse_end_date(
+                entered.expires, who, "expires", say("The link expiry date must be today or later."));
+            params.until = parse_end_date(entered.until, who);
+            require_can_edit(who, params.course_id);
+            const auto make = [&] {
+                return site::json_response(
+                    201, site::json_of(create_link(tx, by, who.user_id, params).link_id));
+            };
+            link_id = nlohmann::json::parse(site::run_idempotent(tx, ctx.urls.keys, call, make).body)
+                          .get<std::string>();
+        }));
     if (!error.empty())
         co_return co_await show_link_form(ctx, who, entered, error);
     co_return http::response::redirect(link_page_path(link_id));
@@ -125,13 +125,12 @@ async::task<http::response> link_page(const link_context& ctx, http::request& re
     guest_link l;
     std::vector<link_guest> session;
     site::contact_links contacts;
-    auto body = [&](db::transaction& tx) {
+    const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
         l = require_visible_link(tx, permissions, to.id);
         session = list_link_guests(tx, to.id);
         contacts = {tx, who, session, &link_guest::user_id, site::right::free_access};
         return load_invitation_card(tx, to, {}).value();
-    };
-    const auto card = co_await ctx.db.transact(body);
+    });
 
     const site::page_translator tr(ctx.pages, who);
     const bool changes = permissions.can_edit(l.course_id);
@@ -157,14 +156,13 @@ async::task<http::response> email_invitation_page(
     std::string holder;
     site::contact_links contacts;
     std::string email_status;
-    auto body = [&](db::transaction& tx) {
+    const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
         g = require_visible_guest(tx, permissions, to.id);
         holder = guest_account_label(tx, to.id);
         contacts = {tx, who, std::vector{g}, &guest::user_id, site::right::free_access};
         email_status = invitation_email_status(tx, to.id);
         return load_invitation_card(tx, to, {}).value();
-    };
-    const auto card = co_await ctx.db.transact(body);
+    });
 
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"email", g.email}, {"course_title", card.course},
@@ -186,8 +184,7 @@ async::task<http::response> disable_link_form(
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { disable_link(tx, by, rights_of(who), id); };
-    co_await ctx.db.transact(body);
+    co_await ctx.db.transact([&](db::transaction& tx) { disable_link(tx, by, rights_of(who), id); });
     co_return http::response::redirect(link_page_path(base::to_string(id)));
 }
 
@@ -198,8 +195,8 @@ async::task<http::response> remove_link_guest_form(
     const auto guest_id = site::path_uuid(request, "guest");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { remove_link_guest(tx, by, rights_of(who), id, guest_id); };
-    co_await ctx.db.transact(body);
+    co_await ctx.db.transact(
+        [&](db::transaction& tx) { remove_link_guest(tx, by, rights_of(who), id, guest_id); });
     co_return http::response::redirect(link_page_path(base::to_string(id)));
 }
 

@@ -36,8 +36,8 @@ async::task<http::response> list_links_route(
 {
     site::query_reader(request).reject_unread_fields();
     const auto permissions = rights_of(who);
-    auto body = [&](db::transaction& tx) { return list_links(tx, permissions); };
-    const auto found = co_await ctx.db.transact(body);
+    const auto found =
+        co_await ctx.db.transact([&](db::transaction& tx) { return list_links(tx, permissions); });
     auto list = nlohmann::json::array();
     for (const auto& l : found)
         list.push_back(link_json(ctx, permissions, l));
@@ -50,12 +50,11 @@ async::task<http::response> get_link_route(
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
     const auto permissions = rights_of(who);
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.transact([&](db::transaction& tx) {
         auto out = link_json(ctx, permissions, require_visible_link(tx, permissions, id));
         out["guests"] = site::json_of(list_link_guests(tx, id));
         return out;
-    };
-    const auto found = co_await ctx.db.transact(body);
+    });
     co_return http::response::json(200, found);
 }
 
@@ -74,11 +73,10 @@ async::task<http::response> create_link_route(
     const auto permissions = rights_of(who);
     site::require_can_edit(permissions, params.course_id, "course_id");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.urls.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(
             201, link_json(ctx, permissions, create_link(tx, by, who.user_id, params)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.urls.keys, request, by, work);
+    });
 }
 
 async::task<http::response> disable_link_route(
@@ -86,11 +84,10 @@ async::task<http::response> disable_link_route(
 {
     const auto id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.urls.keys, request, by, [&](db::transaction& tx) {
         disable_link(tx, by, rights_of(who), id);
         return site::stored_response{204, ""};
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.urls.keys, request, by, work);
+    });
 }
 
 async::task<http::response> remove_link_guest_route(
@@ -99,11 +96,10 @@ async::task<http::response> remove_link_guest_route(
     const auto id = site::path_uuid(request, "id");
     const auto guest_id = site::path_uuid(request, "guest");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.urls.keys, request, by, [&](db::transaction& tx) {
         remove_link_guest(tx, by, rights_of(who), id, guest_id);
         return site::stored_response{204, ""};
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.urls.keys, request, by, work);
+    });
 }
 
 } // namespace

@@ -44,7 +44,7 @@ async::task<void> canary::run_check()
 async::task<std::optional<canary::outcome>> canary::last_recorded_outcome()
 {
     outcome out;
-    const auto body = [&](db::transaction& tx) -> std::optional<outcome> {
+    co_return co_await db_.transact([&](db::transaction& tx) -> std::optional<outcome> {
         if (is_canary_missing(tx, settings_.student)) {
             out.component = "canary";
             out.detail = "CANARY_STUDENT is not enrolled in any course";
@@ -54,8 +54,7 @@ async::task<std::optional<canary::outcome>> canary::last_recorded_outcome()
         if (last && !last->component.empty() && base::now() - last->ended_at < 3 * settings_.interval)
             return std::nullopt; // the instance that found the problem retries
         return out;
-    };
-    co_return co_await db_.transact(body);
+    });
 }
 
 async::task<std::optional<canary::outcome>> canary::try_once(std::chrono::seconds unlock_interval)
@@ -63,18 +62,17 @@ async::task<std::optional<canary::outcome>> canary::try_once(std::chrono::second
     outcome out;
     const auto began = std::chrono::steady_clock::now();
     try {
-        auto begin = [&](db::transaction& tx) {
+        const auto r = co_await db_.transact([&](db::transaction& tx) {
             if (unsaved_run_)
                 finish_canary_run(tx, *unsaved_run_, "database", "");
             return start_canary_run(tx, settings_.student, unlock_interval);
-        };
-        const auto r = co_await db_.transact(begin);
+        });
         unsaved_run_ = r;
         if (!r)
             co_return std::nullopt;
         out = co_await run_all_steps(*r);
-        auto end = [&](db::transaction& tx) { finish_canary_run(tx, *r, out.component, out.detail); };
-        co_await db_.transact(end);
+        co_await db_.transact(
+            [&](db::transaction& tx) { finish_canary_run(tx, *r, out.component, out.detail); });
         unsaved_run_.reset();
         if (out.component.empty())
             metrics::get_gauge("coursegate_canary_last_success_timestamp_seconds",
@@ -99,8 +97,7 @@ async::task<canary::outcome> canary::run_all_steps(const canary_run& r)
     if (!out.component.empty())
         co_return out;
     if (r.lesson_id) {
-        auto open = [&](db::transaction& tx) { unlock_canary_lesson(tx, r); };
-        co_await db_.transact(open);
+        co_await db_.transact([&](db::transaction& tx) { unlock_canary_lesson(tx, r); });
     }
     out = co_await wait_for_step(
         r, r.lesson_id ? unlock_step_status : boomstream_step_status, "boomstream-grant", "boomstream");
@@ -109,8 +106,7 @@ async::task<canary::outcome> canary::run_all_steps(const canary_run& r)
     out = co_await check_site(r);
     if (!out.component.empty() || !r.lesson_id)
         co_return out;
-    auto close = [&](db::transaction& tx) { lock_canary_lesson(tx, r); };
-    co_await db_.transact(close);
+    co_await db_.transact([&](db::transaction& tx) { lock_canary_lesson(tx, r); });
     co_return co_await wait_for_step(r, lock_step_status, "boomstream-grant", "boomstream");
 }
 

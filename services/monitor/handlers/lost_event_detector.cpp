@@ -82,11 +82,10 @@ async::task<void> queue_monitor::check_queues()
     for (const auto& q : found)
         if (q.is_counted)
             dead[q.name] = q.dead;
-    auto body = [&](db::transaction& tx) {
+    auto counts = co_await db_.transact([&](db::transaction& tx) {
         settle_pending_events(tx, dead);
         return count_queue_events(tx);
-    };
-    auto counts = co_await db_.transact(body);
+    });
     for (auto& q : found) {
         q.count = counts[q.name];
         q.missing = count_missing_events(q);

@@ -113,8 +113,8 @@ async::task<void> status_monitor::process_new_events()
 
 async::task<void> status_monitor::update_latency_metrics()
 {
-    auto body = [this](db::transaction& tx) { return load_unlock_latency(tx, target_); };
-    const auto pace = co_await db_.transact(body);
+    const auto pace =
+        co_await db_.transact([this](db::transaction& tx) { return load_unlock_latency(tx, target_); });
     const auto show = [](std::int64_t course_id, const char* quantile, double seconds) {
         metrics::get_gauge("coursegate_access_seconds",
             "Upper bound of the time from a passed lesson to its unlocked video, last 24 hours",

@@ -150,12 +150,11 @@ async::task<http::response> health_page(const context& ctx, http::request&, cons
     const auto may = site::rights_of(who);
     std::optional<canary_result> last;
     status_history h;
-    auto body = [&](db::transaction& tx) {
+    const auto pace = co_await ctx.db.snapshot([&](db::transaction& tx) {
         last = find_last_canary_result(tx);
         h = load_status_history(tx);
         return may.sees_all ? load_unlock_latency(tx, ctx.target) : std::vector<unlock_latency>();
-    };
-    const auto pace = co_await ctx.db.snapshot(body);
+    });
     const site::page_translator tr(ctx.pages, who);
     const auto seconds = [&](double s) { return format_seconds(s, ctx, tr); };
     nlohmann::json data;

@@ -104,8 +104,8 @@ void parse_and_add_headers(http::headers& to, std::string_view list)
 
 async::task<bool> export_traces(db::pool& db, http::client& web, const collector& to)
 {
-    auto take = [](db::transaction& tx) { return claim_unexported_traces(tx, max_traces); };
-    const auto all = co_await db.read_once(take);
+    const auto all =
+        co_await db.read_once([](db::transaction& tx) { return claim_unexported_traces(tx, max_traces); });
     if (all.empty())
         co_return false;
     http::client_request sent;
@@ -122,8 +122,7 @@ async::task<bool> export_traces(db::pool& db, http::client& web, const collector
     if (status >= 300)
         log::warning(
             "could not export traces to the collector", {{"status", status}, {"traces", all.size()}});
-    auto note = [&](db::transaction& tx) { mark_traces_exported(tx, all); };
-    co_await db.transact(note);
+    co_await db.transact([&](db::transaction& tx) { mark_traces_exported(tx, all); });
     co_return all.size() == static_cast<std::size_t>(max_traces);
 }
 

@@ -39,8 +39,7 @@ course_gate::course_gate(async::executor ex, db::pool& pool, budget::rate_limite
 
 async::task<caller_state> course_gate::state_of(stepik::caller who)
 {
-    const auto body = [who](db::transaction& tx) { return read_caller_state(tx, who); };
-    co_return co_await pool_.autocommit(body);
+    co_return co_await pool_.autocommit([who](db::transaction& tx) { return read_caller_state(tx, who); });
 }
 
 async::task<base::result<budget::permit>> course_gate::acquire(stepik::caller who, call_priority priority)

@@ -75,13 +75,12 @@ async::task<void> poller::poll_student(planned_poll planned)
         const auto code = saved.has_value() ? std::error_code() : saved.error().code;
         if (code == stepik_errc::busy)
             co_return; // the student stays due
-        const auto body = [&](db::transaction& tx) {
+        co_await pool_.autocommit([&](db::transaction& tx) {
             if (code == stepik_errc::rate_limited)
                 postpone_until_tokens_are_issued(tx, {planned.course.course_id, planned.stepik_user_id});
             else
                 record_poll(tx, planned, !saved.has_value());
-        };
-        co_await pool_.autocommit(body);
+        });
     }
     catch (const base::dependency_down&) {
         // Other components report the outage, and the student stays due.

@@ -21,8 +21,8 @@ progress_source& student_reader::source_of(const student_context& context)
 async::task<base::result<progress_snapshot>> student_reader::read(
     const course_row& course, std::int64_t stepik_user_id, call_priority priority)
 {
-    const auto load = [&](db::transaction& tx) { return load_student_context(tx, course, stepik_user_id); };
-    const auto context = co_await pool_.transact(load);
+    const auto context = co_await pool_.transact(
+        [&](db::transaction& tx) { return load_student_context(tx, course, stepik_user_id); });
     auto result = co_await source_of(context).read(context, priority);
     if (result.has_value() || !context.uses_token)
         co_return result;
@@ -34,8 +34,7 @@ async::task<base::error> student_reader::report_token_failure(std::int64_t cours
     if (error.code == stepik_errc::not_connected || error.code == stepik_errc::busy ||
         error.code == stepik_errc::rate_limited)
         co_return error;
-    const auto body = [&](db::transaction& tx) { record_token_failure(tx, course_id, error.detail); };
-    co_await pool_.transact(body);
+    co_await pool_.transact([&](db::transaction& tx) { record_token_failure(tx, course_id, error.detail); });
     if (!is_transient_error(error))
         error.code = stepik_errc::refused;
     co_return error;
@@ -43,12 +42,11 @@ async::task<base::error> student_reader::report_token_failure(std::int64_t cours
 
 async::task<rows_saved> student_reader::save(const progress_snapshot& result)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         auto saved = save_progress_snapshot(tx, result);
         outbox::add_envelopes(tx, saved.events);
         return saved;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<base::result<rows_saved>> student_reader::read_and_save(

@@ -74,11 +74,10 @@ async::task<bool> submission_reader::read_and_save(const planned_lesson_poll& po
     const auto code = list.has_value() ? std::error_code() : list.error().code;
     if (code == stepik_errc::rate_limited || code == stepik_errc::busy)
         co_return false; // the lesson stays due
-    const auto body = [&](db::transaction& tx) {
+    const bool is_suspended = co_await pool_.transact([&](db::transaction& tx) {
         return list.has_value() ? save_submission_list(tx, poll, *list)
                                 : record_failed_lesson_poll(tx, poll, is_temporary(list.error()));
-    };
-    const bool is_suspended = co_await pool_.transact(body);
+    });
     if (is_suspended)
         log::warning("a course goes back to plain polling",
             {{"course_id", poll.course.course_id},

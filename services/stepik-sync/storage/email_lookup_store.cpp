@@ -83,13 +83,13 @@ email_store::email_store(db::pool& pool, std::chrono::seconds sweep_every)
 
 async::task<void> email_store::enqueue_new_accounts()
 {
-    const auto body = [](db::transaction& tx) { tx.exec(enqueue_accounts, std::optional<std::int64_t>()); };
-    co_await pool_.autocommit(body);
+    co_await pool_.autocommit(
+        [](db::transaction& tx) { tx.exec(enqueue_accounts, std::optional<std::int64_t>()); });
 }
 
 async::task<std::optional<email_claim>> email_store::claim_next_lookup()
 {
-    const auto body = [](db::transaction& tx) -> std::optional<email_claim> {
+    co_return co_await pool_.autocommit([](db::transaction& tx) -> std::optional<email_claim> {
         const auto rows = tx.exec(claim_email);
         if (rows.empty())
             return std::nullopt;
@@ -97,14 +97,13 @@ async::task<std::optional<email_claim>> email_store::claim_next_lookup()
         out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
         out.account_updated_at = db::get<base::time_point>(rows[0], "account_updated_at");
         return out;
-    };
-    co_return co_await pool_.autocommit(body); // if the commit is in doubt, the claim expires
+    }); // if the commit is in doubt, the claim expires
 }
 
 async::task<void> email_store::save_search_result(const email_claim& claim, const email_search& search)
 {
     const auto course_id = claim.course.course_id;
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         const int not_found_count = claim.not_found_count + 1;
         tx.exec(settle_email, claim.user_id, course_id, search.outcome(), not_found_count,
             backoff_seconds(claim, not_found_count), claim.account_updated_at,
@@ -117,17 +116,15 @@ async::task<void> email_store::save_search_result(const email_claim& claim, cons
         e.stepik_user_id = search.learners.front();
         e.account_updated_at = claim.account_updated_at;
         outbox::add(tx, "stepik-sync", e);
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<void> email_store::record_rejection(const email_claim& claim)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         tx.exec(back_off_rejected_email, claim.user_id, claim.course.course_id,
             backoff_seconds(claim, claim.not_found_count + 1));
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 std::int64_t email_store::backoff_seconds(const email_claim& claim, int not_found_count) const
@@ -138,16 +135,14 @@ std::int64_t email_store::backoff_seconds(const email_claim& claim, int not_foun
 
 async::task<void> email_store::postpone_course(const email_claim& claim, std::chrono::seconds backoff)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         tx.exec(postpone_emails, claim.course.course_id, static_cast<std::int64_t>(backoff.count()));
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<void> email_store::purge_obsolete_lookups()
 {
-    const auto body = [](db::transaction& tx) { tx.exec(purge_emails); };
-    co_await pool_.transact(body);
+    co_await pool_.transact([](db::transaction& tx) { tx.exec(purge_emails); });
 }
 
 } // namespace coursegate::stepik_sync

@@ -126,7 +126,7 @@ health_store::health_store(db::pool& pool, std::chrono::seconds sweep_every)
 
 async::task<health_report> health_store::record_update(std::int64_t course_id, health_update n)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         std::optional<std::string> token;
         if (n.token)
             token = std::string(to_string(*n.token));
@@ -140,14 +140,13 @@ async::task<health_report> health_store::record_update(std::int64_t course_id, h
             call, error, n.as_of);
         auto judged = evaluate_courses(tx, course_id, sweep_every_);
         return judged.empty() ? health_report{} : std::move(judged.front());
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<std::vector<health_report>> health_store::evaluate_all()
 {
-    const auto body = [&](db::transaction& tx) { return evaluate_courses(tx, std::nullopt, sweep_every_); };
-    co_return co_await pool_.transact(body);
+    co_return co_await pool_.transact(
+        [&](db::transaction& tx) { return evaluate_courses(tx, std::nullopt, sweep_every_); });
 }
 
 } // namespace coursegate::stepik_sync

@@ -237,21 +237,20 @@ structure_store::structure_store(db::pool& pool, std::chrono::seconds sweep_ever
 
 async::task<void> structure_store::schedule_full_sync(std::int64_t course_id, events::cause because)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         tx.exec(connect_course, course_id);
         tx.wake_after_commit(schedule_topic);
         events::structure_sync_due due;
         due.course_id = course_id;
         due.term = db::get<std::int64_t>(tx.exec(read_term)[0], "term");
         outbox::add(tx, "stepik-sync", due, because);
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<std::optional<structure_claim>> structure_store::claim_sync(
     std::int64_t course_id, base::uuid message_id)
 {
-    const auto body = [&](db::transaction& tx) -> std::optional<structure_claim> {
+    co_return co_await pool_.transact([&](db::transaction& tx) -> std::optional<structure_claim> {
         const auto rows = tx.exec(claim_structure, course_id, message_id);
         if (rows.empty())
             return std::nullopt;
@@ -260,8 +259,7 @@ async::task<std::optional<structure_claim>> structure_store::claim_sync(
         out.claimed_at = db::get<base::time_point>(rows[0], "claimed_at");
         out.cover = db::get<std::string>(rows[0], "cover");
         return out;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<structure_change> structure_store::save_structure(
@@ -270,7 +268,7 @@ async::task<structure_change> structure_store::save_structure(
     const std::int64_t course_id = claim.course.course_id;
     const auto every =
         structure_interval(claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_);
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         if (facts.cover)
             save_cover(tx, course_id, *facts.cover);
         const auto locked = tx.exec(lock_course, course_id, claim.claimed_at);
@@ -319,30 +317,27 @@ async::task<structure_change> structure_store::save_structure(
             outbox::add(tx, "stepik-sync", synced, because);
         }
         return change;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<void> structure_store::record_sync_failure(const structure_claim& claim)
 {
     const std::int64_t course_id = claim.course.course_id;
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         const auto rows = tx.exec(count_failure, course_id, claim.claimed_at);
         if (rows.empty() || db::get<bool>(rows[0], "asked_again"))
             return;
         const auto backoff = structure_backoff(db::get<int>(rows[0], "structure_failures"));
         tx.exec(postpone_structure, course_id, static_cast<std::int64_t>(backoff.count()));
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<void> structure_store::save_course_info(std::int64_t course_id, std::optional<int> learners_count,
     std::optional<std::int64_t> learners_group, std::string mark)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.autocommit([&](db::transaction& tx) {
         tx.exec(update_course_info, course_id, learners_count, mark, learners_group);
-    };
-    co_await pool_.autocommit(body);
+    });
 }
 
 } // namespace coursegate::stepik_sync

@@ -126,21 +126,20 @@ lookup_store::lookup_store(db::pool& pool, std::chrono::seconds sweep_every)
 
 async::task<std::optional<lookup_claim>> lookup_store::claim_next_lookup()
 {
-    const auto body = [](db::transaction& tx) -> std::optional<lookup_claim> {
+    co_return co_await pool_.autocommit([](db::transaction& tx) -> std::optional<lookup_claim> {
         const auto rows = tx.exec(claim_lookup);
         if (rows.empty())
             return std::nullopt;
         auto out = db::read<lookup_claim>(rows[0]);
         out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
         return out;
-    };
-    co_return co_await pool_.autocommit(body); // if the commit is in doubt, the claim expires
+    }); // if the commit is in doubt, the claim expires
 }
 
 async::task<rows_saved> lookup_store::record_enrolled(
     const lookup_claim& claim, const progress_snapshot& result)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         auto saved = save_progress_snapshot(tx, result);
         outbox::add_envelopes(tx, saved.events);
         // No sweep lists staff, so only a daily lookup notices when a person stops being staff.
@@ -150,15 +149,14 @@ async::task<rows_saved> lookup_store::record_enrolled(
         else
             tx.exec(delete_lookup, claim.course.course_id, claim.stepik_user_id);
         return saved;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base::time_point requested_at)
 {
     const auto course_id = claim.course.course_id;
     const auto every = claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         const auto row = tx.exec(read_absence, course_id, claim.stepik_user_id)[0];
         absence out = absence::remembered;
         if (db::get<bool>(row, "was_enrolled")) {
@@ -185,50 +183,43 @@ async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base
         tx.exec(postpone_lookup, course_id, claim.stepik_user_id, static_cast<std::int64_t>(backoff.count()),
             not_found_count);
         return out;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<void> lookup_store::record_not_connected(const lookup_claim& claim)
 {
-    const auto body = [&](db::transaction& tx) {
-        tx.exec(delete_lookup, claim.course.course_id, claim.stepik_user_id);
-    };
-    co_await pool_.transact(body);
+    co_await pool_.transact(
+        [&](db::transaction& tx) { tx.exec(delete_lookup, claim.course.course_id, claim.stepik_user_id); });
 }
 
 async::task<void> lookup_store::record_rejection(const lookup_claim& claim)
 {
     const auto every = claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         tx.exec(back_off_rejected, claim.course.course_id, claim.stepik_user_id,
             static_cast<std::int64_t>(backoff_after_absence(claim.not_found_count + 1, every).count()));
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<void> lookup_store::postpone_course(const lookup_claim& claim, std::chrono::seconds backoff)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         tx.exec(postpone_course_lookups, claim.course.course_id, static_cast<std::int64_t>(backoff.count()));
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<void> lookup_store::flag_suspicious_absence(
     const lookup_claim& claim, std::chrono::seconds backoff)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         tx.exec(doubt_absences, claim.course.course_id);
         tx.exec(postpone_course_lookups, claim.course.course_id, static_cast<std::int64_t>(backoff.count()));
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<void> lookup_store::purge_obsolete_lookups()
 {
-    const auto body = [](db::transaction& tx) { tx.exec(purge_lookups); };
-    co_await pool_.transact(body);
+    co_await pool_.transact([](db::transaction& tx) { tx.exec(purge_lookups); });
 }
 
 } // namespace coursegate::stepik_sync

@@ -449,7 +449,7 @@ sweep_store::sweep_store(db::pool& pool, settings s) : pool_(pool), settings_(st
 async::task<schedule_report> sweep_store::run_schedule_tick(std::set<planned_call> being_read)
 {
     const std::chrono::duration<double> now = std::chrono::steady_clock::now().time_since_epoch();
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         const auto lease = db::acquire_lease(tx, lease_name, settings_.instance, settings_.lease);
         if (!lease)
             return schedule_report{};
@@ -478,44 +478,41 @@ async::task<schedule_report> sweep_store::run_schedule_tick(std::set<planned_cal
         run.out.is_leader = true;
         run.out.term = lease->term;
         return run.out;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<void> sweep_store::choose_discovery()
 {
-    const auto body = [this](db::transaction& tx) {
+    co_await pool_.transact([this](db::transaction& tx) {
         choose_discovery_methods(tx, settings_.sweep_interval_seconds.has_value());
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<void> sweep_store::release_leadership()
 {
-    const auto body = [this](db::transaction& tx) {
+    co_await pool_.transact([this](db::transaction& tx) {
         // Renewing shows whether we hold the lease; release it only then.
         if (const auto lease = db::acquire_lease(tx, lease_name, settings_.instance, settings_.lease))
             db::release_lease(tx, *lease);
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<void> sweep_store::purge_old_records()
 {
-    const auto body = [](db::transaction& tx) {
+    co_await pool_.transact([](db::transaction& tx) {
         tx.exec(purge_sweeps);
         tx.exec(purge_requests);
         tx.exec(purge_checks);
         tx.exec(purge_pauses);
         purge_submission_hints(tx);
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<std::optional<page_claim>> sweep_store::claim_sweep_page(
     const events::sweep_page_due& e, base::uuid message_id)
 {
-    const auto body = [&](db::transaction& tx) -> std::optional<page_claim> {
+    // If the commit is in doubt, the message is redelivered, and its own claim does not block it.
+    co_return co_await pool_.autocommit([&](db::transaction& tx) -> std::optional<page_claim> {
         const auto rows = tx.exec(claim_page, e.sweep_id, e.page, message_id, e.term);
         if (rows.empty())
             return std::nullopt;
@@ -529,15 +526,13 @@ async::task<std::optional<page_claim>> sweep_store::claim_sweep_page(
         out.was_unhealthy = db::get<bool>(rows[0], "unwell");
         out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
         return out;
-    };
-    // If the commit is in doubt, the message is redelivered, and its own claim does not block it.
-    co_return co_await pool_.autocommit(body);
+    });
 }
 
 async::task<page_saved> sweep_store::save_page(
     const page_claim& claim, bool last, int rows_on_page, int malformed, const rows_to_save& rows)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         page_saved out;
         out.rows = save_rows(tx, rows);
         outbox::add_envelopes(tx, out.rows.events);
@@ -555,13 +550,12 @@ async::task<page_saved> sweep_store::save_page(
         if (claim.was_unhealthy)
             tx.exec(end_refusal, claim.course.course_id);
         return out;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<bool> sweep_store::handle_missing_page(const page_claim& claim)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         const auto rows = tx.exec(select_previous_page, claim.sweep_id, claim.page);
         if (rows.empty() || db::get<bool>(rows[0], "ends_before"))
             return true;
@@ -571,36 +565,31 @@ async::task<bool> sweep_store::handle_missing_page(const page_claim& claim)
         else
             tx.exec(postpone_page, claim.sweep_id, claim.page);
         return false;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<void> sweep_store::postpone_sweep_page(const page_claim& claim)
 {
-    const auto body = [&](db::transaction& tx) { tx.exec(postpone_page, claim.sweep_id, claim.page); };
-    co_await pool_.transact(body);
+    co_await pool_.transact([&](db::transaction& tx) { tx.exec(postpone_page, claim.sweep_id, claim.page); });
 }
 
 async::task<void> sweep_store::fail_sweep_page(const page_claim& claim, bool is_permanent)
 {
-    const auto body = [&](db::transaction& tx) { record_page_failure(tx, claim, is_permanent); };
-    co_await pool_.transact(body);
+    co_await pool_.transact([&](db::transaction& tx) { record_page_failure(tx, claim, is_permanent); });
 }
 
 async::task<bool> sweep_store::handle_gradebook_denied(
     const page_claim& claim, std::string needed_plan, bool is_admin)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         finish_sweep(tx, claim.sweep_id, "refused");
         return record_gradebook_denial(tx, claim.course.course_id, needed_plan, is_admin);
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<void> sweep_store::abandon_sweep(const page_claim& claim)
 {
-    const auto body = [&](db::transaction& tx) { finish_sweep(tx, claim.sweep_id, "abandoned"); };
-    co_await pool_.transact(body);
+    co_await pool_.transact([&](db::transaction& tx) { finish_sweep(tx, claim.sweep_id, "abandoned"); });
 }
 
 } // namespace coursegate::stepik_sync

@@ -75,7 +75,7 @@ async::task<request_claim> request_store::begin_request(
     const events::sync_requested& e, events::cause because)
 {
     const auto cooldown = static_cast<std::int64_t>(cooldown_.count());
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         request_claim out;
         const auto row =
             tx.exec(open_request, e.request_id, e.course_id, e.stepik_user_id, e.requested_by)[0];
@@ -92,14 +92,13 @@ async::task<request_claim> request_store::begin_request(
         }
         out.what = request_claim::state::open;
         return out;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<rows_saved> request_store::complete_request(
     const events::sync_requested& e, const progress_snapshot& result, events::cause because)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         auto saved = save_progress_snapshot(tx, result, because);
         record_served_request(tx, e.course_id, e.stepik_user_id);
         std::vector<std::int64_t> lessons;
@@ -116,19 +115,17 @@ async::task<rows_saved> request_store::complete_request(
         finish_and_publish_response(tx, e, saved.teachers > 0 || !result.row ? "not_enrolled" : "checked",
             std::move(lessons), detail, because, std::move(saved.events));
         return saved;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<void> request_store::fail_request(
     const events::sync_requested& e, std::string detail, events::cause because)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         request_reads(tx, e.course_id, {e.stepik_user_id});
         tx.exec(delete_check, e.course_id, e.stepik_user_id, e.request_id);
         finish_and_publish_response(tx, e, "failed", {}, detail, because);
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 } // namespace coursegate::stepik_sync

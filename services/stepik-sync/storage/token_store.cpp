@@ -74,7 +74,7 @@ void register_new_connections(db::transaction& tx, std::optional<std::int64_t> s
 
 async::task<std::optional<stored_tokens>> token_store::find(std::int64_t stepik_user_id)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         register_new_connections(tx, stepik_user_id);
         const auto rows = tx.exec(select_tokens, stepik_user_id);
         auto out = db::read_first<stored_tokens>(rows);
@@ -91,43 +91,39 @@ async::task<std::optional<stored_tokens>> token_store::find(std::int64_t stepik_
         out->access = decrypt("access_token_ciphertext");
         out->refresh = decrypt("refresh_token_ciphertext");
         return out;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<bool> token_store::claim_refresh(const stored_tokens& tokens)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await pool_.transact([&](db::transaction& tx) {
         return tx.exec(claim_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refresh_count)
                    .affected_rows() > 0;
-    };
-    co_return co_await pool_.transact(body);
+    });
 }
 
 async::task<void> token_store::release_refresh(const stored_tokens& tokens, std::chrono::seconds backoff)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         tx.exec(release_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refresh_count,
             backoff.count());
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<void> token_store::save_refreshed(const stored_tokens& tokens, std::chrono::seconds lifetime)
 {
     const auto id = std::to_string(tokens.stepik_user_id);
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         tx.exec(replace_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refresh_count,
             db::bytea_param(keys_.encrypt({refreshed_table, "access_token_ciphertext", id}, tokens.access)),
             db::bytea_param(keys_.encrypt({refreshed_table, "refresh_token_ciphertext", id}, tokens.refresh)),
             lifetime.count());
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<void> token_store::discard_tokens_and_notify(const stored_tokens& tokens)
 {
-    const auto body = [&](db::transaction& tx) {
+    co_await pool_.transact([&](db::transaction& tx) {
         for (const auto& row :
             tx.exec(discard_tokens, tokens.stepik_user_id, tokens.connection_id, tokens.refresh_count))
         {
@@ -142,14 +138,12 @@ async::task<void> token_store::discard_tokens_and_notify(const stored_tokens& to
             notification.set_link("/connect/stepik", texts::say("Connect Stepik"));
             outbox::add(tx, "stepik-sync", notification);
         }
-    };
-    co_await pool_.transact(body);
+    });
 }
 
 async::task<void> token_store::delete_unlinked()
 {
-    const auto body = [](db::transaction& tx) { tx.exec(delete_tokens); };
-    co_await pool_.autocommit(body);
+    co_await pool_.autocommit([](db::transaction& tx) { tx.exec(delete_tokens); });
 }
 
 } // namespace coursegate::stepik_sync

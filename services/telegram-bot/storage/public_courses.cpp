@@ -39,12 +39,10 @@ std::optional<courses::student_snapshot> read_public_courses(db::transaction& tx
 
 async::task<courses::student_snapshot> load_public_courses(db::pool& db)
 {
-    auto at_once = [](db::transaction& tx) { return read_public_courses(tx, true); };
-    auto seen = co_await db.read_once(at_once);
+    auto seen = co_await db.read_once([](db::transaction& tx) { return read_public_courses(tx, true); });
     if (seen)
         co_return std::move(*seen);
-    auto in_steps = [](db::transaction& tx) { return *read_public_courses(tx, false); };
-    co_return co_await db.snapshot(in_steps);
+    co_return co_await db.snapshot([](db::transaction& tx) { return *read_public_courses(tx, false); });
 }
 
 } // namespace coursegate::telegram_bot

@@ -81,15 +81,14 @@ struct webinar_fixture : staff_fixture
 
     async::task<base::uuid> schedule(const site::visitor& who)
     {
-        auto work = [&](db::transaction& tx) {
+        co_return co_await pool.transact([&](db::transaction& tx) {
             auto b = draft(tx, who, did_not_buy);
             b.send_at = base::now() + std::chrono::hours(1);
             site::actor by;
             by.who = who.name();
             send_broadcast(tx, *ctx, by, b);
             return b.id;
-        };
-        co_return co_await pool.transact(work);
+        });
     }
 
     // Runs a broadcaster until `condition`, a query, finds a row.
@@ -116,13 +115,12 @@ TEST_CASE("filters combine, and an offer is emailed only with this seller's cons
         w.ctx->has_mail = true;
         // By email, and unreachable.
         const auto reach = [&](std::string terms, bool is_offer) -> async::task<std::pair<int, int>> {
-            auto read = [&](db::transaction& tx) {
+            co_return co_await w.pool.snapshot([&](db::transaction& tx) {
                 auto b = w.draft(tx, w.owner, terms);
                 b.is_offer = is_offer;
                 const auto n = preview_broadcast(tx, b, available_transports(*w.ctx)).reach;
                 return std::pair(n.by_email, n.unreachable);
-            };
-            co_return co_await w.pool.snapshot(read);
+            });
         };
         const std::vector<std::pair<std::string, int>> sizes{{"registered:" + webinar, 5},
             {"attended:" + webinar, 4}, {"event_buyers:" + webinar, 1}, {did_not_buy, 3},
@@ -163,26 +161,25 @@ TEST_CASE(
             {w.add_member({right::students, right::exports}), "mx -- --"},
             {w.add_member({right::sales, right::exports}), "-- -- -x"},
             {w.add_member({right::homework, right::course, right::free_access}), "-- -- --"}};
-        auto check = [&](db::transaction& tx) {
+        const auto allowed = co_await w.pool.snapshot([&](db::transaction& tx) {
             std::vector<std::string> out;
             for (const auto& one : expected) {
-                auto& allowed = out.emplace_back();
+                auto& marks = out.emplace_back();
                 for (const auto& terms : {"attended:" + webinar, did_not_buy, "event_buyers:" + webinar}) {
                     const site::audience_filter filter{site::parse_audience_terms(terms, "audience")};
-                    allowed += allowed.empty() ? "" : " ";
-                    allowed += site::find_audience(tx, one.first, filter, audience_use::message) ? "m" : "-";
-                    allowed += site::find_audience(tx, one.first, filter, audience_use::download) ? "x" : "-";
+                    marks += marks.empty() ? "" : " ";
+                    marks += site::find_audience(tx, one.first, filter, audience_use::message) ? "m" : "-";
+                    marks += site::find_audience(tx, one.first, filter, audience_use::download) ? "x" : "-";
                 }
             }
             return out;
-        };
-        const auto allowed = co_await w.pool.snapshot(check);
+        });
         for (std::size_t i = 0; i < expected.size(); ++i) {
             INFO(i);
             CHECK(allowed[i] == expected[i].second);
         }
         // The recipients of that message would show the curator who has bought.
-        auto look = [&](db::transaction& tx) {
+        const bool is_private = co_await w.pool.snapshot([&](db::transaction& tx) {
             const auto count = [&](const site::visitor& who) {
                 return list_recent_broadcasts(tx, rights_of(who).viewable_courses(), who.user_id, 10).size();
             };
@@ -197,8 +194,7 @@ TEST_CASE(
             return is_hidden && count(w.owner) == 1 && count(curator) == 0 && count(rival) == 0 &&
                    std::ranges::none_of(
                        choices, [](const auto& c) { return c.title == "Webinar" || c.title == "Ours"; });
-        };
-        const bool is_private = co_await w.pool.snapshot(look);
+        });
         CHECK(is_private);
     });
 }
@@ -214,12 +210,11 @@ TEST_CASE("a scheduled message goes to those who match when it is due, unless it
         const auto sent = co_await w.schedule(w.owner);
         const auto cancelled = co_await w.schedule(w.owner);
         const auto forbidden = co_await w.schedule(member);
-        auto cancel = [&](db::transaction& tx) {
+        co_await w.pool.transact([&](db::transaction& tx) {
             site::actor by;
             by.who = w.owner.name();
             authorize_and_stop(tx, w.owner, by, cancelled);
-        };
-        co_await w.pool.transact(cancel);
+        });
         auto list = [](db::transaction& tx) { return list_active_broadcasts(tx); };
         const auto early = co_await w.pool.transact(list);
         CHECK(early.empty());
@@ -236,15 +231,14 @@ TEST_CASE("a scheduled message goes to those who match when it is due, unless it
         CHECK(w.query_value(
                   "select string_agg(left(u.email, 4), ' ' order by u.email) from telegram.mail_queue q"
                   " join accounts.users u on u.id = q.user_id") == "2002 2003 2005");
-        auto describe = [&](db::transaction& tx) {
+        const auto summaries = co_await w.pool.snapshot([&](db::transaction& tx) {
             texts::user_locale english;
             english.language = "en";
             std::string out;
             for (const auto& id : {sent, cancelled, forbidden})
                 out += format_delivery_summary({w.catalogue, english}, find_broadcast(tx, id).value()) + "\n";
             return out;
-        };
-        const auto summaries = co_await w.pool.snapshot(describe);
+        });
         CHECK(summaries == "Sending: 1 unreachable, 3 pending.\nCancelled before sending.\n"
                            "Not sent: its author no longer has permission to message these people.\n");
     });
@@ -260,12 +254,11 @@ TEST_CASE(
     update accounts.users set time_zone = 'UTC', quiet_from = (now() at time zone 'UTC' - interval '2 hours')::time,
       quiet_to = (now() at time zone 'UTC' + interval '2 hours')::time)");
     w.run_scenario([&]() -> async::task<void> {
-        auto send = [&](db::transaction& tx) {
+        co_await w.pool.transact([&](db::transaction& tx) {
             site::actor by;
             by.who = w.owner.name();
             send_broadcast(tx, *w.ctx, by, w.draft(tx, w.owner, "students"));
-        };
-        co_await w.pool.transact(send);
+        });
         co_await w.run_until("select from telegram.broadcasts where queued_count = 2");
         w.sql(
             "insert into accounts.blocked_senders select id, 'course/5' from accounts.users where telegram_id = 1001");

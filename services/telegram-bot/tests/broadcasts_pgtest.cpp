@@ -524,8 +524,7 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
         const auto leaver =
             base::parse_uuid(w.query_value("select id from accounts.users where stepik_user_id = 1001"))
                 .value();
-        auto leave = [&](db::transaction& tx) { erase_recipient(tx, leaver); };
-        co_await w.pool.transact(leave);
+        co_await w.pool.transact([&](db::transaction& tx) { erase_recipient(tx, leaver); });
         for (const std::string table :
             {"v_personal_data", "automated_message_deliveries", "unsolicited_notifications", "mail_queue"})
             CHECK(w.query_number("select count(*) from telegram." + table + " where user_id = '" +

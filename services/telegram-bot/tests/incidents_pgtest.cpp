@@ -189,11 +189,10 @@ TEST_CASE("a student whose grants failed for two reasons counts as one waiting p
         CHECK_THAT(text, Catch::Contains("3 videos could not") && Catch::Contains("2 people are waiting"));
 
         // The site still has one problem for each reason, and the metric counts those.
-        auto query = [](db::transaction& tx) {
+        const auto found = co_await w.ctx->db.transact([](db::transaction& tx) {
             return std::pair(faults::load_faults(tx, faults::everybody, 10),
                 faults::read_by_course(tx, faults::everybody));
-        };
-        const auto found = co_await w.ctx->db.transact(query);
+        });
         std::vector<std::string> by_reason;
         for (const auto& f : found.first)
             if (f.kind->name == "refused" && !f.user_id)

@@ -124,10 +124,9 @@ public:
             std::optional<base::uuid> user_id;
             bool more = true;
             while (more) {
-                auto body = [&](db::transaction& tx) {
+                more = (co_await pool.transact([&](db::transaction& tx) {
                     return notify_next_student(tx, ctx, has_mail, user_id);
-                };
-                more = (co_await pool.transact(body)).has_value();
+                })).has_value();
             }
         });
     }
@@ -137,8 +136,8 @@ public:
         sql("update telegram.messages set state = '" + state +
             "', done_at = now() where state = 'waiting' and priority = 1");
         run_on_loop([&]() -> async::task<void> {
-            auto body = [](db::transaction& tx) { return collect_delivery_results(tx); };
-            const auto done = co_await pool.transact(body);
+            const auto done =
+                co_await pool.transact([](db::transaction& tx) { return collect_delivery_results(tx); });
             CHECK(done.count > 0);
         });
     }

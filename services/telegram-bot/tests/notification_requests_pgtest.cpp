@@ -332,11 +332,10 @@ TEST_CASE("an expired notification is sent neither by Telegram nor by email", "[
         "update telegram.messages set until = now() - interval '1 second';"
         "update telegram.notification_requests set payload = replace(payload, '\"until\":\"20', '\"until\":\"19')");
     d.run_on_loop([&]() -> async::task<void> {
-        auto body = [](db::transaction& tx) {
+        const int settled = co_await d.pool.transact([](db::transaction& tx) {
             apply_quiet_hours_and_expiry(tx);
             return collect_delivery_results(tx).count;
-        };
-        const int settled = co_await d.pool.transact(body);
+        });
         CHECK(settled == 1);
     });
     d.notify_due_students();
@@ -499,8 +498,8 @@ TEST_CASE("notifications that an author causes for non-students have a daily lim
         d.add_grant(d.anna, 501);
         d.sql("update catalog.courses set access_until = now() + interval '3 days'");
         d.run_on_loop([&]() -> async::task<void> {
-            auto body = [&](db::transaction& tx) { send_expiry_reminders(tx, d.ctx, true, std::nullopt); };
-            co_await d.pool.transact(body);
+            co_await d.pool.transact(
+                [&](db::transaction& tx) { send_expiry_reminders(tx, d.ctx, true, std::nullopt); });
         });
     }
     const int sent = obstacle == "limit" || obstacle == "refusal" || obstacle == "muted" ? 0 : 1;

@@ -165,10 +165,9 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
     notification_fixture s;
     const auto query = [&] {
         s.run_on_loop([&]() -> async::task<void> {
-            auto body = [&](db::transaction& tx) {
+            const auto more = co_await s.pool.transact([&](db::transaction& tx) {
                 return send_expiry_reminders(tx, s.ctx, s.has_mail, std::nullopt);
-            };
-            const auto more = co_await s.pool.transact(body);
+            });
             CHECK_FALSE(more);
         });
     };

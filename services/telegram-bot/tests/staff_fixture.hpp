@@ -145,10 +145,9 @@ public:
         u.id = ++last_update;
         u.chat_id = u.chat_id == 0 ? who : u.chat_id;
         u.from.id = who;
-        auto read = [&](db::transaction& tx) {
+        auto there = co_await pool.transact([&](db::transaction& tx) {
             return std::pair(find_student_by_telegram(tx, who), find_active_prompt(tx, "main", u.chat_id));
-        };
-        auto there = co_await pool.transact(read);
+        });
         const auto speaks = there.first ? there.first->locale : texts::user_locale{"en", "UTC"};
         update_context t{
             bots.front(), std::move(u), there.first, there.second, texts::localizer(catalogue, speaks), {}};
@@ -157,11 +156,10 @@ public:
         auto out = co_await handle(*ctx, t);
         for (const auto& s : out.replies)
             check_telegram_limits(s.content);
-        auto effects = [&](db::transaction& tx) {
+        co_await pool.transact([&](db::transaction& tx) {
             for (const auto& w : out.writes)
                 w(tx);
-        };
-        co_await pool.transact(effects);
+        });
         last_key = t.idempotency_key();
         co_return out;
     }

@@ -38,8 +38,7 @@ struct access_codes_fixture : site_with_providers
             "insert into fixture.v_enrollments (course_id, stepik_user_id, first_seen_at, in_first_sweep) values (" +
             std::to_string(course) + ", " + std::to_string(number) + ", now(), false)");
         g.run([this]() -> async::task<void> { // as student_enrolled does
-            auto body = [](db::transaction& tx) { activate_pending_stepik_ids(tx); };
-            co_await g.db().transact(body);
+            co_await g.db().transact([](db::transaction& tx) { activate_pending_stepik_ids(tx); });
         });
     }
 

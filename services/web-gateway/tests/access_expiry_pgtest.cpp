@@ -16,8 +16,7 @@ namespace {
 void publish_expired(running_gateway& g)
 {
     g.run([&]() -> async::task<void> {
-        auto body = [](db::transaction& tx) { publish_access_ended(tx); };
-        co_await g.db().transact(body);
+        co_await g.db().transact([](db::transaction& tx) { publish_access_ended(tx); });
     });
 }
 

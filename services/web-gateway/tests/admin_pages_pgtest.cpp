@@ -66,8 +66,7 @@ struct admin_fixture : classroom
     {
         std::vector<feed_record> records;
         records.push_back(to_feed_record(e));
-        auto body = [&](db::transaction& tx) { append_to_feed(tx, records); };
-        co_await g.db().transact(body);
+        co_await g.db().transact([&](db::transaction& tx) { append_to_feed(tx, records); });
     }
 
     static events::envelope grant_issued_event(const std::string& grant, const std::string& user, int course,
@@ -376,8 +375,7 @@ TEST_CASE("the grant stream applies its filter, reports rows that stop matching,
                 to_feed_record(s.grant_issued_event(base::to_string(base::new_uuid()), s.boris, 6)));
         for (auto at = records.begin(); at != records.end(); at += 20) {
             const std::vector<feed_record> some(at, at + 20);
-            auto body = [&](db::transaction& tx) { append_to_feed(tx, some); };
-            co_await s.g.db().transact(body);
+            co_await s.g.db().transact([&](db::transaction& tx) { append_to_feed(tx, some); });
         }
         std::size_t gone = 0;
         int chunks = 0;

@@ -31,8 +31,7 @@ async::task<void> append_event(running_gateway& g, events::envelope e)
 {
     std::vector<feed_record> records;
     records.push_back(to_feed_record(e));
-    auto body = [&](db::transaction& tx) { append_to_feed(tx, records); };
-    co_await g.db().transact(body);
+    co_await g.db().transact([&](db::transaction& tx) { append_to_feed(tx, records); });
 }
 
 // A transaction of another process that has appended and not committed yet.
@@ -415,14 +414,12 @@ TEST_CASE("a reader that is too slow is cut and resumes where it was")
     auto watch = [&]() -> async::task<void> {
         const auto executor = g.executor();
         const auto slow = std::make_shared<feed_reader::follower>(executor, feed_filter{});
-        auto end = [&](db::transaction& tx) { return feed_end_cursor(tx); };
-        const auto from = co_await g.db().transact(end);
+        const auto from = co_await g.db().transact([&](db::transaction& tx) { return feed_end_cursor(tx); });
         g.feed().attach(slow, from.after);
         std::vector<feed_record> many;
         for (std::size_t i = 0; i <= feed_reader::max_buffered; ++i)
             many.push_back(to_feed_record(pass_event_of(5, 1)));
-        auto write = [&](db::transaction& tx) { append_to_feed(tx, many); };
-        co_await g.db().transact(write);
+        co_await g.db().transact([&](db::transaction& tx) { append_to_feed(tx, many); });
         const bool cut = co_await testkit::eventually_async(10s, [&] { return slow->is_overflowed; });
         CHECK(cut);
         CHECK(slow->items.empty()); // its memory is free at once

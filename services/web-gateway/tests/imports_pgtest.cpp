@@ -58,8 +58,8 @@ struct imports_fixture : classroom
     {
         bool out = false;
         auto work = [&]() -> async::task<void> {
-            auto body = [&](db::transaction& tx) { return process_import_batch(tx, g.keys(), rows); };
-            out = co_await g.db().transact(body);
+            out = co_await g.db().transact(
+                [&](db::transaction& tx) { return process_import_batch(tx, g.keys(), rows); });
         };
         g.run(work);
         return out;
@@ -380,8 +380,8 @@ TEST_CASE("two gateways at one import share it")
     auto both = [&]() -> async::task<void> {
         auto one = [&]() -> async::task<void> {
             while (o.g.query_value("select state from accounts.imports") != "done") {
-                auto body = [&](db::transaction& tx) { return process_import_batch(tx, o.g.keys(), 3); };
-                co_await o.g.db().transact(body);
+                co_await o.g.db().transact(
+                    [&](db::transaction& tx) { return process_import_batch(tx, o.g.keys(), 3); });
             }
         };
         async::task_group gate(o.g.executor());
@@ -532,8 +532,8 @@ TEST_CASE("an import is private to its author, and support cannot import")
     o.process_all();
     o.g.sql("update accounts.imports set created_at = now() - interval '25 hours'");
     auto forget = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) { return purge_imports(tx, 100); };
-        const auto gone = co_await o.g.db().transact(body);
+        const auto gone =
+            co_await o.g.db().transact([&](db::transaction& tx) { return purge_imports(tx, 100); });
         CHECK(gone == 1);
     };
     o.g.run(forget);

@@ -25,8 +25,7 @@ struct live_page_fixture : classroom
     {
         std::vector<feed_record> records;
         records.push_back(to_feed_record(e));
-        auto body = [&](db::transaction& tx) { append_to_feed(tx, records); };
-        co_await g.db().transact(body);
+        co_await g.db().transact([&](db::transaction& tx) { append_to_feed(tx, records); });
     }
 
     static events::envelope passed_event(std::int64_t student)

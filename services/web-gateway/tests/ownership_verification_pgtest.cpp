@@ -300,8 +300,7 @@ TEST_CASE("an invitation leads into nobody's account, and takes effect when its 
     s.sign_in("google", again, "vera");
     const auto minute_passes = [&] {
         s.g.run([&]() -> async::task<void> {
-            auto body = [](db::transaction& tx) { activate_pending_stepik_ids(tx); };
-            co_await s.g.db().transact(body);
+            co_await s.g.db().transact([](db::transaction& tx) { activate_pending_stepik_ids(tx); });
         });
     };
     minute_passes();

@@ -204,8 +204,8 @@ TEST_CASE("a sign-in concurrent with a code rotation does not outlive it")
     const auto begun = testkit::eventually(std::chrono::seconds(20), [&] {
         int n = 0;
         g.run([&]() -> async::task<void> {
-            auto body = [](db::transaction& tx) { return db::get<int>(tx.exec(being_changed)[0], "n"); };
-            n = co_await g.db().transact(body);
+            n = co_await g.db().transact(
+                [](db::transaction& tx) { return db::get<int>(tx.exec(being_changed)[0], "n"); });
         });
         return n > 0;
     });

@@ -50,8 +50,7 @@ struct today_fixture : classroom
         e.backfill = backfill;
         std::vector<feed_record> records;
         records.push_back(to_feed_record(events::wrap("stepik-sync", e)));
-        auto body = [&](db::transaction& tx) { append_to_feed(tx, records); };
-        co_await g.db().transact(body);
+        co_await g.db().transact([&](db::transaction& tx) { append_to_feed(tx, records); });
     }
 };
 

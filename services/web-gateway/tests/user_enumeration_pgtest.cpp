@@ -129,8 +129,8 @@ struct enumeration_fixture : classroom
         record_response(p.route + p.query + p.body, author.send(method, target + p.query, p.body, headers));
         if (p.route.ends_with("/start"))
             g.run([&]() -> async::task<void> {
-                auto body = [&](db::transaction& tx) { return process_import_batch(tx, g.keys(), 100); };
-                co_await g.db().transact(body);
+                co_await g.db().transact(
+                    [&](db::transaction& tx) { return process_import_batch(tx, g.keys(), 100); });
             });
     }
 

@@ -138,7 +138,7 @@ async::task<bool> sender::enqueue_new_events()
     bool unsettled = false;
     bool more = true;
     while (more && !loop_.is_stopping()) {
-        auto body = [&](db::transaction& tx) {
+        more = co_await db_.transact([&](db::transaction& tx) {
             const auto from = load_log_cursor(tx);
             const auto page = read_log(tx, from, page_rows);
             unsettled = page.more_unsettled;
@@ -146,8 +146,7 @@ async::task<bool> sender::enqueue_new_events()
                 return false;
             add_deliveries(tx, deliveries_for(list_subscribed_webhooks(tx), page.events));
             return page.is_full;
-        };
-        more = co_await db_.transact(body);
+        });
     }
     co_return unsettled;
 }
@@ -155,8 +154,8 @@ async::task<bool> sender::enqueue_new_events()
 async::task<void> sender::send_due_deliveries()
 {
     while (!loop_.is_stopping() && tries_.running() < max_concurrent_requests) {
-        auto body = [&](db::transaction& tx) { return lease_due_deliveries(tx, keys_); };
-        auto taken = co_await db_.transact(body);
+        auto taken =
+            co_await db_.transact([&](db::transaction& tx) { return lease_due_deliveries(tx, keys_); });
         if (!taken || taken->deliveries.empty())
             co_return;
         const auto w = std::make_shared<const due_webhook>(std::move(*taken));
@@ -184,8 +183,7 @@ async::task<void> sender::deliver(std::shared_ptr<const due_webhook> w, const du
     t.took = std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
     record_attempt_metric(t);
     try {
-        auto body = [&](db::transaction& tx) { record_attempt(tx, *w, d, t); };
-        co_await db_.transact(body);
+        co_await db_.transact([&](db::transaction& tx) { record_attempt(tx, *w, d, t); });
     }
     catch (const base::dependency_down& e) {
         log::warning("could not save a webhook response; the event will be sent again",
@@ -202,8 +200,7 @@ async::task<void> sender::update_metrics()
     if (now - measured_at_ < metrics_interval)
         co_return;
     measured_at_ = now;
-    auto body = [](db::transaction& tx) { return oldest_due_age(tx); };
-    const auto waited = co_await db_.transact(body);
+    const auto waited = co_await db_.transact([](db::transaction& tx) { return oldest_due_age(tx); });
     has_backlog_ = waited.count() > 0;
     backlog.set(static_cast<double>(waited.count()));
 }

@@ -142,11 +142,10 @@ async::task<http::response> render_webhook_list(
     const context& ctx, const visitor& who, webhook_settings entered, std::string done, std::string error)
 {
     std::vector<course_title> courses;
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         courses = course_titles(tx);
         return webhooks_of(tx, who, std::nullopt, max_shown);
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     const page_translator tr(ctx.pages, who);
     auto data = form_data(tr, who, courses, entered);
     for (const auto& w : found) {
@@ -240,12 +239,11 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
     query.reject_unread_fields();
     std::vector<course_title> courses;
     webhook w;
-    auto body = [&](db::transaction& tx) {
+    auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         w = require_webhook(tx, who, id);
         courses = course_titles(tx);
         return deliveries_of(tx, id, state, before, rows_per_page + 1);
-    };
-    auto found = co_await ctx.db.snapshot(body);
+    });
     const bool more = drop_extra_row(found, rows_per_page);
 
     const page_translator tr(ctx.pages, who);
@@ -313,14 +311,14 @@ async::task<http::response> create_webhook_form(
     params.webhook_id = base::new_uuid();
     params.secret = generate_webhook_secret();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        params.settings = validate_settings(ctx, entered);
-        made = run_idempotent(tx, ctx.keys, call, [&] {
-            create_webhook(tx, ctx.keys, by, who, params);
-            return secret_response(params.webhook_id, params.secret);
-        });
-    };
-    const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            params.settings = validate_settings(ctx, entered);
+            made = run_idempotent(tx, ctx.keys, call, [&] {
+                create_webhook(tx, ctx.keys, by, who, params);
+                return secret_response(params.webhook_id, params.secret);
+            });
+        }));
     if (!error.empty())
         co_return co_await render_webhook_list(ctx, who, entered, "", error);
     co_return render_secret(ctx, who, made);
@@ -342,15 +340,15 @@ async::task<http::response> change_webhook_form(
     const auto entered = parse_webhook_form(f);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        const auto params = validate_settings(ctx, entered);
-        change_webhook(tx, by, who, id,
-            {.url = params.url,
-                .types = params.types,
-                .course_id = params.course_id,
-                .includes_contact_details = params.includes_contact_details});
-    };
-    const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto params = validate_settings(ctx, entered);
+            change_webhook(tx, by, who, id,
+                {.url = params.url,
+                    .types = params.types,
+                    .course_id = params.course_id,
+                    .includes_contact_details = params.includes_contact_details});
+        }));
     if (!error.empty())
         co_return co_await render_webhook(ctx, request, who, entered, error);
     co_return redirect_to_webhook(id, "saved");
@@ -369,7 +367,7 @@ async::task<http::response> webhook_command_form(
     const auto by = who.as_actor(request);
     webhook_changes changes;
     changes.state = what == "pause" ? "paused" : "active";
-    auto body = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         if (what == "delete")
             delete_webhook(tx, by, who, id);
         else if (what == "test")
@@ -378,8 +376,7 @@ async::task<http::response> webhook_command_form(
             change_webhook(tx, by, who, id, changes);
         else
             throw invalid("what", "The value must be pause, resume, test or delete.");
-    };
-    co_await ctx.db.transact(body);
+    });
     if (what == "delete")
         co_return http::response::redirect(std::string(section) + "?deleted=1");
     co_return redirect_to_webhook(id, what == "test" ? "test" : "saved");
@@ -396,13 +393,12 @@ async::task<http::response> rotate_webhook_secret_form(
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto secret = generate_webhook_secret();
-    auto body = [&](db::transaction& tx) {
+    const auto made = co_await ctx.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, ctx.keys, call, [&] {
             replace_webhook_secret(tx, ctx.keys, by, who, id, secret);
             return secret_response(id, secret);
         });
-    };
-    const auto made = co_await ctx.db.transact(body);
+    });
     co_return render_secret(ctx, who, made);
 }
 
@@ -423,14 +419,13 @@ async::task<http::response> resend_form(const context& ctx, http::request& reque
         co_return co_await render_webhook(ctx, request, who, std::nullopt, std::move(wrong.sentence));
     }
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         const auto w = require_webhook(tx, who, id);
         if (event.empty())
             resend_failed(tx, by, w, day->from);
         else
             resend_delivery(tx, by, w, event_id);
-    };
-    co_await ctx.db.transact(body);
+    });
     co_return redirect_to_webhook(id, "resent");
 }
 

@@ -76,11 +76,10 @@ async::task<http::response> create_webhook_route(
     params.secret = generate_webhook_secret();
 
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return json_response(
             201, json_with_secret(create_webhook(tx, ctx.keys, by, who, params), params.secret));
-    };
-    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> list_webhooks_route(
@@ -90,16 +89,16 @@ async::task<http::response> list_webhooks_route(
     const auto after = query.cursor();
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return webhooks_of(tx, who, after, limit + 1); };
-    const auto found = co_await ctx.db.transact(body);
+    const auto found =
+        co_await ctx.db.transact([&](db::transaction& tx) { return webhooks_of(tx, who, after, limit + 1); });
     co_return http::response::json(200, list_response("webhooks", found, limit, &webhook::webhook_id));
 }
 
 async::task<http::response> get_webhook_route(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = webhook_id_from_path(request);
-    auto body = [&](db::transaction& tx) { return require_webhook(tx, who, id); };
-    const auto found = co_await ctx.db.transact(body);
+    const auto found =
+        co_await ctx.db.transact([&](db::transaction& tx) { return require_webhook(tx, who, id); });
     co_return http::response::json(200, json_of(found));
 }
 
@@ -122,10 +121,9 @@ async::task<http::response> change_webhook_route(
     body.reject_unread_fields();
 
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return json_response(200, json_of(change_webhook(tx, by, who, id, changes)));
-    };
-    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> delete_webhook_route(
@@ -133,11 +131,10 @@ async::task<http::response> delete_webhook_route(
 {
     const auto id = webhook_id_from_path(request);
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         delete_webhook(tx, by, who, id);
         return stored_response{204, ""};
-    };
-    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> replace_webhook_secret_route(
@@ -147,11 +144,10 @@ async::task<http::response> replace_webhook_secret_route(
     body_reader(request).reject_unread_fields();
     const auto secret = generate_webhook_secret();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return json_response(
             200, json_with_secret(replace_webhook_secret(tx, ctx.keys, by, who, id, secret), secret));
-    };
-    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> test_webhook_route(const context& ctx, http::request& request, const visitor& who)
@@ -159,11 +155,10 @@ async::task<http::response> test_webhook_route(const context& ctx, http::request
     const auto id = webhook_id_from_path(request);
     body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto event_id = send_test_event(tx, by, require_webhook(tx, who, id));
         return json_response(202, {{"event_id", base::to_string(event_id)}});
-    };
-    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> list_deliveries_route(
@@ -178,11 +173,10 @@ async::task<http::response> list_deliveries_route(
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
 
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         require_webhook(tx, who, id);
         return deliveries_of(tx, id, state, before, limit + 1);
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::json(
         200, list_response("deliveries", found, limit, &webhook_delivery::delivery_id));
 }
@@ -201,7 +195,7 @@ async::task<http::response> resend_route(const context& ctx, http::request& requ
     const auto from = since ? validate_time(*since, "since") : base::time_point();
 
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto w = require_webhook(tx, who, id);
         int events = 1;
         if (event)
@@ -209,8 +203,7 @@ async::task<http::response> resend_route(const context& ctx, http::request& requ
         else
             events = resend_failed(tx, by, w, from);
         return json_response(202, {{"events", events}});
-    };
-    co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 } // namespace

@@ -79,15 +79,14 @@ async::task<http::response> list_orders_route(const context& ctx, http::request&
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
     s.limit = limit + 1;
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto shop = resolve_seller(tx, who, asked);
         s.seller_id = shop.seller_id;
         auto out = search_orders(tx, s);
         for (auto& o : out)
             hide_large_discount_code(who, shop, o);
         return out;
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::json(200, site::list_response("orders", found, limit, &order::number));
 }
 
@@ -95,8 +94,8 @@ async::task<http::response> get_order_route(const context& ctx, http::request& r
 {
     const auto id = site::path_uuid(request, "order_id");
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return order_details_json(tx, load_visible_order(tx, who, id)); };
-    const auto found = co_await ctx.db.snapshot(body);
+    const auto found = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return order_details_json(tx, load_visible_order(tx, who, id)); });
     co_return http::response::json(200, found);
 }
 
@@ -109,22 +108,20 @@ async::task<http::response> gift_product_route(const context& ctx, http::request
     gift.email = site::validate_email(body.text("email"), "email");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto count = [&](db::transaction& tx) {
+    const bool may_ask = co_await ctx.db.transact([&](db::transaction& tx) {
         return allow_gift_recipient_lookup(tx, by, who, gift.product_id, gift.email);
-    };
-    const bool may_ask = co_await ctx.db.transact(count);
+    });
     if (!may_ask)
         co_return http::response::error(
             429, std::string(site::slug::too_many_requests), gift_lookup_limit_error().message(), "email");
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto p = find_product(tx, gift.product_id);
         if (!p)
             throw site::not_found("Product not found.", "product_id");
         load_authorized_shop(tx, who, p->seller_id);
         require_gift_permission(who, *p);
         return site::json_response(201, order_details_json(tx, gift_product(tx, by, gift)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 // If the refund revokes access, it does so in this transaction. The payment worker sends the money later.
@@ -140,7 +137,7 @@ async::task<http::response> refund_order_route(const context& ctx, http::request
     if (quantity && (closes || !amount.empty()))
         throw site::invalid("unit_count", "Items are refunded pro rata. Omit amount and revokes_access.");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto o = load_visible_order(tx, who, id);
         load_authorized_shop(tx, who, o.seller_id);
         if (quantity)
@@ -150,8 +147,7 @@ async::task<http::response> refund_order_route(const context& ctx, http::request
         else
             throw site::invalid("amount", "Enter an amount such as 1500 or 1500.50.");
         return site::json_response(200, order_details_json(tx, load_visible_order(tx, who, id)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> list_ledger_route(const context& ctx, http::request& request, const visitor& who)
@@ -164,14 +160,13 @@ async::task<http::response> list_ledger_route(const context& ctx, http::request&
     const auto below = query.number("cursor");
     const auto limit = query.limit(100, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto shop = resolve_seller(tx, who, asked);
         if (!site::rights_of(who).sees_all)
             require_route_permission(who, shop);
         f.seller_id = shop.seller_id;
         return list_ledger_entries(tx, f, below, limit + 1);
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::json(
         200, site::list_response("entries", found, limit, &ledger_entry_view::entry_id));
 }

@@ -89,8 +89,8 @@ nlohmann::json versioned_product_json(db::transaction& tx, const product& p)
 async::task<http::response> list_sellers_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_sellers(tx, site::rights_of(who)); };
-    const auto found = co_await ctx.db.read_once(body);
+    const auto found = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return list_sellers(tx, site::rights_of(who)); });
     co_return http::response::json(200, {{"sellers", json_of(found)}});
 }
 
@@ -98,13 +98,12 @@ async::task<http::response> list_products_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto asked = parse_seller_param(request);
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = nlohmann::json::array();
         for (const auto& p : list_seller_products(tx, resolve_seller(tx, who, asked).seller_id))
             out.push_back(versioned_product_json(tx, p));
         return out;
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::json(200, {{"products", found}});
 }
 
@@ -117,23 +116,20 @@ async::task<http::response> put_product_route(const context& ctx, http::request&
     body.reject_unread_fields();
     params.product_id = id;
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         auto p = params;
         p.seller_id = resolve_seller(tx, who, asked).seller_id;
         authorize_and_save_product(tx, by, who, p);
         return site::json_response(200, versioned_product_json(tx, *find_product(tx, id)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> list_promo_codes_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto asked = parse_seller_param(request);
-    auto body = [&](db::transaction& tx) {
-        return visible_promo_codes(tx, who, resolve_seller(tx, who, asked));
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    const auto found = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return visible_promo_codes(tx, who, resolve_seller(tx, who, asked)); });
     co_return http::response::json(200, {{"codes", json_of(found)}});
 }
 
@@ -147,13 +143,12 @@ async::task<http::response> put_promo_code_route(
     body.reject_unread_fields();
     params.code_id = id;
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         auto c = params;
         c.seller_id = resolve_seller(tx, who, asked).seller_id;
         authorize_and_save_code(tx, by, who, c);
         return site::json_response(200, json_of(*find_promo_code(tx, c.seller_id, c.code)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 } // namespace coursegate::billing

@@ -157,7 +157,7 @@ nlohmann::json product_list_json(const site::page_translator& tr, const product_
 async::task<http::response> render_home_page_shop(const context& ctx, const visitor& who)
 {
     landing_content story;
-    auto body = [&](db::transaction& tx) {
+    const auto shelf = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = load_product_list(tx, 0, 0, who);
         for (std::size_t i = 0; i < std::min<std::size_t>(out.products.size(), 3); ++i) {
             story = load_landing_content(tx, out.products[i].product_id);
@@ -165,8 +165,7 @@ async::task<http::response> render_home_page_shop(const context& ctx, const visi
                 break;
         }
         return out;
-    };
-    const auto shelf = co_await ctx.db.snapshot(body);
+    });
     if (shelf.products.empty())
         co_return http::response::text(204, "");
     const site::page_translator tr(ctx.pages, who);
@@ -390,8 +389,8 @@ async::task<std::optional<order_error>> begin_promo_attempt(
 {
     if (!is_promo_attempt(who, code))
         co_return std::nullopt;
-    auto take = [&](db::transaction& tx) { return record_promo_attempt(tx, who.user_id); };
-    const bool may_try = co_await ctx.db.autocommit(take);
+    const bool may_try = co_await ctx.db.autocommit(
+        [&](db::transaction& tx) { return record_promo_attempt(tx, who.user_id); });
     co_return may_try ? std::nullopt : std::optional(order_error::too_many_codes);
 }
 
@@ -400,8 +399,7 @@ async::task<void> end_promo_attempt(
 {
     if (!is_promo_attempt(who, code) || refusal == order_error::no_such_code)
         co_return;
-    auto give_back = [&](db::transaction& tx) { undo_promo_attempt(tx, who.user_id); };
-    co_await ctx.db.autocommit(give_back);
+    co_await ctx.db.autocommit([&](db::transaction& tx) { undo_promo_attempt(tx, who.user_id); });
 }
 
 async::task<http::response> render_product_page(
@@ -411,8 +409,8 @@ async::task<http::response> render_product_page(
     if (tries_code)
         entered.refusal = co_await begin_promo_attempt(ctx, who, entered.code);
     const bool may_try = tries_code && !entered.refusal;
-    auto body = [&](db::transaction& tx) { return load_product_view(tx, product_id, entered, who); };
-    auto view = co_await ctx.db.snapshot(body);
+    auto view = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_product_view(tx, product_id, entered, who); });
     put_chosen_option_first(view, entered);
     if (may_try)
         co_await end_promo_attempt(ctx, who, entered.code, view.refusal);
@@ -464,8 +462,8 @@ async::task<http::response> shop_page(const context& ctx, http::request& request
     query.reject_unread_fields();
     if (is_front)
         co_return co_await render_home_page_shop(ctx, who);
-    auto body = [&](db::transaction& tx) { return load_product_list(tx, course_id, lesson_id, who); };
-    const auto shelf = co_await ctx.db.snapshot(body);
+    const auto shelf = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_product_list(tx, course_id, lesson_id, who); });
     if (course_id != 0 && shelf.products.size() == 1)
         co_return co_await render_product_and_count_view(
             ctx, request, who, shelf.products.front().product_id, entered);
@@ -477,11 +475,10 @@ async::task<http::response> seller_shop_page(const context& ctx, http::request& 
 {
     const auto seller_id = site::path_uuid(request, "seller");
     std::optional<seller> found;
-    auto body = [&](db::transaction& tx) {
+    const auto shelf = co_await ctx.db.snapshot([&](db::transaction& tx) {
         found = find_seller(tx, seller_id);
         return load_product_list(tx, 0, 0, who, seller_id);
-    };
-    const auto shelf = co_await ctx.db.snapshot(body);
+    });
     if (!found)
         throw site::not_found("Seller not found.");
     checkout_fields entered;

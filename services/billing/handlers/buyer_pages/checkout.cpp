@@ -94,8 +94,8 @@ http::response sold_out_page(const context& ctx, const visitor& who, const base:
 
 async::task<void> start_payment(const context& ctx, base::uuid order_id, std::string method)
 {
-    auto want = [&](db::transaction& tx) { return find_or_create_payment(tx, order_id, method); };
-    const auto wanted = co_await ctx.db.transact(want);
+    const auto wanted = co_await ctx.db.transact(
+        [&](db::transaction& tx) { return find_or_create_payment(tx, order_id, method); });
     co_await ctx.payments.poll_payment_now(wanted.payment_id);
 }
 
@@ -114,7 +114,7 @@ async::task<http::response> pay_in_other_currency(
 {
     const auto provider = payment_option::from_form_key(key).provider;
     const auto new_id = derive_order_id(who, base::to_string(order_id), key);
-    auto replace = [&](db::transaction& tx) -> std::optional<order> {
+    const auto placed = co_await ctx.db.transact([&](db::transaction& tx) -> std::optional<order> {
         for (auto& other : other_currency_options(tx, load_own_order(tx, who, order_id), who)) {
             if (other.option.form_key() != key)
                 continue;
@@ -125,8 +125,7 @@ async::task<http::response> pay_in_other_currency(
                         "This payment method is currently unavailable. Your order is still awaiting payment."));
         }
         return find_order(tx, new_id);
-    };
-    const auto placed = co_await ctx.db.transact(replace);
+    });
     if (!placed || placed->state != order_state::open) // the page shows the current state
         co_return http::response::redirect(path_of_purchase(placed ? new_id : order_id));
     co_return co_await redirect_to_payment(ctx, new_id, provider);
@@ -211,31 +210,32 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
         co_return co_await render_product_page(ctx, who, product_id, entered);
     placed_order placed;
     std::optional<std::string> sold_out; // the product's title
-    auto place = [&](db::transaction& tx) {
-        sold_out = title_if_sold_out(tx, product_id, who.user_id);
-        if (sold_out)
-            return;
-        auto params = build_order_input(who, product_id, entered, chosen);
-        params.order_id = order_id;
-        params.network = buyer_network(ctx, request);
-        if (entered.wants_renewal)
-            params.renewal_consent = renewal_consent_text(site::page_translator(ctx.pages, who));
-        placed = place_order(tx, params);
-        if (placed.refusal)
-            return;
-        if (opens && *opens != to_string(placed.order.opens)) // the rollback takes the order back
-            throw validation_error("unlock_mode",
-                texts::say("The seller has changed how videos unlock. Review the new terms before you buy."));
-        if (entered.full_name)
-            save_attendee_name(tx, who, *entered.full_name, placed.order.is_free());
-        if (entered.lesson_id != 0)
-            record_referring_lesson(tx, params.order_id, entered.lesson_id);
-        if (entered.wants_offers)
-            record_marketing_consent(tx, params.order_id,
-                ctx.pages.text(who.language,
-                    texts::say("I agree to receive offers and discounts by email from this seller")));
-    };
-    entered.error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(place));
+    entered.error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            sold_out = title_if_sold_out(tx, product_id, who.user_id);
+            if (sold_out)
+                return;
+            auto params = build_order_input(who, product_id, entered, chosen);
+            params.order_id = order_id;
+            params.network = buyer_network(ctx, request);
+            if (entered.wants_renewal)
+                params.renewal_consent = renewal_consent_text(site::page_translator(ctx.pages, who));
+            placed = place_order(tx, params);
+            if (placed.refusal)
+                return;
+            if (opens && *opens != to_string(placed.order.opens)) // the rollback takes the order back
+                throw validation_error("unlock_mode",
+                    texts::say(
+                        "The seller has changed how videos unlock. Review the new terms before you buy."));
+            if (entered.full_name)
+                save_attendee_name(tx, who, *entered.full_name, placed.order.is_free());
+            if (entered.lesson_id != 0)
+                record_referring_lesson(tx, params.order_id, entered.lesson_id);
+            if (entered.wants_offers)
+                record_marketing_consent(tx, params.order_id,
+                    ctx.pages.text(who.language,
+                        texts::say("I agree to receive offers and discounts by email from this seller")));
+        }));
     co_await end_promo_attempt(ctx, who, entered.code, placed.refusal);
     if (sold_out)
         co_return sold_out_page(ctx, who, product_id, *sold_out, entered);
@@ -268,14 +268,14 @@ async::task<http::response> handle_pay_order(const context& ctx, http::request& 
     auto f = site::submitted_form(request);
     const auto method = f.text("payment_method");
     f.reject_unread_fields();
-    auto find = [&](db::transaction& tx) { return load_own_order(tx, who, order_id).product_id; };
-    const auto product_id = co_await ctx.db.read_once(find);
+    const auto product_id = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return load_own_order(tx, who, order_id).product_id; });
     const bool is_lent = co_await needs_own_sign_in_method(ctx, who, product_id);
     if (is_lent)
         co_return redirect_to_sign_in_setup(path_of_purchase(order_id));
     if (method.find(' ') != method.npos) // a provider with a price
         co_return co_await pay_in_other_currency(ctx, who, order_id, method);
-    auto load = [&](db::transaction& tx) {
+    const auto state = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto o = load_own_order(tx, who, order_id);
         if (o.email.empty() && provider_needs_email(method))
             set_order_email_if_missing(tx, order_id, who.email);
@@ -283,8 +283,7 @@ async::task<http::response> handle_pay_order(const context& ctx, http::request& 
             return o.state;
         settle_order(tx, order_id); // the buyer takes a free waitlist offer
         return order_state::paid;
-    };
-    const auto state = co_await ctx.db.transact(load);
+    });
     if (state != order_state::open)
         co_return http::response::redirect(path_of_purchase(order_id));
     co_return co_await redirect_to_payment(ctx, order_id, method);
@@ -332,7 +331,7 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
     params.currency = *in;
 
     bool is_renewable = false;
-    auto place = [&](db::transaction& tx) {
+    const auto placed = co_await ctx.db.transact([&](db::transaction& tx) {
         auto out = place_order(tx, params);
         is_renewable = !out.refusal && (renews || can_order_renew(tx, out.order, method));
         if (!out.refusal && opens &&
@@ -340,8 +339,7 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
             throw site::request_error(site::error_kind::conflict, "unlock_mode_changed",
                 "The seller has changed how videos unlock.", "unlock_mode");
         return out;
-    };
-    const auto placed = co_await ctx.db.transact(place);
+    });
     if (placed.refusal == order_error::too_many_orders)
         co_return http::response::error(
             429, std::string(site::slug::too_many_requests), "Too many new orders. Try again in an hour.");
@@ -351,8 +349,8 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
     const auto order_id = placed.order.order_id;
     if (placed.order.state == order_state::open)
         co_await start_payment(ctx, order_id, method);
-    auto load = [&](db::transaction& tx) { return list_order_payments(tx, order_id); };
-    const auto payments = co_await ctx.db.read_once(load);
+    const auto payments =
+        co_await ctx.db.read_once([&](db::transaction& tx) { return list_order_payments(tx, order_id); });
     const nlohmann::json out{{"order_id", base::to_string(order_id)}, {"number", placed.order.number},
         {"title", placed.order.title}, {"path", path_of_purchase(order_id)},
         {"state", std::string(to_string(placed.order.state))}, {"quantity", placed.order.quantity},

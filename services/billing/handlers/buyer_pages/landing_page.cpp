@@ -126,11 +126,10 @@ async::task<http::response> seller_terms_page(const context& ctx, http::request&
 {
     const auto seller_id = site::path_uuid(request, "seller");
     std::optional<seller_terms> terms;
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         terms = find_seller_terms(tx, seller_id);
         return find_seller(tx, seller_id);
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     if (!found)
         throw site::not_found("Seller not found.");
     const site::page_translator tr(ctx.pages, who);
@@ -150,8 +149,8 @@ async::task<http::response> serve_product_image(const context& ctx, http::reques
 {
     const auto product_id = site::path_uuid(request, "product");
     const auto image_id = site::path_uuid(request, "picture");
-    auto body = [&](db::transaction& tx) { return find_product_image(tx, product_id, image_id); };
-    auto jpeg = co_await ctx.db.read_once(body);
+    auto jpeg = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return find_product_image(tx, product_id, image_id); });
     if (!jpeg)
         throw site::not_found("Image not found.");
     auto out = http::response::text(200, std::move(*jpeg), "image/jpeg");

@@ -554,8 +554,8 @@ async::task<bool> needs_own_sign_in_method(const context& ctx, const visitor& wh
     if (who.auth.signed_in_by != "code" &&
         who.auth.signed_in_by != "staff_link") // only these sessions can come from another author
         co_return false;
-    auto load = [&](db::transaction& tx) { return other_author_can_sign_in(tx, who.session_id, product_id); };
-    co_return co_await ctx.db.read_once(load);
+    co_return co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return other_author_can_sign_in(tx, who.session_id, product_id); });
 }
 
 http::response redirect_to_sign_in_setup(const std::string& next)
@@ -604,13 +604,12 @@ async::task<http::response> purchases_page(const context& ctx, http::request& re
     std::set<base::uuid> to_renew;
     std::vector<waitlist_entry> entries;
     std::vector<subscription> subscriptions;
-    auto body = [&](db::transaction& tx) {
+    const auto all = co_await ctx.db.snapshot([&](db::transaction& tx) {
         subscriptions = list_buyer_subscriptions(tx, who.user_id);
         entries = list_waitlist_entries(tx, who.user_id);
         to_renew = renewable_products(tx, who.user_id);
         return list_buyer_orders(tx, who.user_id);
-    };
-    const auto all = co_await ctx.db.snapshot(body);
+    });
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{
         {"none", all.empty()}, {"purchases", nlohmann::json::array()}, {"unpaid", nlohmann::json::array()}};

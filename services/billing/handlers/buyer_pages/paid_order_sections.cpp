@@ -52,10 +52,10 @@ async::task<http::response> handle_refund_request(
     auto f = site::submitted_form(request);
     const auto reason = f.text("reason");
     f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
-        request_refund(tx, load_own_order(tx, who, order_id).order_id, reason);
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            request_refund(tx, load_own_order(tx, who, order_id).order_id, reason);
+        }));
     if (error.empty())
         co_return http::response::redirect(path_of_purchase(order_id));
     const auto heading = ctx.pages.text(who.language, texts::say("The request was not sent"));

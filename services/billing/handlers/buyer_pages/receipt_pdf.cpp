@@ -138,8 +138,8 @@ pdf::sheet render_receipt_pdf(const site::page_translator& tr, const receipt_vie
 async::task<http::response> download_receipt(const context& ctx, http::request& request, const visitor& who)
 {
     const auto order_id = site::path_uuid(request, "order");
-    auto body = [&](db::transaction& tx) { return load_receipt_view(tx, who, order_id); };
-    const auto facts = co_await ctx.db.snapshot(body);
+    const auto facts =
+        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_receipt_view(tx, who, order_id); });
     const site::page_translator tr(ctx.pages, who);
     auto out = http::response::text(200, pdf::render(render_receipt_pdf(tr, facts, who)), "application/pdf");
     out.headers.set(

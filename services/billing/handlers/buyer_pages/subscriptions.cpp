@@ -63,15 +63,14 @@ async::task<http::response> subscription_page(const context& ctx, http::request&
     std::string saved_method;
     method_change_offer change;
     bool is_still_replaced = false; // the other purchase may have been refunded or cancelled since
-    auto body = [&](db::transaction& tx) {
+    const auto s = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = load_own_subscription(tx, who, order_id);
         saved_method = load_saved_method_label(tx, out.subscription_id);
         change = load_method_change_offer(tx, out);
         is_still_replaced =
             out.reason == cancel_reason::replaced && judge_next_period(tx, out.subscription_id).is_replaced;
         return out;
-    };
-    const auto s = co_await ctx.db.snapshot(body);
+    });
     const site::page_translator tr(ctx.pages, who);
     auto data = subscription_json(tr, s);
     data["method"] = saved_method.empty() ? payment_method_label(tr, s.provider) : saved_method;
@@ -97,15 +96,13 @@ async::task<http::response> handle_change_payment_method(
     const auto period = static_cast<int>(site::validate_number(f.text("period"), "period", 2, 100'000));
     const auto provider = f.text("payment_method");
     f.reject_unread_fields();
-    auto find = [&](db::transaction& tx) { return load_own_subscription(tx, who, order_id); };
-    const auto s = co_await ctx.db.snapshot(find);
+    const auto s = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_own_subscription(tx, who, order_id); });
     const bool is_lent = co_await needs_own_sign_in_method(ctx, who, s.product_id);
     if (is_lent)
         co_return redirect_to_sign_in_setup(path_of_subscription(order_id));
-    auto begin = [&](db::transaction& tx) {
-        return begin_method_change(tx, s.subscription_id, period, provider);
-    };
-    const auto wanted = co_await ctx.db.transact(begin);
+    const auto wanted = co_await ctx.db.transact(
+        [&](db::transaction& tx) { return begin_method_change(tx, s.subscription_id, period, provider); });
     if (!wanted) // the page shows what has changed
         co_return http::response::redirect(path_of_subscription(order_id));
     co_await ctx.payments.poll_payment_now(wanted->payment_id);
@@ -115,11 +112,10 @@ async::task<http::response> handle_change_payment_method(
 // Idempotent, so after a crash the request is simply sent again.
 async::task<void> cancel_own_subscription(const context& ctx, const visitor& who, base::uuid order_id)
 {
-    auto body = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         cancel_subscription(
             tx, load_own_subscription(tx, who, order_id).subscription_id, cancel_reason::buyer);
-    };
-    co_await ctx.db.transact(body);
+    });
 }
 
 async::task<http::response> handle_cancel_own_subscription(

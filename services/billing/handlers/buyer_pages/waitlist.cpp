@@ -68,11 +68,10 @@ async::task<http::response> render_waitlist_page(
     const context& ctx, const visitor& who, waitlist_input entered, std::string error)
 {
     product p;
-    auto body = [&](db::transaction& tx) {
+    const auto status = co_await ctx.db.snapshot([&](db::transaction& tx) {
         p = load_waitlist_product(tx, who, entered.product_id);
         return load_waitlist_status(tx, p.product_id, who.user_id);
-    };
-    const auto status = co_await ctx.db.snapshot(body);
+    });
     if (status.open_order_id && (!status.entry || status.entry->order_id))
         co_return http::response::redirect(path_of_purchase(*status.open_order_id));
     const site::page_translator tr(ctx.pages, who);
@@ -117,8 +116,8 @@ async::task<http::response> handle_join_waitlist(
     entered.quantity = parse_seat_count(f.text_or("quantity", "1"));
     entered.tracking_tag = site::normalize_source_tag(f.text_or("from", ""));
     f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { join_waitlist_as_visitor(tx, who, entered); };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error = co_await site::catch_form_error_text(ctx.pages, who,
+        ctx.db.transact([&](db::transaction& tx) { join_waitlist_as_visitor(tx, who, entered); }));
     if (!error.empty())
         co_return co_await render_waitlist_page(ctx, who, entered, error);
     co_return http::response::redirect(path_of_waitlist(entered.product_id));
@@ -129,8 +128,7 @@ async::task<http::response> handle_leave_waitlist(
 {
     const auto product_id = site::path_uuid(request, "product");
     site::submitted_form(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { leave_waitlist(tx, product_id, who.user_id); };
-    co_await ctx.db.transact(body);
+    co_await ctx.db.transact([&](db::transaction& tx) { leave_waitlist(tx, product_id, who.user_id); });
     co_return http::response::redirect("/purchases?left=1");
 }
 
@@ -138,8 +136,8 @@ async::task<http::response> list_own_waitlists_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_waitlist_entries(tx, who.user_id); };
-    const auto entries = co_await ctx.db.snapshot(body);
+    const auto entries =
+        co_await ctx.db.snapshot([&](db::transaction& tx) { return list_waitlist_entries(tx, who.user_id); });
     const nlohmann::json out{{"waitlist_entries", site::json_of(entries)}};
     co_return http::response::json(200, out);
 }
@@ -154,11 +152,10 @@ async::task<http::response> join_waitlist_route(
     params.quantity = sent.optional_integer("quantity", 1, max_order_quantity).value_or(1);
     params.tracking_tag = site::normalize_source_tag(sent.optional_text("from").value_or(""));
     sent.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto entries = co_await ctx.db.transact([&](db::transaction& tx) {
         join_waitlist_as_visitor(tx, who, params);
         return list_waitlist_entries(tx, who.user_id, params.product_id);
-    };
-    const auto entries = co_await ctx.db.transact(body);
+    });
     if (entries.empty()) // the sale has just ended
         throw site::not_found("Product not found.", "product_id");
     co_return http::response::json(200, site::json_of(entries.front()));
@@ -168,8 +165,7 @@ async::task<http::response> leave_waitlist_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto product_id = site::path_uuid(request, "product_id");
-    auto body = [&](db::transaction& tx) { leave_waitlist(tx, product_id, who.user_id); };
-    co_await ctx.db.transact(body);
+    co_await ctx.db.transact([&](db::transaction& tx) { leave_waitlist(tx, product_id, who.user_id); });
     co_return http::response::text(204, "");
 }
 

@@ -41,8 +41,9 @@ void audit_landing_change(
 async::task<void> save_landing_page(const context& ctx, const visitor& who, const site::actor& by,
     base::uuid id, const landing_texts& entered, const site::multipart& f)
 {
-    auto check = [&](db::transaction& tx) { load_landing_product(tx, who, id); };
-    co_await ctx.db.snapshot(check);            // nothing is decoded for somebody else's product
+    co_await ctx.db.snapshot([&](db::transaction& tx) {
+        load_landing_product(tx, who, id);
+    });                                         // nothing is decoded for somebody else's product
     std::map<std::string, std::string> uploads; // by kind; empty: remove it
     for (const auto& field : landing_images) {
         const std::string name = field.name;
@@ -51,7 +52,7 @@ async::task<void> save_landing_page(const context& ctx, const visitor& who, cons
         else if (!f.content("remove-" + name).empty())
             uploads[name] = "";
     }
-    auto body = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         const auto p = load_landing_product(tx, who, id);
         save_landing_texts(tx, id, entered);
         std::string changed = "texts";
@@ -60,20 +61,18 @@ async::task<void> save_landing_page(const context& ctx, const visitor& who, cons
             changed += ", " + kind;
         }
         audit_landing_change(tx, by, p, changed);
-    };
-    co_await ctx.db.transact(body);
+    });
 }
 
 async::task<http::response> render_landing_editor(const context& ctx, const visitor& who, base::uuid id,
     std::optional<landing_texts> sent, site::form_error error)
 {
     landing_content story;
-    auto body = [&](db::transaction& tx) {
+    const auto p = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = load_landing_product(tx, who, id);
         story = load_landing_content(tx, id);
         return out;
-    };
-    const auto p = co_await ctx.db.snapshot(body);
+    });
     const shop_translator tr(ctx.pages, who);
     const auto t = sent.value_or(story.texts);
     nlohmann::json data{{"title", p.title}, {"product_path", path_of_product_editor(id)},

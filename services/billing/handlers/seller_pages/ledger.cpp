@@ -123,15 +123,14 @@ async::task<http::response> ledger_page(const context& ctx, http::request& reque
     auto params = parse_ledger_query(request, tr.seen_by);
     managed_shops shops;
     std::vector<money> totals;
-    auto body = [&](db::transaction& tx) {
+    auto rows = co_await ctx.db.snapshot([&](db::transaction& tx) {
         shops = load_managed_shops(tx, who, params.seller);
         if (shops.empty())
             throw site::not_found("Seller not found.");
         params.filter.seller_id = shops.current().seller_id;
         totals = ledger_totals(tx, params.filter);
         return list_ledger_entries(tx, params.filter, params.below, entries_per_page + 1);
-    };
-    auto rows = co_await ctx.db.snapshot(body);
+    });
     const bool more = site::drop_extra_row(rows, entries_per_page);
 
     const auto& account = params.filter.account;
@@ -163,8 +162,8 @@ async::task<http::response> export_ledger_csv(const context& ctx, http::request&
 {
     const shop_translator tr(ctx.pages, who);
     auto params = std::make_shared<ledger_query>(parse_ledger_query(request, tr.seen_by));
-    auto body = [&](db::transaction& tx) { return load_managed_shops(tx, who, params->seller); };
-    const auto shops = co_await ctx.db.snapshot(body);
+    const auto shops = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_managed_shops(tx, who, params->seller); });
     if (shops.empty())
         throw site::not_found("Seller not found.");
     params->filter.seller_id = shops.current().seller_id;
@@ -176,10 +175,9 @@ async::task<http::response> export_ledger_csv(const context& ctx, http::request&
         tr.text(say("Payment method")), tr.text(say("Incoming")), tr.text(say("Outgoing")),
         tr.text(say("Currency")), tr.text(say("Quantity")), tr.text(say("Source"))});
     auto more = [&ctx, params, csv, tr]() -> async::task<site::csv_chunk> {
-        auto chunk = [&](db::transaction& tx) {
+        const auto rows = co_await ctx.db.read_once([&](db::transaction& tx) {
             return list_ledger_entries(tx, params->filter, params->below, csv_rows_per_chunk);
-        };
-        const auto rows = co_await ctx.db.read_once(chunk);
+        });
         site::csv_chunk out;
         for (const auto& r : rows) {
             const bool is_in = r.amount.parts > 0; // a spreadsheet would read a leading minus as a formula

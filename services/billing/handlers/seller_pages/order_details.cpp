@@ -308,8 +308,8 @@ order load_managed_order(db::transaction& tx, const visitor& who, const base::uu
 async::task<http::response> render_order_page(
     const context& ctx, const visitor& who, base::uuid order_id, std::string error, refund_fields entered)
 {
-    auto body = [&](db::transaction& tx) { return load_order_details(tx, who, order_id); };
-    const auto w = co_await ctx.db.snapshot(body);
+    const auto w =
+        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_order_details(tx, who, order_id); });
     const auto& o = w.order;
     const order_presenter presenter(ctx.pages, who);
     const auto seller = "?seller=" + base::to_string(o.seller_id);

@@ -53,7 +53,7 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
     const bool are_unpaid = params.state == "open" || params.state == "expired";
     nlohmann::json actions;
     site::contact_links links;
-    auto body = [&](db::transaction& tx) {
+    auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         shops = load_managed_shops(tx, who, params.seller);
         if (shops.empty())
             return std::vector<order>();
@@ -71,8 +71,7 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
         auto out = search_orders(tx, s);
         links = {tx, who, out, &order::user_id, right::sales};
         return out;
-    };
-    auto found = co_await ctx.db.snapshot(body);
+    });
     if (shops.empty())
         co_return http::response::redirect(std::string(sales_path));
     const bool more = site::drop_extra_row(found, orders_per_page);
@@ -158,12 +157,12 @@ async::task<http::response> handle_gift_product(
         gift.email = email;
         gift_product(tx, by, gift);
     };
-    auto count = [&](db::transaction& tx) {
-        if (!allow_gift_recipient_lookup(tx, by, who, site::validate_uuid(entered.given, "product"),
-                site::validate_email(entered.given_to, "email")))
-            throw gift_lookup_limit_error();
-    };
-    entered.form_error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(count));
+    entered.form_error =
+        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            if (!allow_gift_recipient_lookup(tx, by, who, site::validate_uuid(entered.given, "product"),
+                    site::validate_email(entered.given_to, "email")))
+                throw gift_lookup_limit_error();
+        }));
     if (entered.form_error.empty())
         entered.form_error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
     if (!entered.form_error.empty())

@@ -144,14 +144,13 @@ http::response render_sales_page(
 async::task<void> apply_change_once(
     const context& ctx, site::idempotent_call call, std::function<void(db::transaction&)> change)
 {
-    auto body = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         auto work = [&] {
             change(tx);
             return site::stored_response{204, ""};
         };
         site::run_idempotent(tx, ctx.keys, call, work);
-    };
-    co_await ctx.db.transact(body);
+    });
 }
 
 } // namespace coursegate::billing

@@ -84,14 +84,13 @@ async::task<http::response> payment_methods_page(
     query.reject_unread_fields();
     managed_shops shops;
     std::vector<discrepancy> differences;
-    auto body = [&](db::transaction& tx) {
+    const auto accounts = co_await ctx.db.snapshot([&](db::transaction& tx) {
         shops = load_managed_shops(tx, who, asked);
         if (shops.empty())
             return std::vector<seller_account>();
         differences = list_discrepancies(tx, shops.current().seller_id);
         return list_provider_accounts(tx, shops.current().seller_id);
-    };
-    const auto accounts = co_await ctx.db.snapshot(body);
+    });
     if (shops.empty())
         co_return http::response::redirect(std::string(sales_path));
 
@@ -138,14 +137,13 @@ async::task<http::response> handle_resolve_discrepancy(
     if (!how)
         throw site::invalid("how", "The resolution must be one of credit, refund, fine.");
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);
         const auto all = list_discrepancies(tx, shops.current().seller_id);
         if (std::ranges::find(all, id, &discrepancy::discrepancy_id) != all.end())
             resolve_discrepancy(tx, by, id, *how);
         return shops.shop_page_path("/payment-methods");
-    };
-    const auto path = co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect(path + "#differences");
 }
 
@@ -156,12 +154,11 @@ async::task<http::response> handle_reconcile_now(
     const auto seller = f.text("seller");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);
         request_reconciliation(tx, by, shops.current().seller_id);
         return shops.shop_page_path("/payment-methods");
-    };
-    const auto path = co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect(path + "#differences");
 }
 

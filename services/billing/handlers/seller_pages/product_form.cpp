@@ -305,7 +305,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
     std::optional<std::string> seller, base::uuid product_id, std::optional<product_fields> sent,
     site::form_error error)
 {
-    auto body = [&](db::transaction& tx) {
+    const auto f = co_await ctx.db.snapshot([&](db::transaction& tx) {
         product_form out;
         out.saved = find_product(tx, product_id);
         if (out.saved) {
@@ -327,8 +327,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
         out.accounts = list_provider_accounts(tx, out.shops.current().seller_id);
         load_capacity(tx, out, product_id);
         return out;
-    };
-    const auto f = co_await ctx.db.snapshot(body);
+    });
     const shop_translator tr(ctx.pages, who);
     product_fields entered;
     if (sent)
@@ -418,12 +417,11 @@ async::task<http::response> product_form_page(const context& ctx, http::request&
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    auto load = [&](db::transaction& tx) {
+    const auto elsewhere = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto found = find_product(tx, id);
         return found && !found->staff_path.empty() ? load_editable_product(tx, who, id).staff_path
                                                    : std::string();
-    };
-    const auto elsewhere = co_await ctx.db.snapshot(load);
+    });
     if (!elsewhere.empty())
         co_return http::response::redirect(elsewhere);
     const site::form_error nothing;
@@ -441,18 +439,18 @@ async::task<http::response> save_product_form(const context& ctx, http::request&
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto seen_by = site::reader_of(who);
-    auto body = [&](db::transaction& tx) {
-        auto p = find_product(tx, id).value_or(product{});
-        p.product_id = id;
-        const auto shops = load_managed_shops(tx, who, seller);
-        p.seller_id = shops.current().seller_id;
-        if (sells_at_once)
-            p.state = "on_sale";
-        p = parse_product_fields(std::move(p), entered, seen_by);
-        add_courses_to_shop(tx, by, who, shops, p);
-        authorize_and_save_product(tx, by, who, p);
-    };
-    const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            auto p = find_product(tx, id).value_or(product{});
+            p.product_id = id;
+            const auto shops = load_managed_shops(tx, who, seller);
+            p.seller_id = shops.current().seller_id;
+            if (sells_at_once)
+                p.state = "on_sale";
+            p = parse_product_fields(std::move(p), entered, seen_by);
+            add_courses_to_shop(tx, by, who, shops, p);
+            authorize_and_save_product(tx, by, who, p);
+        }));
     if (!error.empty())
         co_return co_await render_product_form(ctx, who, seller, id, entered, error);
     co_return http::response::redirect(path_of_product_editor(id));
@@ -469,12 +467,12 @@ async::task<http::response> handle_set_product_state(
     if (state != "on_sale" && state != "withdrawn")
         throw site::invalid("state", "The state must be one of on_sale, withdrawn.");
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        auto p = load_editable_product(tx, who, id);
-        p.state = state;
-        authorize_and_save_product(tx, by, who, p);
-    };
-    const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            auto p = load_editable_product(tx, who, id);
+            p.state = state;
+            authorize_and_save_product(tx, by, who, p);
+        }));
     if (!error.empty())
         co_return co_await render_product_form(ctx, who, std::nullopt, id, std::nullopt, error);
     co_return http::response::redirect(path_of_product_editor(id));

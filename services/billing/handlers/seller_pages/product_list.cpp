@@ -75,7 +75,7 @@ async::task<http::response> products_page(const context& ctx, http::request& req
     std::vector<base::uuid> awaited;
     std::map<std::int64_t, std::vector<outlined_module>> outlines; // of paywalled courses
     std::map<base::uuid, std::optional<stock_level>> levels;       // by product
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         shops = load_managed_shops(tx, who, asked);
         if (shops.empty())
             return std::vector<product>();
@@ -93,8 +93,7 @@ async::task<http::response> products_page(const context& ctx, http::request& req
             if (c.purchase_required_since)
                 outlines.emplace(c.course_id, load_course_outline(tx, c.course_id));
         return out;
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     if (shops.empty())
         co_return http::response::redirect(std::string(sales_path));
 
@@ -157,7 +156,7 @@ async::task<http::response> handle_set_course_paywall(
     const auto by = who.as_actor(request);
     std::vector<product_of_course> to_ask;
     std::string title;
-    auto body = [&](db::transaction& tx) {
+    const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);
         if (shops.empty())
             throw site::not_found("This course has no seller.", "course");
@@ -178,8 +177,7 @@ async::task<http::response> handle_set_course_paywall(
                 set_unlock_modes(tx, by, course_id, on_progress);
         }
         return shops.shop_page_path("/products");
-    };
-    const auto path = co_await ctx.db.transact(body);
+    });
     if (!to_ask.empty()) {
         const shop_translator tr(ctx.pages, who);
         const nlohmann::json data{{"course_title", title}, {"seller", seller}, {"products_path", path},

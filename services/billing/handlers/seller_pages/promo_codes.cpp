@@ -101,15 +101,14 @@ async::task<http::response> render_promo_codes(const context& ctx, const visitor
     managed_shops shops;
     std::vector<product> products;
     std::vector<seller_account> accounts;
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         shops = load_managed_shops(tx, who, asked);
         if (shops.empty())
             return std::vector<promo_code>();
         products = list_seller_products(tx, shops.current().seller_id);
         accounts = list_provider_accounts(tx, shops.current().seller_id);
         return visible_promo_codes(tx, who, shops.current());
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     if (shops.empty())
         co_return http::response::redirect(std::string(sales_path));
 
@@ -188,18 +187,18 @@ async::task<http::response> save_promo_code_form(
     const auto by = who.as_actor(request);
     const auto seen_by = site::reader_of(who);
     std::string path;
-    auto body = [&](db::transaction& tx) {
-        const auto shops = load_managed_shops(tx, who, seller);
-        promo_code c;
-        for (const auto& known : list_promo_codes(tx, shops.current().seller_id))
-            if (known.code_id == id)
-                c = known;
-        c.code_id = id;
-        c.seller_id = shops.current().seller_id;
-        authorize_and_save_code(tx, by, who, parse_promo_code_fields(std::move(c), entered, seen_by));
-        path = shops.shop_page_path("/codes");
-    };
-    const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto shops = load_managed_shops(tx, who, seller);
+            promo_code c;
+            for (const auto& known : list_promo_codes(tx, shops.current().seller_id))
+                if (known.code_id == id)
+                    c = known;
+            c.code_id = id;
+            c.seller_id = shops.current().seller_id;
+            authorize_and_save_code(tx, by, who, parse_promo_code_fields(std::move(c), entered, seen_by));
+            path = shops.shop_page_path("/codes");
+        }));
     if (!error.empty())
         co_return co_await render_promo_codes(ctx, who, seller, id, entered, error);
     co_return http::response::redirect(path);
@@ -214,7 +213,7 @@ async::task<http::response> handle_toggle_promo_code(
     const bool is_enabled = f.text("state") == "on";
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);
         for (auto& c : visible_promo_codes(tx, who, shops.current()))
             if (c.code_id == id && c.is_enabled != is_enabled) {
@@ -222,8 +221,7 @@ async::task<http::response> handle_toggle_promo_code(
                 authorize_and_save_code(tx, by, who, c);
             }
         return shops.shop_page_path("/codes");
-    };
-    const auto path = co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect(path);
 }
 

@@ -156,7 +156,7 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
     std::vector<product> products;
     nlohmann::json affected;
     const shop_translator tr(ctx.pages, who);
-    auto body = [&](db::transaction& tx) {
+    const auto a = co_await ctx.db.snapshot([&](db::transaction& tx) {
         shops = load_managed_shops(tx, who, asked);
         if (p == nullptr || shops.empty())
             throw site::not_found("Payment provider not found.");
@@ -165,8 +165,7 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
         if (found && error.field == "subscriptions_affected")
             affected = affected_subscribers_json(tx, tr, who, *found);
         return found;
-    };
-    const auto a = co_await ctx.db.snapshot(body);
+    });
     const auto form = provider_form_of(name);
     nlohmann::json data{{"provider_name", tr.provider_label(name)},
         {"money_path", shops.shop_page_path("/payment-methods")},
@@ -266,12 +265,11 @@ async::task<http::response> save_provider_form(const context& ctx, http::request
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto work = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) {
+        params.is_enabled = co_await ctx.db.snapshot([&](db::transaction& tx) {
             params.seller_id = load_managed_shops(tx, who, seller).current().seller_id;
             const auto known = find_account_by_provider(tx, params.seller_id, name);
             return known ? known->is_enabled : provider_form_of(name).caution.empty();
-        };
-        params.is_enabled = co_await ctx.db.snapshot(body);
+        });
         bool is_away = false;
         try {
             co_await ctx.payments.verify_and_save_account(by, params);
@@ -300,14 +298,13 @@ async::task<http::response> handle_toggle_provider(
     const bool is_enabled = f.text("state") == "on";
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);
         for (const auto& a : list_provider_accounts(tx, shops.current().seller_id))
             if (a.provider == name)
                 set_account_enabled(tx, by, a.account_id, is_enabled);
         return shops.shop_page_path("/payment-methods");
-    };
-    const auto path = co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect(path);
 }
 

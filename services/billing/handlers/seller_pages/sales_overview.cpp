@@ -200,8 +200,8 @@ async::task<http::response> render_overview(const context& ctx, const visitor& w
     std::optional<std::string> asked, std::string in, int days, site::form_error error)
 {
     const site::report_period period(days, base::now(), site::reader_of(who));
-    auto body = [&](db::transaction& tx) { return load_overview(tx, who, asked, in, period); };
-    const auto o = co_await ctx.db.snapshot(body);
+    const auto o = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_overview(tx, who, asked, in, period); });
     if (o.shops.empty())
         co_return co_await render_shop_setup(ctx, who, std::nullopt, error, std::nullopt);
 

@@ -35,10 +35,8 @@ seller_input read_seller_form(site::form& f)
 async::task<http::response> render_shop_setup(const context& ctx, const visitor& who,
     std::optional<seller_input> entered, site::form_error error, std::optional<base::uuid> item)
 {
-    auto body = [&](db::transaction& tx) {
-        return list_sellable_courses(tx, site::rights_of(who, right::owner));
-    };
-    const auto courses = co_await ctx.db.read_once(body);
+    const auto courses = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return list_sellable_courses(tx, site::rights_of(who, right::owner)); });
     const auto school = co_await ctx.db.read_once(find_school_name);
     seller_input usual;
     usual.name = school.value_or(who.first_name + (who.last_name.empty() ? "" : " " + who.last_name));
@@ -86,12 +84,12 @@ async::task<http::response> handle_update_shop(const context& ctx, http::request
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string path;
-    auto body = [&](db::transaction& tx) {
-        const auto shops = load_managed_shops(tx, who, asked);
-        update_seller(tx, by, site::rights_of(who), shops.current().seller_id, params);
-        path = shops.shop_page_path("");
-    };
-    const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto shops = load_managed_shops(tx, who, asked);
+            update_seller(tx, by, site::rights_of(who), shops.current().seller_id, params);
+            path = shops.shop_page_path("");
+        }));
     if (!error.empty())
         co_return co_await render_overview(ctx, who, asked, "", site::default_period_days, error);
     co_return http::response::redirect(path);
@@ -104,12 +102,11 @@ async::task<http::response> save_order_notification_form(
     const auto asked = f.text("seller");
     const auto how = f.text("notifications");
     f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, asked);
         set_notification_frequency(tx, shops.current().seller_id, who.user_id, how);
         return shops.shop_page_path("");
-    };
-    const auto path = co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect(path);
 }
 

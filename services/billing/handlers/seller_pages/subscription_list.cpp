@@ -111,7 +111,7 @@ async::task<http::response> render_subscriptions(const context& ctx, const visit
     bool is_offered = false;
     nlohmann::json actions;
     site::contact_links links;
-    auto body = [&](db::transaction& tx) {
+    auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         shops = load_managed_shops(tx, who, seller);
         if (shops.empty())
             return std::vector<subscription>();
@@ -127,8 +127,7 @@ async::task<http::response> render_subscriptions(const context& ctx, const visit
                 site::audience_actions(tx, who, std::string(filter->audience) + ":" + base::to_string(id));
         links = {tx, who, out, &subscription::user_id, right::sales};
         return out;
-    };
-    auto found = co_await ctx.db.snapshot(body);
+    });
     if (shops.empty())
         co_return http::response::redirect(std::string(sales_path));
     const bool has_more = site::drop_extra_row(found, subscriptions_per_page);
@@ -202,14 +201,14 @@ async::task<http::response> handle_end_subscriptions(
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string seller;
-    auto body = [&](db::transaction& tx) {
-        const auto p = find_product(tx, id);
-        if (!p)
-            throw site::not_found("Product not found.");
-        seller = base::to_string(load_authorized_shop(tx, who, p->seller_id).seller_id);
-        end_product_subscriptions(tx, by, *p, confirmed);
-    };
-    const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto p = find_product(tx, id);
+            if (!p)
+                throw site::not_found("Product not found.");
+            seller = base::to_string(load_authorized_shop(tx, who, p->seller_id).seller_id);
+            end_product_subscriptions(tx, by, *p, confirmed);
+        }));
     const std::string state = "active";
     if (!error.empty())
         co_return co_await render_subscriptions(ctx, who, seller, state, 1, error.sentence);

@@ -50,13 +50,12 @@ async::task<http::response> render_terms_form(const context& ctx, const visitor&
     std::optional<std::string> asked, std::optional<terms_fields> sent, site::form_error error)
 {
     std::optional<seller_terms> saved;
-    auto body = [&](db::transaction& tx) {
+    const auto shops = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = load_managed_shops(tx, who, asked);
         if (!out.empty())
             saved = find_seller_terms(tx, out.current().seller_id);
         return out;
-    };
-    const auto shops = co_await ctx.db.snapshot(body);
+    });
     if (shops.empty())
         co_return http::response::redirect(std::string(sales_path));
     auto entered = sent.value_or(terms_fields{});
@@ -109,12 +108,12 @@ async::task<http::response> save_terms_form(const context& ctx, http::request& r
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string path;
-    auto body = [&](db::transaction& tx) {
-        const auto shops = load_managed_shops(tx, who, asked);
-        save_seller_terms(tx, by, shops.current().seller_id, parse_terms_fields(entered));
-        path = shops.shop_page_path("");
-    };
-    const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto shops = load_managed_shops(tx, who, asked);
+            save_seller_terms(tx, by, shops.current().seller_id, parse_terms_fields(entered));
+            path = shops.shop_page_path("");
+        }));
     if (!error.empty())
         co_return co_await render_terms_form(ctx, who, asked, entered, error);
     co_return http::response::redirect(path);

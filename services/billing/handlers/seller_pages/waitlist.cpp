@@ -26,7 +26,7 @@ struct seller_waitlist
 async::task<seller_waitlist> load_seller_waitlist(
     const context& ctx, const visitor& who, base::uuid product_id)
 {
-    auto body = [&](db::transaction& tx) {
+    co_return co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto found = find_product(tx, product_id);
         if (!found)
             throw site::not_found("Product not found.");
@@ -36,8 +36,7 @@ async::task<seller_waitlist> load_seller_waitlist(
             list_waitlist_members(tx, product_id)};
         out.links = {tx, who, out.people, &waitlist_member::user_id, site::right::sales};
         return out;
-    };
-    co_return co_await ctx.db.snapshot(body);
+    });
 }
 
 } // namespace
@@ -51,10 +50,9 @@ async::task<http::response> seller_waitlist_page(
     const shop_translator tr(ctx.pages, who);
     nlohmann::json data{{"title", line.what.title}, {"path", path_of_product_editor(id)}, {"held", line.held},
         {"has_limit", line.seats_left.has_value()}, {"free", line.seats_left.value_or(0)}};
-    auto count = [&](db::transaction& tx) {
+    data["audience_actions"] = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return site::audience_actions(tx, who, "product_waitlist:" + base::to_string(id));
-    };
-    data["audience_actions"] = co_await ctx.db.snapshot(count);
+    });
     for (const auto& person : line.people) {
         auto row = site::json_of(person);
         line.links.add_to(row, person.user_id, person.email);

@@ -112,10 +112,9 @@ async::task<http::response> render_check_in_page(
     const context& ctx, http::request& request, const visitor& who, std::string error)
 {
     const auto show_id = site::path_uuid(request, "id");
-    auto body = [&](db::transaction& tx) {
+    auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         return check_in_page_data(tx, ctx, who, load_viewable_show(tx, who, show_id));
-    };
-    auto data = co_await ctx.db.transact(body);
+    });
     data["error"] = error;
     co_return to_response(
         ctx.pages.render_content("admin_event_check_in", data, reader_of(who)), error.empty() ? 200 : 422);
@@ -134,14 +133,14 @@ async::task<http::response> handle_add_entrance(
     const auto title = f.text("title");
     const auto call = site::form_idempotency_key(who, request, f);
     f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
-        site::run_idempotent(tx, ctx.keys, call, [&] {
-            const auto s = lock_editable_show(tx, who, show_id);
-            add_entrance(tx, ctx.keys, who.as_actor(request), s, title, can_view_attendees(who, s));
-            return site::stored_response{204, {}};
-        });
-    };
-    auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            site::run_idempotent(tx, ctx.keys, call, [&] {
+                const auto s = lock_editable_show(tx, who, show_id);
+                add_entrance(tx, ctx.keys, who.as_actor(request), s, title, can_view_attendees(who, s));
+                return site::stored_response{204, {}};
+            });
+        }));
     if (!error.empty())
         co_return co_await render_check_in_page(ctx, request, who, std::move(error));
     co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/entrances");
@@ -153,10 +152,9 @@ async::task<http::response> handle_revoke_scanner_link(
     const auto show_id = site::path_uuid(request, "id");
     const auto entrance_id = site::path_uuid(request, "entrance_id");
     site::submitted_form(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         revoke_scanner_link(tx, who.as_actor(request), lock_editable_show(tx, who, show_id), entrance_id);
-    };
-    co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/entrances");
 }
 
@@ -165,15 +163,14 @@ async::task<http::response> list_entrances_route(
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto s = load_viewable_show(tx, who, show_id);
         nlohmann::json out{{"entrances", nlohmann::json::array()},
             {"report", site::json_of(load_check_in_report(tx, show_id, can_view_attendees(who, s)))}};
         for (const auto& one : list_entrances(tx, show_id))
             out["entrances"].push_back(entrance_json(tx, ctx, who, s, one));
         return out;
-    };
-    const auto found = co_await ctx.db.transact(body);
+    });
     co_return http::response::json(200, found);
 }
 
@@ -184,13 +181,12 @@ async::task<http::response> add_entrance_route(const context& ctx, http::request
     const auto title = sent.text("title");
     sent.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto s = lock_editable_show(tx, who, show_id);
         return site::json_response(
             201, entrance_json(
                      tx, ctx, who, s, add_entrance(tx, ctx.keys, by, s, title, can_view_attendees(who, s))));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> revoke_scanner_link_route(
@@ -200,11 +196,10 @@ async::task<http::response> revoke_scanner_link_route(
     const auto entrance_id = site::path_uuid(request, "entrance_id");
     site::body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         revoke_scanner_link(tx, by, lock_editable_show(tx, who, show_id), entrance_id);
         return site::stored_response{204, {}};
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 } // namespace

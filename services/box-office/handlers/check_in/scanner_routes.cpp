@@ -71,35 +71,34 @@ scanner_form parse_scanner_form(const http::request& request)
 async::task<http::response> scanner_page(const context& ctx, http::request& request, const visitor& who)
 {
     const auto sent = request.method == "POST" ? parse_scanner_form(request) : scanner_form();
-    auto body = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto at = load_entrance_by_link(tx, request);
         const auto s = find_show(tx, at.show_id).value();
         const texts::localizer tr(ctx.pages.translations(), {who.language, s.time_zone});
-        nlohmann::json data{{"entrance", at.title}, {"shows_attendee_names", at.shows_attendee_names},
+        nlohmann::json out{{"entrance", at.title}, {"shows_attendee_names", at.shows_attendee_names},
             {"event", s.title}, {"link", request.path}, {"state", {{at.state, true}}}, {"in", 0}, {"all", 0},
             {"opens", tr.format_event_time(at.opens_at)}, {"once", base::to_string(base::new_uuid())}};
         if (at.state != "open")
-            return data;
+            return out;
         if (!sent.search.empty()) {
-            data["matches"] = site::json_of(search_tickets_at_door(tx, at, sent.search));
-            data["has_no_match"] = data["matches"].empty();
+            out["matches"] = site::json_of(search_tickets_at_door(tx, at, sent.search));
+            out["has_no_match"] = out["matches"].empty();
         }
         if (sent.entered && sent.entered->is_undone)
             record_scans(tx, at, {*sent.entered});
         else if (sent.entered) {
             const auto v = record_scans(tx, at, {*sent.entered}).front();
             if (sent.entered->number && v.verdict == "in")
-                data["undo"] = {{"scan_id", base::to_string(v.scan_id)}, {"number", *sent.entered->number}};
-            data.update(
+                out["undo"] = {{"scan_id", base::to_string(v.scan_id)}, {"number", *sent.entered->number}};
+            out.update(
                 {{"verdict", v.verdict}, {"is", {{v.verdict, true}}}, {"holder", v.name}, {"kind", v.kind}});
             if (v.first_at)
-                data["first"] = tr.format_time(*v.first_at) + " · " + v.first_entrance.value_or("");
+                out["first"] = tr.format_time(*v.first_at) + " · " + v.first_entrance.value_or("");
         }
         const auto today = count_todays_check_ins(tx, at.show_id);
-        data.update({{"in", today.checked_in}, {"all", today.tickets}});
-        return data;
-    };
-    const auto data = co_await ctx.db.transact(body);
+        out.update({{"in", today.checked_in}, {"all", today.tickets}});
+        return out;
+    });
     auto part = ctx.pages.render_content("scanner", data, reader_of(who));
     part.is_unlisted = true;
     part.scripts = {ctx.pages.asset_path("scanner.js"), ctx.pages.asset_path("offline.js")};
@@ -120,13 +119,12 @@ async::task<http::response> qr_worker_script(const context&, http::request&, con
 async::task<http::response> offline_ticket_list_route(
     const context& ctx, http::request& request, const visitor&)
 {
-    auto body = [&](db::transaction& tx) {
+    auto list = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto at = load_entrance_by_link(tx, request);
         if (at.state != "open")
             throw inactive_link_error();
         return offline_ticket_list_json(tx, at);
-    };
-    auto list = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::text(200, std::move(list), "application/json");
 }
 
@@ -143,22 +141,20 @@ async::task<http::response> upload_scans_route(const context& ctx, http::request
         one.reject_unread_fields();
     }
     sent.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto verdicts = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto at = load_entrance_by_link(tx, request);
         if (!accepts_scans(at))
             throw inactive_link_error();
         return record_scans(tx, at, scans);
-    };
-    const auto verdicts = co_await ctx.db.transact(body);
+    });
     co_return http::response::json(200, {{"scans", site::json_of(verdicts)}});
 }
 
 async::task<bool> is_valid_scanner_link(const context& ctx, http::request& request)
 {
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return find_entrance(tx, request.path_parameters.at("secret_entrance"));
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     co_return found.has_value() && accepts_scans(*found);
 }
 

@@ -66,13 +66,12 @@ async::task<http::response> overview_page(const context& ctx, http::request& req
     show s;
     show_status status;
     event_funnel funnel;
-    auto body = [&](db::transaction& tx) {
+    const auto numbers = co_await ctx.db.snapshot([&](db::transaction& tx) {
         s = load_viewable_show(tx, who, show_id);
         status = load_show_status(tx, s);
         funnel = load_event_funnel(tx, s, site::rights_of(who));
         return load_show_analytics(tx, s);
-    };
-    const auto numbers = co_await ctx.db.snapshot(body);
+    });
     const site::page_translator tr(ctx.pages, who);
     auto data = overview_data(s, numbers);
     data["header"] = event_header_data(ctx, who, s, "overview");
@@ -91,13 +90,12 @@ async::task<http::response> get_analytics_route(
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto numbers = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto s = load_viewable_show(tx, who, show_id);
         auto out = analytics_json(load_show_analytics(tx, s));
         out["funnel"] = event_funnel_json(load_event_funnel(tx, s, site::rights_of(who)));
         return out;
-    };
-    const auto numbers = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::json(200, numbers);
 }
 

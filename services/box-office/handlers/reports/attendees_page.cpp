@@ -168,10 +168,9 @@ async::task<http::response> render_attendees_page(
 {
     const auto show_id = site::path_uuid(request, "id");
     const auto asked = parse_attendee_query(request);
-    auto read = [&](db::transaction& tx) {
+    auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return attendees_page_data(tx, ctx, who, load_viewable_show(tx, who, show_id), asked);
-    };
-    auto data = co_await ctx.db.snapshot(read);
+    });
     data["error"] = error;
     co_return to_response(
         ctx.pages.render_content("event_attendees", data, reader_of(who)), error.empty() ? 200 : 422);
@@ -191,16 +190,16 @@ async::task<http::response> handle_manual_check_in(
     const auto asked = parse_attendee_query(request);
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
-        const auto s = load_viewable_show(tx, who, show_id);
-        site::require_can_edit(who, s.course_id);
-        site::require_can_view(site::rights_of(who, site::right::students), s.course_id);
-        if (request.path.ends_with("/undo-check-in"))
-            undo_check_in(tx, by, s, ticket_id);
-        else
-            check_in_ticket(tx, by, s, ticket_id, ctx.pages.text(who.language, say("Attendee list")));
-    };
-    auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(change));
+    auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto s = load_viewable_show(tx, who, show_id);
+            site::require_can_edit(who, s.course_id);
+            site::require_can_view(site::rights_of(who, site::right::students), s.course_id);
+            if (request.path.ends_with("/undo-check-in"))
+                undo_check_in(tx, by, s, ticket_id);
+            else
+                check_in_ticket(tx, by, s, ticket_id, ctx.pages.text(who.language, say("Attendee list")));
+        }));
     if (!error.empty())
         co_return co_await render_attendees_page(ctx, request, who, std::move(error));
     co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/people" +
@@ -223,16 +222,15 @@ async::task<http::response> list_attendees_route(
     const auto limit = query.limit(attendees_per_page, 500);
     filter.limit = limit + 1;
     query.reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    const auto out = co_await ctx.db.snapshot([&](db::transaction& tx) {
         load_viewable_show(tx, who, show_id);
         const auto rows = list_attendees(tx, who, show_id, filter);
-        auto out = site::list_response(
+        auto result = site::list_response(
             "attendees", std::vector<attendee>(rows.begin(), rows.end()), limit, &attendee::number);
-        out.update(site::json_of(load_attendance(tx, show_id)));
-        out["orders_without_ticket"] = site::json_of(list_orders_without_ticket(tx, show_id));
-        return out;
-    };
-    const auto out = co_await ctx.db.snapshot(read);
+        result.update(site::json_of(load_attendance(tx, show_id)));
+        result["orders_without_ticket"] = site::json_of(list_orders_without_ticket(tx, show_id));
+        return result;
+    });
     co_return http::response::json(200, out);
 }
 

@@ -65,11 +65,10 @@ async::task<http::response> render_seasons(
 {
     const auto rights = site::rights_of(who);
     std::vector<site::course_title> courses;
-    auto read = [&](db::transaction& tx) {
+    const auto all = co_await ctx.db.snapshot([&](db::transaction& tx) {
         courses = site::course_titles(tx, rights.viewable_courses());
         return list_season_passes(tx, rights.viewable_courses());
-    };
-    const auto all = co_await ctx.db.snapshot(read);
+    });
     nlohmann::json data{{"none", all.empty()}};
     bool is_sent_new = !error.empty();
     for (const auto& s : all) {
@@ -116,15 +115,15 @@ async::task<http::response> handle_save_season(const context& ctx, http::request
     const auto entered = site::read_fields<season_form_values>(f, {"is_enabled"});
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto save = [&](db::transaction& tx) {
-        const auto price =
-            site::parse_money_input(entered.amount, parse_season_currency(entered.currency), "amount");
-        save_season_pass(tx, who, by,
-            {site::validate_uuid(entered.season_id, "season_id"),
-                site::validate_stepik_id(entered.course_id, "course_id"), entered.title, entered.term,
-                entered.covers, entered.currency, price.amount.parts, entered.is_enabled == "on"});
-    };
-    const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(save));
+    const auto error =
+        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto price =
+                site::parse_money_input(entered.amount, parse_season_currency(entered.currency), "amount");
+            save_season_pass(tx, who, by,
+                {site::validate_uuid(entered.season_id, "season_id"),
+                    site::validate_stepik_id(entered.course_id, "course_id"), entered.title, entered.term,
+                    entered.covers, entered.currency, price.amount.parts, entered.is_enabled == "on"});
+        }));
     if (!error.empty())
         co_return co_await render_seasons(ctx, who, entered, error);
     co_return http::response::redirect(seasons_path);
@@ -133,13 +132,12 @@ async::task<http::response> handle_save_season(const context& ctx, http::request
 async::task<http::response> list_seasons_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"season_passes", nlohmann::json::array()}};
         for (const auto& s : list_season_passes(tx, site::rights_of(who).viewable_courses()))
             out["season_passes"].push_back(season_json(s));
         return out;
-    };
-    co_return http::response::json(200, co_await ctx.db.snapshot(read));
+    }));
 }
 
 async::task<http::response> put_season_route(const context& ctx, http::request& request, const visitor& who)
@@ -159,22 +157,20 @@ async::task<http::response> put_season_route(const context& ctx, http::request& 
     desired.is_enabled = body.optional_flag("is_enabled").value_or(true);
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto save = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(200, season_json(save_season_pass(tx, who, by, desired)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, save);
+    });
 }
 
 async::task<http::response> own_seasons_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"season_passes", nlohmann::json::array()}};
         for (const auto& s : list_season_offers(tx, who.user_id))
             out["season_passes"].push_back(season_json(s));
         return out;
-    };
-    co_return http::response::json(200, co_await ctx.db.snapshot(read));
+    }));
 }
 
 } // namespace

@@ -189,7 +189,7 @@ async::task<http::response> events_page(const context& ctx, http::request& reque
 {
     std::vector<season_offer> seasons;
     std::map<base::uuid, base::time_point> recordings;
-    auto read = [&](db::transaction& tx) {
+    const auto all = co_await ctx.db.snapshot([&](db::transaction& tx) {
         recordings = list_recording_ends(tx, who.user_id);
         seasons = list_season_offers(tx, who.user_id);
         std::vector<public_show_view> out;
@@ -197,8 +197,7 @@ async::task<http::response> events_page(const context& ctx, http::request& reque
             out.push_back({s, list_ticket_prices(tx, s.show_id, who.user_id),
                 {count_held_tickets(tx, s.show_id, who.user_id)}});
         return out;
-    };
-    const auto all = co_await ctx.db.snapshot(read);
+    });
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{
         {"none", all.empty()}, {"source", tracking_query(parse_order_params(request).from, '?')}};
@@ -235,15 +234,14 @@ async::task<void> count_event_click(
 async::task<http::response> event_page(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto read = [&](db::transaction& tx) -> std::optional<public_show_view> {
+    const auto v = co_await ctx.db.snapshot([&](db::transaction& tx) -> std::optional<public_show_view> {
         const auto s = find_visible_show(tx, who, id);
         if (!s)
             return std::nullopt;
         return public_show_view{*s, list_ticket_offers(tx, id, who.user_id),
             load_admission(tx, id, who.user_id), list_season_offers(tx, who.user_id, id),
             load_channel_titles(tx, id), load_organizer(tx, id)};
-    };
-    const auto v = co_await ctx.db.snapshot(read);
+    });
     // A hidden show and a wrong id get the same response.
     if (!v && who.is_authenticated())
         throw site::not_found("Event not found.");
@@ -269,8 +267,8 @@ async::task<http::response> serve_poster(const context& ctx, http::request& requ
 {
     const auto show_id = site::path_uuid(request, "id");
     const auto poster_id = site::path_uuid(request, "poster");
-    auto read = [&](db::transaction& tx) { return find_poster(tx, show_id, poster_id); };
-    auto jpeg = co_await ctx.db.read_once(read);
+    auto jpeg =
+        co_await ctx.db.read_once([&](db::transaction& tx) { return find_poster(tx, show_id, poster_id); });
     if (!jpeg)
         throw site::not_found("Image not found.");
     auto out = http::response::text(200, std::move(*jpeg), "image/jpeg");

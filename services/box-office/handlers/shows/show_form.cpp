@@ -129,7 +129,7 @@ async::task<http::response> render_show_form(const context& ctx, const visitor& 
     const http::request& request, base::uuid show_id, std::optional<show_form_values> sent, std::string error)
 {
     const site::page_translator tr(ctx.pages, who);
-    auto read = [&](db::transaction& tx) {
+    auto form = co_await ctx.db.snapshot([&](db::transaction& tx) {
         show_form f{show_id.is_nil() ? base::new_uuid() : show_id};
         if (!show_id.is_nil() && (!sent || find_show(tx, show_id))) {
             f.stored = load_viewable_show(tx, who, show_id);
@@ -150,8 +150,7 @@ async::task<http::response> render_show_form(const context& ctx, const visitor& 
             }
         }
         return f;
-    };
-    auto form = co_await ctx.db.snapshot(read);
+    });
     if (form.stored ? form.stored->is_cancelled() : form.courses.empty())
         co_return http::response::redirect(
             form.stored ? form.stored->staff_path() + "/cancel" : "/admin/events");
@@ -217,7 +216,7 @@ async::task<http::response> handle_save_show(const context& ctx, http::request& 
             desired.poster = co_await site::reencode_image(who.user_id, poster_field, std::string(file));
         else if (!form.content("remove_poster").empty())
             desired.poster = "";
-        auto save = [&](db::transaction& tx) {
+        co_await ctx.db.transact([&](db::transaction& tx) {
             const auto stored = find_show(tx, show_id);
             const bool is_draft = form.content("announce").empty() && (!stored || stored->is_draft());
             if (!stored && !desired.poster && !entered.copy_of.empty())
@@ -235,8 +234,7 @@ async::task<http::response> handle_save_show(const context& ctx, http::request& 
                     entered.version = std::to_string(stored->version);
                 throw map_error_to_form_row(rejection, rows);
             }
-        };
-        co_await ctx.db.transact(save);
+        });
     };
     const auto error = co_await site::catch_form_error_text(ctx.pages, who, work());
     if (error.empty())

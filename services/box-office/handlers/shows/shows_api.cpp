@@ -112,7 +112,7 @@ async::task<http::response> list_shows_route(const context& ctx, http::request& 
     const auto limit = query.limit(50, 100);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"shows", nlohmann::json::array()}, {"next_cursor", nullptr}};
         for (const auto& s :
             list_course_shows(tx, site::rights_of(who).viewable_courses(), limit + 1, skipped))
@@ -121,16 +121,16 @@ async::task<http::response> list_shows_route(const context& ctx, http::request& 
             else
                 out["next_cursor"] = std::to_string(skipped + limit);
         return out;
-    };
-    co_return http::response::json(200, co_await ctx.db.snapshot(read));
+    }));
 }
 
 async::task<http::response> get_show_route(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) { return staff_show_json(tx, load_viewable_show(tx, who, id)); };
-    co_return http::response::json(200, co_await ctx.db.snapshot(read));
+    co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
+        return staff_show_json(tx, load_viewable_show(tx, who, id));
+    }));
 }
 
 async::task<http::response> put_show_route(const context& ctx, http::request& request, const visitor& who)
@@ -141,21 +141,19 @@ async::task<http::response> put_show_route(const context& ctx, http::request& re
     if (desired.poster && !desired.poster->empty())
         desired.poster = co_await site::reencode_image(who.user_id, poster_field, std::move(*desired.poster));
     const auto by = who.as_actor(request);
-    auto save = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(200, staff_show_json(tx, save_show(tx, who, by, desired)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, save);
+    });
 }
 
 async::task<http::response> delete_show_route(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "show_id");
     const auto by = who.as_actor(request);
-    auto remove = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         delete_draft(tx, who, by, id);
         return site::stored_response{204, {}};
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, remove);
+    });
 }
 
 async::task<http::response> get_cancellation_route(
@@ -163,8 +161,9 @@ async::task<http::response> get_cancellation_route(
 {
     const auto id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) { return cancellation_json(tx, load_viewable_show(tx, who, id)); };
-    co_return http::response::json(200, co_await ctx.db.snapshot(read));
+    co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
+        return cancellation_json(tx, load_viewable_show(tx, who, id));
+    }));
 }
 
 async::task<http::response> cancel_show_route(const context& ctx, http::request& request, const visitor& who)
@@ -174,19 +173,18 @@ async::task<http::response> cancel_show_route(const context& ctx, http::request&
     const bool refunds = body.flag("refund");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto cancel = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto s = cancel_show(tx, who, by, id);
         if (refunds)
             refund_show(tx, who, by, s);
         return site::json_response(200, cancellation_json(tx, s));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, cancel);
+    });
 }
 
 async::task<http::response> own_shows_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"shows", nlohmann::json::array()}};
         for (auto s : list_visible_shows(tx, who.user_id)) {
             const auto mine = load_admission(tx, s.show_id, who.user_id);
@@ -198,8 +196,7 @@ async::task<http::response> own_shows_route(const context& ctx, http::request& r
             out["shows"].back()["tickets"] = mine.tickets;
         }
         return out;
-    };
-    co_return http::response::json(200, co_await ctx.db.snapshot(read));
+    }));
 }
 
 } // namespace

@@ -32,14 +32,13 @@ std::string format_amounts(const std::vector<base::money>& sums, const std::stri
 async::task<http::response> render_show_list(
     const context& ctx, const visitor& who, int skipped, std::string error)
 {
-    auto read = [&](db::transaction& tx) {
+    auto all = co_await ctx.db.snapshot([&](db::transaction& tx) {
         std::vector<std::pair<show, show_status>> out;
         for (const auto& s :
             list_course_shows(tx, site::rights_of(who).viewable_courses(), shows_per_page + 1, skipped))
             out.emplace_back(s, load_show_status(tx, s));
         return out;
-    };
-    auto all = co_await ctx.db.snapshot(read);
+    });
     nlohmann::json data{
         {"none", all.empty()}, {"may_add", site::rights_of(who).can_edit_any()}, {"error", error}};
     if (std::ssize(all) > shows_per_page) {
@@ -69,8 +68,8 @@ async::task<http::response> handle_publish_show(
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto announce = [&](db::transaction& tx) { publish_show(tx, who, by, id); };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(announce));
+    const auto error = co_await site::catch_form_error_text(
+        ctx.pages, who, ctx.db.transact([&](db::transaction& tx) { publish_show(tx, who, by, id); }));
     if (!error.empty())
         co_return co_await render_show_list(ctx, who, 0, error);
     co_return http::response::redirect("/admin/events/" + base::to_string(id));
@@ -82,8 +81,8 @@ async::task<http::response> handle_delete_draft(
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto remove = [&](db::transaction& tx) { delete_draft(tx, who, by, id); };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(remove));
+    const auto error = co_await site::catch_form_error_text(
+        ctx.pages, who, ctx.db.transact([&](db::transaction& tx) { delete_draft(tx, who, by, id); }));
     if (!error.empty())
         co_return co_await render_show_list(ctx, who, 0, error);
     co_return http::response::redirect("/admin/events");
@@ -126,11 +125,10 @@ async::task<http::response> render_cancellation(
     const context& ctx, http::request& request, const visitor& who, std::string error)
 {
     const auto id = site::path_uuid(request, "id");
-    auto read = [&](db::transaction& tx) {
+    const auto c = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return cancellation{load_viewable_show(tx, who, id), count_people_to_notify(tx, id),
             count_returns(tx, id), load_refund_progress(tx, id)};
-    };
-    const auto c = co_await ctx.db.snapshot(read);
+    });
     if (c.details.is_draft())
         co_return http::response::redirect(c.details.staff_path() + "/edit");
     auto data = cancellation_data(site::page_translator(ctx.pages, who), who, c);
@@ -153,12 +151,12 @@ async::task<http::response> handle_cancel_show(const context& ctx, http::request
     const bool refunds = f.text_or("refund", "") == "yes";
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto cancel = [&](db::transaction& tx) {
-        const auto s = cancel_show(tx, who, by, id);
-        if (refunds)
-            refund_show(tx, who, by, s);
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(cancel));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto s = cancel_show(tx, who, by, id);
+            if (refunds)
+                refund_show(tx, who, by, s);
+        }));
     if (!error.empty())
         co_return co_await render_cancellation(ctx, request, who, error);
     co_return http::response::redirect("/admin/events/" + base::to_string(id) + "/cancel");

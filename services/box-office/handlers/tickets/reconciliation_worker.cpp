@@ -18,19 +18,17 @@ struct ticket_purchase_handler
     async::task<events::verdict> operator()(
         const events::entitlement_changed& e, events::message_context&) const
     {
-        auto body = [&](db::transaction& tx) { reconcile_tickets(tx, keys, e.user_id); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { reconcile_tickets(tx, keys, e.user_id); });
         co_return events::verdict::ack();
     }
 };
 
 async::task<void> reconcile_all_tickets(db::pool& db, const base::keyring& keys)
 {
-    auto find = [&](db::transaction& tx) {
+    const auto uneven = co_await db.transact([&](db::transaction& tx) {
         ensure_signing_key(tx, keys); // an entrance that is made before the first sale needs the key, too
         return list_unreconciled_orders(tx);
-    };
-    const auto uneven = co_await db.transact(find);
+    });
     auto reconcile = [&](db::transaction& tx, const base::uuid& order_id) {
         reconcile_order(tx, keys, order_id);
     };

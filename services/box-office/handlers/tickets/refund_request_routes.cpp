@@ -37,21 +37,20 @@ async::task<http::response> render_refund_requests(
     const context& ctx, http::request& request, const visitor& who, std::string error)
 {
     const site::page_translator tr(ctx.pages, who);
-    auto read = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto s = load_show_for_refunds(tx, request, who);
-        nlohmann::json data{{"show_title", s.title}, {"show_path", s.staff_path()}, {"error", error},
+        nlohmann::json out{{"show_title", s.title}, {"show_path", s.staff_path()}, {"error", error},
             {"may_answer", site::rights_of(who).can_edit(s.course_id)}};
         for (const auto& r : list_refund_requests(tx, s.show_id))
-            data["requests"].push_back({{"ticket_id", base::to_string(r.requested_ticket.ticket_id)},
+            out["requests"].push_back({{"ticket_id", base::to_string(r.requested_ticket.ticket_id)},
                 {"order_id", base::to_string(r.requested_ticket.order_id)},
                 {"number", std::to_string(r.requested_ticket.number)},
                 {"ticket_type_title", r.requested_ticket.ticket_type_title},
                 {"asked", tr.format_time(r.requested_at)},
                 {"money", base::format_money(r.amount, tr.language())}});
-        data["any"] = data.contains("requests");
-        return data;
-    };
-    const auto data = co_await ctx.db.snapshot(read);
+        out["any"] = out.contains("requests");
+        return out;
+    });
     auto part = ctx.pages.render_content("ticket_refund_requests", data, tr.seen_by);
     part.is_wide = true;
     co_return site::to_response(part, error.empty() ? 200 : 409);
@@ -71,10 +70,9 @@ async::task<http::response> handle_refund_decision(
     f.reject_unread_fields();
     if (answer != "grant" && answer != "decline")
         throw site::invalid("answer", "Must be grant or decline.");
-    auto change = [&](db::transaction& tx) {
-        apply_refund_decision(tx, ctx, request, who, answer == "grant");
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(change));
+    const auto error = co_await site::catch_form_error_text(ctx.pages, who,
+        ctx.db.transact(
+            [&](db::transaction& tx) { apply_refund_decision(tx, ctx, request, who, answer == "grant"); }));
     if (!error.empty())
         co_return co_await render_refund_requests(ctx, request, who, error);
     co_return http::response::redirect(
@@ -85,10 +83,9 @@ async::task<http::response> list_refund_requests_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return list_refund_requests(tx, load_show_for_refunds(tx, request, who).show_id);
-    };
-    const auto found = co_await ctx.db.snapshot(read);
+    });
     nlohmann::json out{{"requests", nlohmann::json::array()}};
     for (const auto& r : found)
         out["requests"].push_back({{"ticket_id", site::json_of(r.requested_ticket.ticket_id)},
@@ -105,11 +102,10 @@ async::task<http::response> decide_refund_request_route(
     const bool is_granted = body.flag("is_granted");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         apply_refund_decision(tx, ctx, request, who, is_granted);
         return site::stored_response{204, ""};
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, change);
+    });
 }
 
 } // namespace

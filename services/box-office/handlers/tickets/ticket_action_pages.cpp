@@ -48,26 +48,25 @@ async::task<http::response> render_action_page(
 {
     const auto ticket_id = site::path_uuid(request, "id");
     const site::page_translator tr(ctx.pages, who);
-    auto read = [&](db::transaction& tx) {
+    auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto t = load_own_ticket(tx, ticket_id, who.user_id);
-        auto data = ticket_summary_data(tx, ctx, who, t);
-        data.update({{"name", t.holder_name}, {"has_pending_transfer", t.has_pending_transfer},
+        auto out = ticket_summary_data(tx, ctx, who, t);
+        out.update({{"name", t.holder_name}, {"has_pending_transfer", t.has_pending_transfer},
             {"is_buyer", t.buyer_id == t.holder_id}, {"order_id", base::to_string(t.order_id)}});
         auto obstacle = transfer_denial_reason(t, base::now());
         if (page == "ticket_return") {
             const auto terms = load_refund_terms(tx, t);
             obstacle = terms.obstacle;
-            data.update(
+            out.update(
                 {{"needs_approval", terms.needs_approval}, {"parts", std::to_string(terms.amount.parts)},
                     {"money", terms.amount.parts > 0 ? base::format_money(terms.amount, tr.language()) : ""},
                     {"percent", terms.percent < 100 ? std::to_string(terms.percent) : ""},
                     {"can_transfer", t.can_transfer}});
         }
-        data["blocked_reason"] = obstacle.empty() ? "" : tr.text(obstacle);
-        data["error"] = obstacle.empty() ? after.error : "";
-        return data;
-    };
-    auto data = co_await ctx.db.snapshot(read);
+        out["blocked_reason"] = obstacle.empty() ? "" : tr.text(obstacle);
+        out["error"] = obstacle.empty() ? after.error : "";
+        return out;
+    });
     if (!after.secret.empty()) {
         const auto link = ctx.site_url + transfer_link_path(after.secret);
         const auto news = tr.text(say("A ticket for you: “{title}”"), {{"title", data["show_title"]}});
@@ -93,10 +92,10 @@ async::task<http::response> handle_create_transfer(
     site::submitted_form(request).reject_unread_fields();
     const auto ticket_id = site::path_uuid(request, "id");
     action_outcome after;
-    auto change = [&](db::transaction& tx) {
-        after.secret = create_transfer_link(tx, lock_own_ticket(tx, ticket_id, who.user_id));
-    };
-    after.error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(change));
+    after.error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            after.secret = create_transfer_link(tx, lock_own_ticket(tx, ticket_id, who.user_id));
+        }));
     co_return co_await render_action_page(ctx, request, who, "ticket_transfer", after);
 }
 
@@ -105,10 +104,8 @@ async::task<http::response> handle_cancel_transfer(
 {
     site::submitted_form(request).reject_unread_fields();
     const auto ticket_id = site::path_uuid(request, "id");
-    auto change = [&](db::transaction& tx) {
-        cancel_transfer(tx, lock_own_ticket(tx, ticket_id, who.user_id));
-    };
-    co_await ctx.db.transact(change);
+    co_await ctx.db.transact(
+        [&](db::transaction& tx) { cancel_transfer(tx, lock_own_ticket(tx, ticket_id, who.user_id)); });
     co_return http::response::redirect("/tickets");
 }
 
@@ -154,17 +151,16 @@ async::task<http::response> accept_transfer_page(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto& secret = request.path_parameters.at("secret_offer");
-    auto read = [&](db::transaction& tx) {
-        nlohmann::json data{{"is_open", false}, {"is_known", who.is_authenticated()}};
+    const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
+        nlohmann::json out{{"is_open", false}, {"is_known", who.is_authenticated()}};
         if (const auto t = find_pending_transfer(tx, secret)) {
-            data.update(ticket_summary_data(tx, ctx, who, *t));
-            data.update({{"is_open", true}, {"is_own", t->holder_id == who.user_id},
+            out.update(ticket_summary_data(tx, ctx, who, *t));
+            out.update({{"is_open", true}, {"is_own", t->holder_id == who.user_id},
                 {"here", transfer_link_path(secret)},
                 {"sign_in", "/login?next=" + base::percent_encode(transfer_link_path(secret))}});
         }
-        return data;
-    };
-    const auto data = co_await ctx.db.snapshot(read);
+        return out;
+    });
     auto part = ctx.pages.render_content("ticket_accept_transfer", data, site::reader_of(who));
     part.is_unlisted = true;
     co_return site::to_response(part, data["is_open"] == true ? 200 : 404);
@@ -178,13 +174,11 @@ async::task<http::response> handle_accept_transfer(
     const auto by = who.as_actor(request);
     bool is_lent = false;
     bool is_taken = false;
-    auto change = [&](db::transaction& tx) {
+    co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
         const auto offered = find_pending_transfer(tx, secret);
         is_lent = offered && is_author_issued_session(tx, who.session_id, offered->course_id);
         is_taken = !is_lent && accept_transfer(tx, by, secret, who.user_id).has_value();
-    };
-    co_await site::catch_form_error_text(
-        ctx.pages, who, ctx.db.transact(change)); // the page says why by itself
+    }));         // the page says why by itself
     if (is_lent) // another author's ticket would end the session, which may be the person's only means of signing in
         co_return redirect_to_sign_in_setup(transfer_link_path(secret));
     if (is_taken)

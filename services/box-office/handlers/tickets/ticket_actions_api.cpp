@@ -29,10 +29,8 @@ async::task<http::response> run_ticket_action(const context& ctx, http::request&
 {
     const auto ticket_id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
-        return action(tx, lock_own_ticket(tx, ticket_id, who.user_id));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, change);
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by,
+        [&](db::transaction& tx) { return action(tx, lock_own_ticket(tx, ticket_id, who.user_id)); });
 }
 
 async::task<http::response> create_transfer_route(
@@ -74,13 +72,12 @@ async::task<http::response> accept_transfer_route(
     const auto secret = body.text("secret");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto accepted = accept_transfer(tx, by, secret, who.user_id);
         if (!accepted)
             throw site::not_found("This transfer link is no longer valid.", "secret");
         return ticket_response(*accepted);
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, change);
+    });
 }
 
 async::task<http::response> get_refund_terms_route(
@@ -88,10 +85,9 @@ async::task<http::response> get_refund_terms_route(
 {
     site::query_reader(request).reject_unread_fields();
     const auto ticket_id = site::path_uuid(request, "id");
-    auto read = [&](db::transaction& tx) {
+    const auto terms = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return load_refund_terms(tx, load_own_ticket(tx, ticket_id, who.user_id));
-    };
-    const auto terms = co_await ctx.db.snapshot(read);
+    });
     nlohmann::json out{{"is_possible", terms.obstacle.empty()}};
     if (terms.obstacle.empty())
         out.update({{"needs_approval", terms.needs_approval}, {"percent", terms.percent},
@@ -117,11 +113,10 @@ async::task<http::response> return_ticket_route(
     body.reject_unread_fields();
     const auto ticket_id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return ticket_response(
             return_ticket(tx, ctx.keys, by, ticket_id, who.user_id, amount->parts, needs_approval));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, change);
+    });
 }
 
 async::task<http::response> rotate_signing_key_route(
@@ -134,10 +129,9 @@ async::task<http::response> rotate_signing_key_route(
     const bool is_stolen = body.flag("is_compromised");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(201, {{"number", rotate_signing_key(tx, ctx.keys, by, is_stolen)}});
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, change);
+    });
 }
 
 } // namespace

@@ -34,20 +34,17 @@ async::task<http::response> handle_calendar_link_form(
     f.reject_unread_fields();
     if (what != "renew" && what != "off")
         throw site::invalid("what", "Must be renew or off.");
-    auto query = [&](db::transaction& tx) {
-        return what == "renew" && is_author_issued_session(tx, who.session_id);
-    };
-    const bool is_lent = co_await ctx.db.read_once(query);
+    const bool is_lent = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return what == "renew" && is_author_issued_session(tx, who.session_id); });
     if (is_lent) // the URL would outlive the session, and reveal other authors' shows to the author who issued it
         co_return redirect_to_sign_in_setup("/tickets");
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
+    const auto address = co_await ctx.db.transact([&](db::transaction& tx) {
         if (what == "renew")
             return renew_calendar_link(ctx, tx, by, who);
         set_calendar_link(tx, by, who.user_id, "");
         return std::string();
-    };
-    const auto address = co_await ctx.db.transact(change);
+    });
     if (address.empty())
         co_return http::response::redirect("/tickets");
     const auto webcal = "webcal" + address.substr(base::split_url(address).scheme.size());
@@ -62,21 +59,19 @@ async::task<http::response> update_calendar_link_route(
 {
     site::query_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         if (request.method == "POST")
             return site::json_response(200, {{"address", renew_calendar_link(ctx, tx, by, who)}});
         set_calendar_link(tx, by, who.user_id, "");
         return site::stored_response{204, {}};
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, change);
+    });
 }
 
 async::task<http::response> serve_calendar_feed(const context& ctx, http::request& request, const visitor&)
 {
-    auto read = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return find_calendar_by_token(tx, request.path_parameters.at("secret_token"));
-    };
-    const auto found = co_await ctx.db.snapshot(read);
+    });
     if (!found)
         throw site::not_found("Calendar not found.");
     const texts::localizer tr(ctx.pages.translations(), found->reader);

@@ -53,7 +53,7 @@ public_ticket_view load_ticket_view(const context& ctx, db::transaction& tx, con
 async::task<public_ticket_view> load_ticket_by_code(
     const context& ctx, const http::request& request, const visitor& who)
 {
-    auto read = [&](db::transaction& tx) {
+    co_return co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto coded = find_ticket_by_code(tx, request.path_parameters.at("secret_code"));
         if (!coded)
             return rejected_code_view(ctx, who, 404, say("Invalid ticket"),
@@ -68,8 +68,7 @@ async::task<public_ticket_view> load_ticket_by_code(
                 t.is_cancelled ? say("This event has been cancelled.")
                                : say("Its code is no longer valid for entry."));
         return load_ticket_view(ctx, tx, t);
-    };
-    co_return co_await ctx.db.snapshot(read);
+    });
 }
 
 async::task<http::response> public_ticket_page(const context& ctx, http::request& request, const visitor& who)

@@ -54,8 +54,8 @@ async::task<std::chrono::microseconds> deliver_next_tickets(const context& ctx)
     const auto deduplication_key = co_await ctx.db.transact(take_next_delivery);
     if (!deduplication_key)
         co_return std::chrono::seconds(10);
-    auto read = [&](db::transaction& tx) { return draft_delivery(ctx, tx, *deduplication_key); };
-    auto draft = co_await ctx.db.snapshot(read);
+    auto draft = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return draft_delivery(ctx, tx, *deduplication_key); });
     std::size_t bytes = 0;
     for (const auto& [name, render] : draft.files) {
         const auto file = co_await ctx.pdf_threads->run(render);
@@ -63,11 +63,10 @@ async::task<std::chrono::microseconds> deliver_next_tickets(const context& ctx)
         if (bytes <= events::max_attachment_bytes) // the page behind each QR code offers its PDF, too
             draft.notification->attachments[name] = events::encrypt_attachment(ctx.keys, file);
     }
-    auto finish = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         if (finish_delivery(tx, *deduplication_key, draft.notification) && !draft.claim_secret.empty())
             store_claim_link(tx, draft.claimed_ticket_id, draft.claim_secret);
-    };
-    co_await ctx.db.transact(finish);
+    });
     co_return std::chrono::seconds(0);
 }
 

@@ -103,10 +103,9 @@ bool send_reminder_batch(db::transaction& tx, const base::keyring& keys, const p
 
 async::task<void> send_reminders(db::pool& db, const base::keyring& keys)
 {
-    auto query = [](db::transaction& tx) {
+    const auto all = co_await db.read_once([](db::transaction& tx) {
         return db::read_all<pending_reminder>(tx.exec(select_pending_reminders));
-    };
-    const auto all = co_await db.read_once(query);
+    });
     for (const auto& open : all) {
         auto some = [&](db::transaction& tx) { return send_reminder_batch(tx, keys, open); };
         for (bool more = true; more;)

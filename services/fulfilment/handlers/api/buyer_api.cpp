@@ -54,8 +54,8 @@ std::map<std::string, std::string> parse_custom_fields(site::body_reader fields,
 async::task<http::response> own_packages_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_owned_packages(tx, buyer_of(who)); };
-    const auto found = co_await ctx.db.snapshot(body);
+    const auto found =
+        co_await ctx.db.snapshot([&](db::transaction& tx) { return list_owned_packages(tx, buyer_of(who)); });
     auto rows = nlohmann::json::array();
     for (const auto& h : found) {
         auto row = quota_json(h.left);
@@ -74,7 +74,7 @@ async::task<http::response> create_submission_route(
     const auto fields = body.optional_object("fields");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         auto w = params;
         if (const auto p = find_package(tx, params.package_id); p && fields)
             w.content.fields = parse_custom_fields(*fields, *p);
@@ -87,8 +87,7 @@ async::task<http::response> create_submission_route(
         }
         response["task"] = buyer_task_json(*used.created);
         return site::json_response(201, response);
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> list_submissions_route(
@@ -98,8 +97,8 @@ async::task<http::response> list_submissions_route(
     const auto before = query.number("cursor");
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_buyer_tasks(tx, who.user_id, limit + 1, {}, before); };
-    const auto found = co_await ctx.db.read_once(body);
+    const auto found = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return list_buyer_tasks(tx, who.user_id, limit + 1, {}, before); });
     const auto cursor = [](const task& t) { return std::to_string(t.number); };
     co_return http::response::json(200, site::list_response("tasks", found, limit, buyer_task_json, cursor));
 }

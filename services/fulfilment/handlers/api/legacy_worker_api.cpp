@@ -50,7 +50,7 @@ legacy_result lease_pending_tasks_route(const context& ctx, http::request& reque
     task_filter had;
     had.state = task_state::leased;
     had.worker_id = worker_of(who).worker_id;
-    auto body = [&](db::transaction& tx) {
+    const auto response = co_await ctx.db.transact([&](db::transaction& tx) {
         auto listed = list_tasks(tx, site::rights_of(who), had, max_pending);
         std::erase_if(listed, [](const task& t) { return t.is_started; });
         std::ranges::reverse(listed);
@@ -62,8 +62,7 @@ legacy_result lease_pending_tasks_route(const context& ctx, http::request& reque
         for (const auto& t : listed)
             out["tasks_sent"].push_back(legacy_task_json(tx, t));
         return out;
-    };
-    const auto response = co_await ctx.db.transact(body);
+    });
     co_return legacy_response(response);
 }
 
@@ -138,7 +137,7 @@ legacy_result update_task_status_route(const context& ctx, http::request& reques
     const auto may = site::rights_of(who);
     auto r = make_lease_report(who, request, id);
     r.message = word == report_kind::done ? sent.message : truncate_text(sent.message, max_reason_length);
-    auto body = [&](db::transaction& tx) {
+    const auto result = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto before = load_visible_task(tx, may, id);
         report_result out{report_outcome::accepted};
         if (word) {
@@ -151,8 +150,7 @@ legacy_result update_task_status_route(const context& ctx, http::request& reques
         if (out.outcome == report_outcome::accepted && !sent.external_id.empty())
             save_external_id(tx, id, sent.external_id);
         return out;
-    };
-    const auto result = co_await ctx.db.transact(body);
+    });
     require_report_accepted(result); // after COMMIT, which keeps the audit row of a rejected result
     const ordered_json out{{"success", true}, {"task_id", base::to_string(id)}, {"status", sent.status}};
     co_return legacy_response(out);
@@ -161,14 +159,13 @@ legacy_result update_task_status_route(const context& ctx, http::request& reques
 legacy_result legacy_statistics_route(const context& ctx, http::request&, const visitor& who)
 {
     const auto sales = site::rights_of(who, site::right::sales);
-    auto body = [&](db::transaction& tx) {
+    const auto numbers = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = site::json_of(legacy_statistics_of(tx, site::rights_of(who), sales));
         out["recent_orders"] = nlohmann::json::array();
         for (const auto& order : recent_orders(tx, sales))
             out["recent_orders"].push_back(site::json_of(order));
         return out;
-    };
-    const auto numbers = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::json(200, numbers);
 }
 

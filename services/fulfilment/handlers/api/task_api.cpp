@@ -93,27 +93,26 @@ api_result list_tasks_route(const context& ctx, http::request& request, const vi
     f.before = query.number("cursor");
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_tasks(tx, site::rights_of(who), f, limit + 1); };
-    const auto found = co_await ctx.db.read_once(body);
+    const auto found = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return list_tasks(tx, site::rights_of(who), f, limit + 1); });
     co_return http::response::json(200, site::list_response("tasks", found, limit, &task::number));
 }
 
 api_result get_task_route(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "task_id");
-    auto body = [&](db::transaction& tx) { return load_visible_task(tx, site::rights_of(who), id); };
-    const auto found = co_await ctx.db.read_once(body);
+    const auto found = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return load_visible_task(tx, site::rights_of(who), id); });
     co_return http::response::json(200, json_of(found));
 }
 
 api_result download_task_file_route(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "task_id");
-    auto body = [&](db::transaction& tx) {
+    auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         load_visible_task(tx, site::rights_of(who), id);
         return find_task_file(tx, id);
-    };
-    auto found = co_await ctx.db.snapshot(body);
+    });
     if (!found)
         throw site::not_found("This task has no attached file.", "task_id");
     auto out = http::response::text(200, std::move(found->content), "application/octet-stream");
@@ -126,12 +125,11 @@ api_result requeue_task_route(const context& ctx, http::request& request, const 
     const auto id = site::path_uuid(request, "task_id");
     site::body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto may = site::rights_of(who);
         requeue_task(tx, by, may, id);
         return site::json_response(200, json_of(load_visible_task(tx, may, id)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 api_result cancel_task_route(const context& ctx, http::request& request, const visitor& who)
@@ -141,12 +139,11 @@ api_result cancel_task_route(const context& ctx, http::request& request, const v
     const auto reason = site::validate_line(body.text("reason"), "reason", max_reason_length, 1);
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto may = site::rights_of(who);
         cancel_task(tx, by, may, id, reason);
         return site::json_response(200, json_of(load_visible_task(tx, may, id)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 api_result task_statistics_route(const context& ctx, http::request& request, const visitor& who)
@@ -154,7 +151,7 @@ api_result task_statistics_route(const context& ctx, http::request& request, con
     site::query_reader query(request);
     const auto since = query.text("since", site::validate_time).value_or(base::now() - default_stats_period);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto may = site::rights_of(who);
         nlohmann::json out{
             {"since", base::to_iso8601(since)}, {"tasks", json_of(total_task_counts(tx, may, since))}};
@@ -167,16 +164,15 @@ api_result task_statistics_route(const context& ctx, http::request& request, con
         }
         out["workers"] = json_of(list_worker_stats(tx, may, since));
         return out;
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::json(200, found);
 }
 
 api_result list_packages_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_packages(tx, site::rights_of(who)); };
-    const auto found = co_await ctx.db.read_once(body);
+    const auto found = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return list_packages(tx, site::rights_of(who)); });
     co_return http::response::json(200, {{"packages", json_of(found)}});
 }
 
@@ -188,10 +184,9 @@ api_result put_package_route(const context& ctx, http::request& request, const v
     body.reject_unread_fields();
     params.package_id = id;
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(200, json_of(save_package(tx, by, who, params)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 } // namespace

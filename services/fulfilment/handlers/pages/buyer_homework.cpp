@@ -57,8 +57,8 @@ std::pair<std::string, std::string> submission_status_message(const site::page_t
 
 async_response render_submission(const context& ctx, const visitor& who, base::uuid task_id)
 {
-    auto body = [&](db::transaction& tx) { return find_own_task(tx, who.user_id, task_id); };
-    const auto t = co_await ctx.db.read_once(body);
+    const auto t = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return find_own_task(tx, who.user_id, task_id); });
     if (!t)
         throw site::not_found("Request not found.");
     const site::page_translator tr(ctx.pages, who);
@@ -208,8 +208,8 @@ nlohmann::json submission_row_json(const site::page_translator& tr, const task& 
 async_response render_homework_page(
     const context& ctx, const visitor& who, homework_query what, submission_fields entered)
 {
-    auto body = [&](db::transaction& tx) { return load_homework_view(tx, who, what); };
-    auto view = co_await ctx.db.snapshot(body);
+    auto view =
+        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_homework_view(tx, who, what); });
     const site::page_translator tr(ctx.pages, who);
     const auto* chosen = view.chosen ? &view.all.at(*view.chosen) : nullptr;
     nlohmann::json data{{"none", view.all.empty()},
@@ -311,20 +311,18 @@ async_response handle_submit_homework(const context& ctx, http::request& request
 {
     const auto package_id = site::path_uuid(request, "package");
     // The form is parsed on the database's thread: a file of 5 MB would hold up the loop.
-    auto read = [&](db::transaction& tx) {
+    auto params = co_await ctx.db.read_once([&](db::transaction& tx) {
         const auto p = find_package(tx, package_id);
         if (!p)
             throw package_not_found();
         return read_submission_form(request, *p);
-    };
-    auto params = co_await ctx.db.read_once(read);
+    });
     const auto by = who.as_actor(request);
     submission_result used;
     auto work = [&]() -> async::task<void> {
-        auto body = [&](db::transaction& tx) {
+        used = co_await ctx.db.transact([&](db::transaction& tx) {
             return create_submission(tx, by, buyer_of(who), params, ctx.limits);
-        };
-        used = co_await ctx.db.transact(body);
+        });
     };
     submission_fields entered;
     entered.form_error = co_await site::catch_form_error(ctx.pages, who, work());
@@ -347,8 +345,8 @@ async_response handle_withdraw_submission(const context& ctx, http::request& req
     const auto task_id = site::path_uuid(request, "task");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { cancel_own_task(tx, by, who.user_id, task_id); };
-    co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    co_await site::catch_form_error_text(ctx.pages, who,
+        ctx.db.transact([&](db::transaction& tx) { cancel_own_task(tx, by, who.user_id, task_id); }));
     co_return http::response::redirect(path_of_own_task(task_id));
 }
 

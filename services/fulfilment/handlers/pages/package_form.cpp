@@ -170,7 +170,7 @@ struct package_view
 page_response render_package_form(const context& ctx, const visitor& who, base::uuid package_id,
     std::optional<package_fields> sent, site::form_error error)
 {
-    auto body = [&](db::transaction& tx) {
+    const auto view = co_await ctx.db.snapshot([&](db::transaction& tx) {
         package_view out;
         out.saved = find_package(tx, package_id);
         const auto own = site::rights_of(who).editable_courses();
@@ -180,8 +180,7 @@ page_response render_package_form(const context& ctx, const visitor& who, base::
             out.stored = load_storage_usage(tx, package_id);
         }
         return out;
-    };
-    const auto view = co_await ctx.db.snapshot(body);
+    });
     const site::page_translator tr(ctx.pages, who);
     package beginning;
     beginning.link_types = {link_type::any};
@@ -220,8 +219,8 @@ page_response render_package_form(const context& ctx, const visitor& who, base::
 page_response packages_page(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_packages(tx, site::rights_of(who)); };
-    const auto found = co_await ctx.db.read_once(body);
+    const auto found = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return list_packages(tx, site::rights_of(who)); });
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"none", found.empty()}, {"packages", nlohmann::json::array()}};
     for (const auto& p : found)
@@ -251,12 +250,12 @@ page_response save_package_form(const context& ctx, http::request& request, cons
     const auto entered = read_package_fields(f);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        auto p = find_package(tx, id).value_or(package{});
-        p.package_id = id;
-        save_package(tx, by, who, parse_package_fields(std::move(p), entered));
-    };
-    const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            auto p = find_package(tx, id).value_or(package{});
+            p.package_id = id;
+            save_package(tx, by, who, parse_package_fields(std::move(p), entered));
+        }));
     if (!error.empty())
         co_return co_await render_package_form(ctx, who, id, entered, error);
     co_return http::response::redirect(path_of_package_form(id));

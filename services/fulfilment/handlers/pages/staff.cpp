@@ -151,7 +151,7 @@ page_response task_list_page(const context& ctx, http::request& request, const v
         return out;
     };
     site::contact_links links;
-    auto body = [&](db::transaction& tx) {
+    const auto view = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = load_view(tx);
         std::vector<base::uuid> senders;
         for (const auto& s : out.sections)
@@ -159,8 +159,7 @@ page_response task_list_page(const context& ctx, http::request& request, const v
                 senders.push_back(t.user_id);
         links = {tx, who, senders, site::right::homework};
         return out;
-    };
-    const auto view = co_await ctx.db.snapshot(body);
+    });
 
     const site::page_translator tr(ctx.pages, who);
     const bool is_used = view.counted.total() > 0 || !view.sections.empty();

@@ -72,7 +72,7 @@ std::string lease_outcome_text(const site::page_translator& tr, const past_lease
 page_response render_task_page(
     const context& ctx, const visitor& who, base::uuid task_id, std::string entered, std::string error)
 {
-    auto body = [&](db::transaction& tx) {
+    const auto view = co_await ctx.db.snapshot([&](db::transaction& tx) {
         task_view out;
         out.what = load_visible_task(tx, site::rights_of(who), task_id);
         out.course_title = site::find_course_title(
@@ -84,8 +84,7 @@ page_response render_task_page(
         if (out.what.reply_to)
             out.earlier = load_visible_task(tx, site::rights_of(who), *out.what.reply_to);
         return out;
-    };
-    const auto view = co_await ctx.db.snapshot(body);
+    });
     const auto& t = view.what;
     const site::page_translator tr(ctx.pages, who);
     const bool is_mine = t.state == task_state::leased && t.worker_id == worker_of(who).worker_id;
@@ -154,11 +153,10 @@ page_response task_page(const context& ctx, http::request& request, const visito
 page_response download_task_file(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto body = [&](db::transaction& tx) {
+    auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         load_visible_task(tx, site::rights_of(who), id);
         return find_task_file(tx, id);
-    };
-    auto found = co_await ctx.db.snapshot(body);
+    });
     if (!found)
         throw site::not_found("This task has no attached file.");
     auto out = http::response::text(200, std::move(found->content), "application/octet-stream");
@@ -226,8 +224,8 @@ page_response handle_requeue_task(const context& ctx, http::request& request, co
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { requeue_task(tx, by, site::rights_of(who), id); };
-    co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    co_await site::catch_form_error_text(ctx.pages, who,
+        ctx.db.transact([&](db::transaction& tx) { requeue_task(tx, by, site::rights_of(who), id); }));
     co_return http::response::redirect(path_of_task(id));
 }
 
@@ -238,11 +236,11 @@ page_response handle_cancel_task(const context& ctx, http::request& request, con
     const auto reason = f.text("reason");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        const auto message = site::validate_line(reason, "reason", max_reason_length, 1);
-        cancel_task(tx, by, site::rights_of(who), id, message);
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto message = site::validate_line(reason, "reason", max_reason_length, 1);
+            cancel_task(tx, by, site::rights_of(who), id, message);
+        }));
     if (!error.empty())
         co_return co_await render_task_page(ctx, who, id, "", error);
     co_return http::response::redirect(path_of_task(id));

@@ -22,10 +22,9 @@ constexpr std::chrono::hours worker_stats_period{24 * 30};
 page_response worker_statistics_page(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return list_worker_stats(tx, site::rights_of(who), base::now() - worker_stats_period);
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{
         {"none", found.empty()}, {"site", ctx.site_url}, {"workers", nlohmann::json::array()}};

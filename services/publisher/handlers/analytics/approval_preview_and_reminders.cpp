@@ -54,10 +54,9 @@ async::task<http::response> get_preview_route(const context& ctx, http::request&
     site::query_reader query(request);
     const auto language = site::response_language(request, query.language(), who.language);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto preview = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return preview_json(tx, ctx, load_visible_post(tx, who, post_id), language);
-    };
-    const auto preview = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::json(200, preview);
 }
 

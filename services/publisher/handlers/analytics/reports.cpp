@@ -42,10 +42,9 @@ int parse_days_param(site::query_reader& query)
 
 async::task<std::vector<post_stats>> load_analytics(const context& ctx, const visitor& who, int days)
 {
-    auto body = [&](db::transaction& tx) {
+    co_return co_await ctx.db.snapshot([&](db::transaction& tx) {
         return list_post_stats(tx, site::rights_of(who).viewable_courses(), days);
-    };
-    co_return co_await ctx.db.snapshot(body);
+    });
 }
 
 // ---- Pages ----
@@ -269,15 +268,14 @@ async::task<http::response> get_analytics_route(
 {
     const auto post_id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto response_body = co_await ctx.db.snapshot([&](db::transaction& tx) {
         load_visible_post(tx, who, post_id);
         auto found = find_post_stats(tx, post_id).value_or(post_stats{});
         found.post_id = post_id;
         auto out = post_stats_json(found);
         out["hours"] = site::json_of(clicks_by_hour(tx, post_id));
         return out;
-    };
-    const auto response_body = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::json(200, response_body);
 }
 

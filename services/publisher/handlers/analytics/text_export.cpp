@@ -66,10 +66,9 @@ async::task<http::response> handle_export_form(const context& ctx, http::request
     const auto text_variant_number = static_cast<int>(
         site::validate_number(f.text_or("text_variant_number", "1"), "text_variant_number", 1, 2));
     f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto made = co_await ctx.db.transact([&](db::transaction& tx) {
         return export_post_text(tx, ctx, request, who, platform, text_variant_number);
-    };
-    const auto made = co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect("/admin/posts/" + base::to_string(site::path_uuid(request, "id")) +
                                        "#copy-" + made.at("code").get<std::string>());
 }
@@ -80,10 +79,9 @@ async::task<http::response> export_post_route(const context& ctx, http::request&
     const auto platform = sent.text("platform");
     const auto text_variant_number = sent.optional_integer("text_variant_number", 1, 2).value_or(1);
     sent.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto made = co_await ctx.db.transact([&](db::transaction& tx) {
         return export_post_text(tx, ctx, request, who, platform, text_variant_number);
-    };
-    const auto made = co_await ctx.db.transact(body);
+    });
     co_return http::response::json(200, made);
 }
 

@@ -25,13 +25,12 @@ async::task<http::response> handle_tracking_link(const context& ctx, http::reque
 {
     const auto code = request.path_parameters.at("code");
     const bool is_code = code.find_first_not_of("0123456789abcdef") == code.npos;
-    auto read = [&](db::transaction& tx) {
+    const auto page = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto post_id = is_code ? find_post_by_link(tx, code) : std::nullopt;
         if (!post_id)
             throw site::not_found("Link not found.");
         return subject_page_path(tx, find_post(tx, *post_id).value());
-    };
-    const auto page = co_await ctx.db.snapshot(read);
+    });
     if (const auto mark = site::visitor_mark(ctx.keys, code, request)) {
         auto count = [&](db::transaction& tx) { record_unique_click(tx, code, *mark); };
         try {

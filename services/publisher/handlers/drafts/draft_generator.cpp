@@ -116,8 +116,8 @@ async::task<void> draft_generator::run_worker()
 
 async::task<void> draft_generator::generate_draft(claimed_draft draft)
 {
-    auto read = [&](db::transaction& tx) { return load_draft_brief(tx, draft); };
-    const auto brief = co_await ctx.db.snapshot(read);
+    const auto brief =
+        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_draft_brief(tx, draft); });
     const auto& models = ctx.settings.models;
     model_response api_response; // lost
     if (brief && !draft.was_lost && draft.kind == "text") {
@@ -135,12 +135,11 @@ async::task<void> draft_generator::generate_draft(claimed_draft draft)
     }
 
     call_result result{.tokens = min_tokens_per_call, .failure = "gone"};
-    auto settle = [&](db::transaction& tx) {
+    const auto outcome = co_await ctx.db.transact([&](db::transaction& tx) {
         if (brief)
             result = process_model_response(draft, api_response, brief->subject);
         return save_draft_result(tx, draft, result, models.tokens_a_day);
-    };
-    const auto outcome = co_await ctx.db.transact(settle);
+    });
     if (!outcome)
         co_return;
     metrics::get_counter("coursegate_model_calls_total", "Model calls for post drafts, by outcome",

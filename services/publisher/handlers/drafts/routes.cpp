@@ -102,10 +102,9 @@ nlohmann::json drafts_page_data(db::transaction& tx, const context& ctx, const v
 async::task<http::response> render_drafts_page(const context& ctx, const http::request& request,
     const visitor& who, std::string error, std::string prompt)
 {
-    auto read = [&](db::transaction& tx) {
+    auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return drafts_page_data(tx, ctx, who, load_visible_post(tx, who, site::path_uuid(request, "id")));
-    };
-    auto data = co_await ctx.db.snapshot(read);
+    });
     data["error"] = error;
     if (!prompt.empty())
         data["prompt"] = prompt;
@@ -129,8 +128,9 @@ async::task<http::response> handle_prompt_form(
     const auto kind = f.text_or("kind", "text");
     const auto prompt = f.text("prompt");
     f.reject_unread_fields();
-    auto ask = [&](db::transaction& tx) { request_draft(tx, model.ctx, who, request, kind, prompt); };
-    const auto error = co_await site::catch_form_error_text(model.ctx.pages, who, model.ctx.db.transact(ask));
+    const auto error = co_await site::catch_form_error_text(model.ctx.pages, who,
+        model.ctx.db.transact(
+            [&](db::transaction& tx) { request_draft(tx, model.ctx, who, request, kind, prompt); }));
     if (!error.empty())
         co_return co_await render_drafts_page(model.ctx, request, who, error, prompt);
     model.wake();
@@ -145,11 +145,10 @@ async::task<http::response> handle_apply_draft_form(
     const int text_variant_number = f.text_or("text_variant_number", "1") == "2" ? 2 : 1;
     f.reject_unread_fields();
     std::string path;
-    auto take = [&](db::transaction& tx) {
-        path = apply_draft(tx, who, request, revision, text_variant_number).path();
-    };
-    const auto error =
-        co_await site::catch_form_error_text(model.ctx.pages, who, model.ctx.db.transact(take));
+    const auto error = co_await site::catch_form_error_text(
+        model.ctx.pages, who, model.ctx.db.transact([&](db::transaction& tx) {
+            path = apply_draft(tx, who, request, revision, text_variant_number).path();
+        }));
     if (!error.empty())
         co_return co_await render_drafts_page(model.ctx, request, who, error, "");
     co_return http::response::redirect(path);
@@ -159,22 +158,21 @@ async::task<http::response> draft_image_route(
     draft_generator& model, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    co_return http::response::text(200, co_await model.ctx.db.snapshot([&](db::transaction& tx) {
         const auto p = load_visible_post(tx, who, site::path_uuid(request, "id"));
         return load_draft_image(tx, p.post_id, site::path_uuid(request, "draft_id"));
-    };
-    co_return http::response::text(200, co_await model.ctx.db.snapshot(read), "image/jpeg");
+    }),
+        "image/jpeg");
 }
 
 async::task<http::response> list_drafts_route(
     draft_generator& model, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    co_return http::response::json(200, co_await model.ctx.db.snapshot([&](db::transaction& tx) {
         const auto p = load_visible_post(tx, who, site::path_uuid(request, "id"));
         return nlohmann::json{{"drafts", site::json_of(list_drafts(tx, p.post_id))}};
-    };
-    co_return http::response::json(200, co_await model.ctx.db.snapshot(read));
+    }));
 }
 
 async::task<http::response> request_draft_route(
@@ -185,11 +183,11 @@ async::task<http::response> request_draft_route(
     const auto prompt = body.optional_text("prompt").value_or("");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto ask = [&](db::transaction& tx) {
-        return site::json_response(
-            202, site::json_of(request_draft(tx, model.ctx, who, request, kind, prompt)));
-    };
-    auto resp = co_await site::idempotent_write(model.ctx.db, model.ctx.keys, request, by, ask);
+    auto resp =
+        co_await site::idempotent_write(model.ctx.db, model.ctx.keys, request, by, [&](db::transaction& tx) {
+            return site::json_response(
+                202, site::json_of(request_draft(tx, model.ctx, who, request, kind, prompt)));
+        });
     model.wake();
     co_return resp;
 }
@@ -202,11 +200,11 @@ async::task<http::response> apply_draft_route(
     const auto text_variant_number = body.optional_integer("text_variant_number", 1, 2).value_or(1);
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto take = [&](db::transaction& tx) {
-        return site::json_response(
-            200, {{"revision", apply_draft(tx, who, request, revision, text_variant_number).revision}});
-    };
-    co_return co_await site::idempotent_write(model.ctx.db, model.ctx.keys, request, by, take);
+    co_return co_await site::idempotent_write(
+        model.ctx.db, model.ctx.keys, request, by, [&](db::transaction& tx) {
+            return site::json_response(
+                200, {{"revision", apply_draft(tx, who, request, revision, text_variant_number).revision}});
+        });
 }
 
 async::task<void> wake_generator(draft_generator& model)

@@ -69,7 +69,7 @@ async::task<http::response> calendar_page(const context& ctx, http::request& req
         first -= std::chrono::weekday(first) - std::chrono::Monday;
     const std::chrono::days length(one_day ? 1 : calendar_days);
     const texts::localizer dates(ctx.pages.translations(), {who.language, "UTC"});
-    auto read = [&](db::transaction& tx) {
+    auto part = ctx.pages.render_content("posts", co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto may = site::rights_of(who);
         const auto courses = may.viewable_courses();
         nlohmann::json data{{"tab", {{"calendar", true}}}, {"may_add", may.can_edit_any()},
@@ -94,8 +94,8 @@ async::task<http::response> calendar_page(const context& ctx, http::request& req
                 data["has_planned"] = true;
         }
         return data;
-    };
-    auto part = ctx.pages.render_content("posts", co_await ctx.db.snapshot(read), tr.seen_by);
+    }),
+        tr.seen_by);
     part.is_wide = true;
     co_return to_response(part);
 }

@@ -160,8 +160,8 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
 async::task<http::response> render_post_page(const context& ctx, const visitor& who, base::uuid post_id,
     std::optional<post_form> sent, std::string error)
 {
-    auto read = [&](db::transaction& tx) { return post_page_data(tx, ctx, who, post_id, sent); };
-    auto data = co_await ctx.db.snapshot(read);
+    auto data = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return post_page_data(tx, ctx, who, post_id, sent); });
     data["error"] = error;
     auto part = ctx.pages.render_content("post", data, reader_of(who));
     part.is_wide = true;
@@ -221,11 +221,10 @@ async::task<http::response> new_post_page(const context& ctx, http::request& req
 {
     const site::page_translator tr(ctx.pages, who);
     std::optional<post_form> typed;
-    auto read = [&](db::transaction& tx) {
+    auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
         typed = request.query.get("kind") ? default_post_form(tx, who, request) : std::nullopt;
         return typed ? nlohmann::json() : subject_choices_data(tx, tr, who);
-    };
-    auto data = co_await ctx.db.snapshot(read);
+    });
     if (typed)
         co_return co_await render_post_page(ctx, who, base::new_uuid(), typed, "");
     data["is_gone"] = request.query.get("kind").has_value();
@@ -277,20 +276,20 @@ async::task<http::response> handle_post_form(const context& ctx, http::request& 
             ctx, who, post_id, submitted, validate_ad_label(ctx, who, submitted));
     const auto by = who.as_actor(request);
     int stored_revision = 0;
-    auto save = [&](db::transaction& tx) {
-        const auto stored = load_or_new_post(tx, who, post_id, submitted);
-        stored_revision = stored.fields.revision;
-        auto params = apply_form_values(stored, submitted);
-        params.send_at = submitted.when.empty() ? stored.send_at : parse_send_at(submitted, stored);
-        params.is_approved_next = action == "approve";
-        params.resets_approval = action == "save";
-        const auto p = save_post(tx, who, by, params);
-        if (params.is_approved_next)
-            approve_post(tx, who, by, post_id,
-                {p.revision, submitted.facts_digest,
-                    submitted.confirms_warnings == check_post_facts_and_texts(tx, p).warnings_digest});
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(save));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto stored = load_or_new_post(tx, who, post_id, submitted);
+            stored_revision = stored.fields.revision;
+            auto params = apply_form_values(stored, submitted);
+            params.send_at = submitted.when.empty() ? stored.send_at : parse_send_at(submitted, stored);
+            params.is_approved_next = action == "approve";
+            params.resets_approval = action == "save";
+            const auto p = save_post(tx, who, by, params);
+            if (params.is_approved_next)
+                approve_post(tx, who, by, post_id,
+                    {p.revision, submitted.facts_digest,
+                        submitted.confirms_warnings == check_post_facts_and_texts(tx, p).warnings_digest});
+        }));
     if (error.empty())
         co_return http::response::redirect("/admin/posts/" + base::to_string(post_id));
     if (who.refused_field == "revision") // the author is warned now, and may override
@@ -308,8 +307,8 @@ async::task<http::response> handle_copy_post_form(
     const auto copy_id = site::validate_uuid(f.text("copy_id"), "copy_id");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto copy = [&](db::transaction& tx) { copy_post(tx, who, by, post_id, copy_id); };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(copy));
+    const auto error = co_await site::catch_form_error_text(ctx.pages, who,
+        ctx.db.transact([&](db::transaction& tx) { copy_post(tx, who, by, post_id, copy_id); }));
     if (!error.empty())
         co_return co_await show_post_page(ctx, who, post_id, error);
     co_return http::response::redirect("/admin/posts/" + base::to_string(copy_id));
@@ -321,8 +320,8 @@ async::task<http::response> handle_cancel_post_form(
     const auto post_id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto cancel = [&](db::transaction& tx) { return cancel_post(tx, who, by, post_id); };
-    const auto p = co_await ctx.db.transact(cancel);
+    const auto p =
+        co_await ctx.db.transact([&](db::transaction& tx) { return cancel_post(tx, who, by, post_id); });
     co_return http::response::redirect(p.path());
 }
 

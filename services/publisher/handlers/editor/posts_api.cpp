@@ -142,11 +142,10 @@ async::task<http::response> write_post_route(
     const context& ctx, post (*action)(post_request&), int status, http::request& request, const visitor& who)
 {
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         post_request call{tx, request, who, by, site::body_reader(request)};
         return site::json_response(status, post_details_json(tx, ctx, action(call)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> list_posts_route(const context& ctx, http::request& request, const visitor& who)
@@ -158,10 +157,8 @@ async::task<http::response> list_posts_route(const context& ctx, http::request& 
     if (const auto state = query.text("state"))
         only.states = {site::validate_line(*state, "state", 20)};
     query.reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
-        return list_posts(tx, site::rights_of(who).viewable_courses(), only);
-    };
-    auto found = co_await ctx.db.snapshot(read);
+    auto found = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return list_posts(tx, site::rights_of(who).viewable_courses(), only); });
     const bool has_more = site::drop_extra_row(found, limit);
     co_return http::response::json(
         200, {{"posts", site::json_of(found)},
@@ -173,24 +170,22 @@ async::task<http::response> get_post_route(const context& ctx, http::request& re
 {
     const auto post_id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         return post_details_json(tx, ctx, load_visible_post(tx, who, post_id));
-    };
-    co_return http::response::json(200, co_await ctx.db.snapshot(read));
+    }));
 }
 
 async::task<http::response> list_subjects_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"subjects", nlohmann::json::array()}};
         for (const auto& s : list_post_subjects(tx, site::rights_of(who).viewable_courses()))
             out["subjects"].push_back({{"subject_kind", s.kind}, {"subject_id", s.id},
                 {"course_id", s.course_id}, {"title", s.title}});
         return out;
-    };
-    co_return http::response::json(200, co_await ctx.db.snapshot(read));
+    }));
 }
 
 async::task<http::response> list_templates_route(http::request& request, const visitor&)

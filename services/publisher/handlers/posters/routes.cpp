@@ -81,7 +81,7 @@ async::task<http::response> serve_poster(const context& ctx, http::request& requ
     std::optional<std::string> jpeg;
     std::string locale, key, image;
     bool is_public = false;
-    auto read = [&](db::transaction& tx) {
+    co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto p =
             request.query.get("locale") ? std::optional(parse_unsaved_post(request)) : find_post(tx, post_id);
         is_public = p && p->has_poster && p->state != "draft" && p->state != "cancelled";
@@ -99,8 +99,7 @@ async::task<http::response> serve_poster(const context& ctx, http::request& requ
         jpeg = cache.find(key);
         if (own && !jpeg)
             image = find_background_image(tx, *p, true).value().jpeg;
-    };
-    co_await ctx.db.snapshot(read);
+    });
     if (!jpeg) {
         // One thread draws, so requests that have waited for the same poster find it.
         auto draw = [&catalogue = ctx.pages.translations(), f = *f, locale, key, image = std::move(image)] {
@@ -125,11 +124,12 @@ async::task<void> update_background(
 {
     std::string jpeg;
     if (!file.empty()) {
-        auto check = [&](db::transaction& tx) { lock_editable_post(tx, who, post_id); };
-        co_await ctx.db.transact(check); // nothing is decoded for somebody else's post
+        co_await ctx.db.transact([&](db::transaction& tx) {
+            lock_editable_post(tx, who, post_id);
+        }); // nothing is decoded for somebody else's post
         jpeg = co_await site::reencode_image(who.user_id, {"picture", image_limits}, std::move(file));
     }
-    auto save = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         const auto before = lock_editable_post(tx, who, post_id);
         if (!store_background_image(tx, post_id, jpeg, false))
             throw site::validation_error(
@@ -137,8 +137,7 @@ async::task<void> update_background(
         const auto after = find_post(tx, post_id).value();
         if (after.revision != before.revision)
             audit_post(tx, by, "picture", &before, after);
-    };
-    co_await ctx.db.transact(save);
+    });
 }
 
 async::task<http::response> handle_background_form(

@@ -51,8 +51,7 @@ async::task<void> run_publishing_cycle(const context& ctx, std::chrono::steady_c
 {
     using steady = std::chrono::steady_clock;
     const publish_context publish_ctx{ctx.pages.translations(), ctx.settings.site_url};
-    const auto query = [](db::transaction& tx) { return poll_sending_work(tx); };
-    const auto work = co_await ctx.db.read_once(query);
+    const auto work = co_await ctx.db.read_once([](db::transaction& tx) { return poll_sending_work(tx); });
     std::exception_ptr failure;
     if (const std::chrono::duration<double> wait(work.seconds_to_next.value_or(1e6)); wait < sending_interval)
     {
@@ -96,8 +95,7 @@ struct on_post_status_changed
     async::task<events::verdict> operator()(
         const events::post_status_changed& e, events::message_context&) const
     {
-        const auto take = [&](db::transaction& tx) { record_delivery_outcome(tx, e.placement_id); };
-        co_await ctx.db.transact(take);
+        co_await ctx.db.transact([&](db::transaction& tx) { record_delivery_outcome(tx, e.placement_id); });
         co_return events::verdict::ack();
     }
 };
@@ -111,10 +109,8 @@ async::task<http::response> list_delivery_outcomes_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto post_id = site::path_uuid(request, "id");
-    const auto read = [&](db::transaction& tx) {
-        return outcomes_json(tx, load_visible_post(tx, who, post_id).post_id);
-    };
-    const auto response_body = co_await ctx.db.transact(read);
+    const auto response_body = co_await ctx.db.transact(
+        [&](db::transaction& tx) { return outcomes_json(tx, load_visible_post(tx, who, post_id).post_id); });
     co_return http::response::json(200, response_body);
 }
 
@@ -127,11 +123,10 @@ async::task<http::response> placement_decision_route(
     const auto decision = body.text("decision");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         apply_placement_decision(tx, who, by, post_id, placement_id, decision);
         return site::json_response(200, outcomes_json(tx, post_id));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> handle_decision_form(
@@ -143,10 +138,10 @@ async::task<http::response> handle_decision_form(
     const auto decision = f.text("decision");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const auto work = [&](db::transaction& tx) {
-        apply_placement_decision(tx, who, by, post_id, placement_id, decision);
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(work));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            apply_placement_decision(tx, who, by, post_id, placement_id, decision);
+        }));
     if (!error.empty())
         co_return co_await show_post_page(ctx, who, post_id, error);
     co_return http::response::redirect("/admin/posts/" + base::to_string(post_id) + "#outcomes");

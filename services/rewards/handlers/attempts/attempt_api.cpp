@@ -61,23 +61,21 @@ nlohmann::json load_attempt_json(db::transaction& tx, const visitor& who, const 
 async::task<http::response> own_exams_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    co_return site::to_response(co_await ctx.db.transact([&](db::transaction& tx) {
         auto all = nlohmann::json::array();
         for (const auto& id : list_student_exams(tx, require_student_id(who)))
             all.push_back(student_exam_or_question_json(load_exam_taker(tx, who, id)));
         return site::json_response(200, {{"exams", all}});
-    };
-    co_return site::to_response(co_await ctx.db.transact(body));
+    }));
 }
 
 async::task<http::response> own_exam_route(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     require_student_id(who);
-    auto body = [&](db::transaction& tx) {
+    co_return site::to_response(co_await ctx.db.transact([&](db::transaction& tx) {
         return site::json_response(200, student_exam_or_question_json(load_exam_taker(tx, who, id)));
-    };
-    co_return site::to_response(co_await ctx.db.transact(body));
+    }));
 }
 
 // After a lost response the caller asks again, and gets the attempt that is open.
@@ -88,7 +86,7 @@ async::task<http::response> start_attempt_route(
     site::body_reader(request).reject_unread_fields();
     const auto user_id = require_student_id(who);
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto taker = lock_exam_taker(tx, who, id);
         const auto obstacle = taker.start_blocker();
         if (obstacle == attempt_blocker::attempt_open)
@@ -97,15 +95,14 @@ async::task<http::response> start_attempt_route(
             throw site::request_error(
                 site::error_kind::conflict, to_string(obstacle), "An exam attempt cannot be started now.");
         return site::json_response(201, load_attempt_json(tx, who, start_attempt(tx, user_id, taker)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> own_attempt_route(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto body = [&](db::transaction& tx) { return site::json_response(200, load_attempt_json(tx, who, id)); };
-    co_return site::to_response(co_await ctx.db.transact(body));
+    co_return site::to_response(co_await ctx.db.transact(
+        [&](db::transaction& tx) { return site::json_response(200, load_attempt_json(tx, who, id)); }));
 }
 
 async::task<http::response> put_answer_route(const context& ctx, http::request& request, const visitor& who)
@@ -119,14 +116,13 @@ async::task<http::response> put_answer_route(const context& ctx, http::request& 
     write.version = sent.integer("version");
     sent.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto saved = save_answer(tx, require_student_id(who), id, write);
         if (!saved.stored)
             throw site::request_error(
                 site::error_kind::conflict, "attempt_over", "This exam attempt has ended.");
         return site::json_response(200, student_exam_or_question_json(*saved.stored, write.ordinal));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> submit_attempt_route(
@@ -135,13 +131,12 @@ async::task<http::response> submit_attempt_route(
     const auto id = site::path_uuid(request, "id");
     site::body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         if (const auto unclear = submit_own_attempt(tx, require_student_id(who), id))
             throw site::request_error(site::error_kind::conflict, "unclear_answer",
                 unclear->clarification.in_english(), "answers/" + std::to_string(unclear->ordinal));
         return site::json_response(200, load_attempt_json(tx, who, id));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 } // namespace

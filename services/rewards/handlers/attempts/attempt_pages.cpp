@@ -138,15 +138,14 @@ async::task<http::response> student_exam_page(const context& ctx, http::request&
     const auto id = site::path_uuid(request, "id");
     std::vector<answered_question> questions;
     std::string shop_path;
-    auto body = [&](db::transaction& tx) {
+    const auto taker = co_await ctx.db.transact([&](db::transaction& tx) {
         auto t = load_exam_taker(tx, who, id);
         if (t.start_blocker() == attempt_blocker::attempt_open || may_see_missed_questions(t))
             questions = list_attempt_questions(tx, t.attempts.front().attempt_id);
         if (t.start_blocker() == attempt_blocker::no_attempts_left)
             shop_path = find_best_product_for_item(tx, id).shop_path();
         return t;
-    };
-    const auto taker = co_await ctx.db.transact(body);
+    });
     if (taker.start_blocker() == attempt_blocker::attempt_open)
         co_return to_response(
             render_attempt(ctx, who, taker, questions, request.query.get("overtaken").has_value()));
@@ -168,13 +167,12 @@ async::task<http::response> handle_start_attempt(
     auto f = site::submitted_form(request);
     const auto after = f.text("after");
     f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         const auto t = lock_exam_taker(tx, who, id);
         const auto newest = t.attempts.empty() ? "" : base::to_string(t.attempts.front().attempt_id);
         if (after == newest && t.start_blocker() == attempt_blocker::none)
             start_attempt(tx, who.user_id, t);
-    };
-    co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect(student_exam_path(id));
 }
 
@@ -201,8 +199,8 @@ async::task<http::response> handle_save_answer(const context& ctx, http::request
 {
     const auto id = site::path_uuid(request, "id");
     const auto write = parse_answer_form(request);
-    auto body = [&](db::transaction& tx) { return save_answer(tx, who.user_id, id, write); };
-    const auto saved = co_await ctx.db.transact(body);
+    const auto saved = co_await ctx.db.transact(
+        [&](db::transaction& tx) { return save_answer(tx, who.user_id, id, write); });
     const auto& stored = saved.stored;
     const bool was_overtaken = stored && stored->given != validate_answer(stored->content, write.given);
     if (is_from_exam_script(request)) {
@@ -227,8 +225,8 @@ async::task<http::response> handle_timer_sync(const context& ctx, http::request&
 {
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return find_own_attempt(tx, who.user_id, id); };
-    const auto attempt = co_await ctx.db.read_once(body);
+    const auto attempt =
+        co_await ctx.db.read_once([&](db::transaction& tx) { return find_own_attempt(tx, who.user_id, id); });
     co_return http::response::json(200, attempt_timer_json(attempt));
 }
 
@@ -240,11 +238,10 @@ async::task<http::response> handle_submit_attempt(
     f.text_if_sent("with_gaps"); // only the browser requires this checkbox
     f.reject_unread_fields();
     std::optional<unclear_answer> unclear;
-    auto body = [&](db::transaction& tx) {
+    const auto attempt = co_await ctx.db.transact([&](db::transaction& tx) {
         unclear = submit_own_attempt(tx, who.user_id, id);
         return find_own_attempt(tx, who.user_id, id);
-    };
-    const auto attempt = co_await ctx.db.transact(body);
+    });
     auto out = attempt_timer_json(attempt);
     auto next = student_exam_path(attempt.exam_id);
     if (unclear) {

@@ -39,8 +39,7 @@ struct eligibility_event_handler
 
     async::task<events::verdict> operator()(const Event& e, events::message_context&) const
     {
-        auto body = [&](db::transaction& tx) { enqueue_for_event(tx, e); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { enqueue_for_event(tx, e); });
         co_return events::verdict::ack();
     }
 };
@@ -56,21 +55,19 @@ void subscribe_eligibility_event(runtime::slice_daemon& daemon)
 // Returns how long to sleep.
 async::task<std::chrono::microseconds> drain_issuance_queue(const context& ctx)
 {
-    auto body = [&](db::transaction& tx) {
+    co_return co_await ctx.db.transact([&](db::transaction& tx) {
         if (process_issuance_batch(tx, make_signing_context(ctx)) > 0)
             return std::chrono::microseconds(0);
         return std::clamp(
             -issuance_queue_lag(tx).value_or(-max_poll_interval), min_poll_interval, max_poll_interval);
-    };
-    co_return co_await ctx.db.transact(body);
+    });
 }
 
 async::task<void> enqueue_all_templates(db::pool& db)
 {
     const auto templates = co_await db.transact(list_templates);
     for (const auto& one : templates) {
-        auto body = [&](db::transaction& tx) { enqueue_template_candidates(tx, one.template_id); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { enqueue_template_candidates(tx, one.template_id); });
     }
 }
 

@@ -33,8 +33,8 @@ http::response open_badges_response(const nlohmann::ordered_json& members)
 async::task<http::response> public_key_route(const context& ctx, http::request& request, const visitor&)
 {
     const auto& number = request.path_parameters.at("number");
-    auto body = [&](db::transaction& tx) { return find_public_key(tx, number); };
-    const auto found = co_await ctx.db.transact(body);
+    const auto found =
+        co_await ctx.db.transact([&](db::transaction& tx) { return find_public_key(tx, number); });
     if (!found)
         throw site::not_found("Key not found.", "number");
     // A thief's credentials have ids that no revocation list knows. They fail only where the key is gone.
@@ -46,16 +46,16 @@ async::task<http::response> public_key_route(const context& ctx, http::request& 
 
 async::task<http::response> issuer_profile_route(const context& ctx, http::request&, const visitor&)
 {
-    auto body = [](db::transaction& tx) { return issuer_school_name(tx, {}); };
-    const auto school = co_await ctx.db.transact(body);
+    const auto school =
+        co_await ctx.db.transact([](db::transaction& tx) { return issuer_school_name(tx, {}); });
     co_return open_badges_response(badge_json(make_issuer_profile(ctx.site_url, school)));
 }
 
 async::task<http::response> achievement_route(const context& ctx, http::request& request, const visitor&)
 {
     const auto template_id = site::path_uuid(request, "template_id");
-    auto body = [&](db::transaction& tx) { return find_latest_document(tx, template_id); };
-    const auto latest = co_await ctx.db.transact(body);
+    const auto latest =
+        co_await ctx.db.transact([&](db::transaction& tx) { return find_latest_document(tx, template_id); });
     if (!latest)
         throw site::not_found("Achievement not found.", "template_id");
     co_return open_badges_response(
@@ -79,7 +79,7 @@ async::task<http::response> credential_file_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto& code = request.path_parameters.at("code");
-    auto body = [&](db::transaction& tx) {
+    co_return co_await ctx.db.transact([&](db::transaction& tx) {
         if (is_erased_code(tx, code))
             return http::response::error(410, "gone", "This certificate has been deleted.");
         const auto found = find_certificate_by_code(tx, code);
@@ -92,8 +92,7 @@ async::task<http::response> credential_file_route(
             "Content-Disposition", "attachment; filename=\"certificate-" + found->code + ".jws\"");
         out.headers.set("X-Robots-Tag", "noindex");
         return out;
-    };
-    co_return co_await ctx.db.transact(body);
+    });
 }
 
 async::task<http::response> verify_jws_route(const context& ctx, http::request& request, const visitor&)
@@ -101,8 +100,7 @@ async::task<http::response> verify_jws_route(const context& ctx, http::request& 
     site::body_reader sent(request);
     const auto jws = sent.text("jws");
     sent.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return verify_jws(tx, jws); };
-    const auto checked = co_await ctx.db.transact(body);
+    const auto checked = co_await ctx.db.transact([&](db::transaction& tx) { return verify_jws(tx, jws); });
     nlohmann::json out{{"verdict", name_of(checked.verdict)}};
     if (const auto& p = checked.signed_document)
         out["signed"] = {{"code", p->code}, {"version", p->version}, {"name", p->name}, {"title", p->title},
@@ -138,14 +136,13 @@ async::task<http::response> rotate_signing_key_route(
     const bool is_dry = sent.optional_flag("dry_run").value_or(false);
     sent.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         if (is_dry)
             return site::json_response(
                 200, {{"keys_to_retire", is_stolen ? list_public_keys(tx).size() : 0U}});
         return site::json_response(
             201, public_key_json(ctx, rotate_signing_key(tx, ctx.keys, by, is_stolen)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 } // namespace

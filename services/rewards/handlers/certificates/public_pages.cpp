@@ -43,10 +43,9 @@ http::response certificate_gone_response(const context& ctx, const visitor& who,
 async::task<http::response> erased_certificate_response(
     const context& ctx, const http::request& request, const visitor& who)
 {
-    auto read = [&](db::transaction& tx) {
+    const bool was_revoked = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return was_revoked_before_erasure(tx, request.path_parameters.at("code"));
-    };
-    const bool was_revoked = co_await ctx.db.snapshot(read);
+    });
     co_return certificate_gone_response(ctx, who,
         was_revoked
             ? say("The school revoked this certificate. The account of its holder was deleted later.")
@@ -91,13 +90,12 @@ async::task<http::response> download_certificate_pdf(
     const context& ctx, http::request& request, const visitor& who)
 {
     std::string png;
-    auto read = [&](db::transaction& tx) {
+    const auto c = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto found = find_readable_certificate(tx, request, who);
         if (found && found->newest->signature)
             png = load_signature_png(tx, *found->newest->signature);
         return found;
-    };
-    const auto c = co_await ctx.db.snapshot(read);
+    });
     if (!c)
         co_return co_await erased_certificate_response(ctx, request, who);
     if (c->revoked_at)
@@ -117,8 +115,8 @@ async::task<http::response> download_certificate_pdf(
 async::task<http::response> serve_certificate_preview(
     const context& ctx, http::request& request, const visitor& who)
 {
-    auto read = [&](db::transaction& tx) { return find_readable_certificate(tx, request, who); };
-    const auto c = co_await ctx.db.snapshot(read);
+    const auto c = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return find_readable_certificate(tx, request, who); });
     if (!c || c->revoked_at)
         throw site::not_found("Image not found.", "code");
     const auto render = [&ctx, p = *c->newest] {
@@ -133,10 +131,8 @@ async::task<http::response> serve_certificate_preview(
 // The hash is the only key: a visitor who knows the hash has seen the document.
 async::task<http::response> serve_signature_image(const context& ctx, http::request& request, const visitor&)
 {
-    auto read = [&](db::transaction& tx) {
-        return load_signature_png(tx, request.path_parameters.at("sha256"));
-    };
-    auto png = co_await ctx.db.read_once(read);
+    auto png = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return load_signature_png(tx, request.path_parameters.at("sha256")); });
     if (png.empty())
         throw site::not_found("Image not found.", "sha256");
     auto out = http::response::text(200, std::move(png), "image/png");
@@ -172,8 +168,7 @@ async::task<http::response> handle_verify_certificate(
         data["error"] = tr.text(say("Select the certificate file or paste its contents."));
         co_return site::to_response(ctx.pages.render_content("certificate_check", data, tr.seen_by), 422);
     }
-    auto read = [&](db::transaction& tx) { return verify_jws(tx, jws); };
-    const auto v = co_await ctx.db.snapshot(read);
+    const auto v = co_await ctx.db.snapshot([&](db::transaction& tx) { return verify_jws(tx, jws); });
     data["verdict"][std::string(name_of(v.verdict))] = true;
     if (v.signed_document)
         data["facts"] = certificate_details_data(ctx, *v.signed_document, tr);
@@ -189,7 +184,7 @@ async::task<http::response> handle_verify_certificate(
 async::task<http::response> render_certificate_page(
     const context& ctx, http::request& request, const visitor& who, const rejected_name& error)
 {
-    auto read = [&](db::transaction& tx) {
+    const auto checked = co_await ctx.db.snapshot([&](db::transaction& tx) {
         verified_certificate out{find_readable_certificate(tx, request, who)};
         if (!out.found)
             return out;
@@ -198,8 +193,7 @@ async::task<http::response> render_certificate_page(
             out.course_links.push_back({{"course", c.title}, {"path", course_enrollment_url(tx, c.course_id)},
                 {"is_second", !out.course_links.empty()}});
         return out;
-    };
-    const auto checked = co_await ctx.db.snapshot(read);
+    });
     if (!checked.found)
         co_return co_await erased_certificate_response(ctx, request, who);
     const auto& c = *checked.found;

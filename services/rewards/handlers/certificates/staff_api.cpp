@@ -28,8 +28,8 @@ async::task<http::response> list_templates_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_visible_templates(tx, site::rights_of(who)); };
-    const auto found = co_await ctx.db.snapshot(body);
+    const auto found = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return list_visible_templates(tx, site::rights_of(who)); });
     auto list = nlohmann::json::array();
     for (const auto& one : found)
         list.push_back(template_json(one));
@@ -40,13 +40,12 @@ async::task<http::response> get_template_route(const context& ctx, http::request
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         for (const auto& one : list_visible_templates(tx, site::rights_of(who)))
             if (one.template_id == id)
                 return template_with_forecast_json(one, forecast_issuance(tx, one));
         throw site::not_found("Certificate template not found.", "id");
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::json(200, found);
 }
 
@@ -68,7 +67,7 @@ async::task<http::response> put_template_route(const context& ctx, http::request
     const bool is_dry = body.optional_flag("dry_run").value_or(false);
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto rights = site::rights_of(who);
         const auto saved = find_own_template(tx, rights, sent.template_id).value_or(certificate_template());
         auto wanted = validate_template(tx, ctx.pages.translations(), rights, sent);
@@ -79,8 +78,7 @@ async::task<http::response> put_template_route(const context& ctx, http::request
         if (!is_dry)
             wanted = save_template(tx, by, who, wanted);
         return site::json_response(200, template_with_forecast_json(wanted, forecast_issuance(tx, wanted)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> delete_template_route(
@@ -88,11 +86,10 @@ async::task<http::response> delete_template_route(
 {
     const auto id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         delete_template(tx, by, lock_own_template(tx, site::rights_of(who), id));
         return site::stored_response{204, ""};
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> put_signature_route(
@@ -131,8 +128,8 @@ async::task<http::response> list_holders_route(const context& ctx, http::request
     query.reject_unread_fields();
     if (only.state && only.state != "earned" && only.state != "issued" && only.state != "withdrawn")
         throw site::invalid("state", "Must be earned, issued or withdrawn.");
-    auto body = [&](db::transaction& tx) { return list_holders(tx, site::rights_of(who), only, limit + 1); };
-    const auto found = co_await ctx.db.snapshot(body);
+    const auto found = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return list_holders(tx, site::rights_of(who), only, limit + 1); });
     const auto shape = [&](const holder_row& row) { return holder_json(ctx, row); };
     co_return http::response::json(
         200, site::list_response("certificates", found, limit, shape, cursor_after));
@@ -142,8 +139,8 @@ async::task<http::response> get_holder_route(const context& ctx, http::request& 
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return load_visible_holder(tx, site::rights_of(who), id); };
-    const auto found = co_await ctx.db.snapshot(body);
+    const auto found = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_visible_holder(tx, site::rights_of(who), id); });
     co_return http::response::json(200, holder_json(ctx, found));
 }
 
@@ -156,11 +153,10 @@ async::task<http::response> certificate_action_route(
     const auto entered = field.empty() ? field : body.text(field.c_str());
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         apply_certificate_action(tx, ctx, who, by, id, field, entered);
         return site::json_response(200, holder_json(ctx, load_visible_holder(tx, site::rights_of(who), id)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 } // namespace

@@ -148,15 +148,14 @@ async::task<http::response> holder_list_page(const context& ctx, http::request& 
     const auto search = parse_holder_search(request);
     const auto rights = site::rights_of(who);
     nlohmann::json actions;
-    auto body = [&](db::transaction& tx) {
+    auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         actions = site::audience_actions(tx, who, "graduates");
         holder_list out{list_visible_templates(tx, rights),
             count_holders(tx, rights, base::now() - recent_period),
             list_holders(tx, rights, search.only, holders_per_page + 1)};
         out.links = {tx, who, out.rows, &holder_row::user_id};
         return out;
-    };
-    auto found = co_await ctx.db.snapshot(body);
+    });
     const site::page_translator tr(ctx.pages, who);
     auto data = holder_overview_data(tr, who, found, search);
     data["audience_actions"] = actions;
@@ -177,8 +176,8 @@ async::task<http::response> holder_list_page(const context& ctx, http::request& 
 async::task<site::csv_chunk> next_holders_csv_chunk(
     const context& ctx, site::staff_rights rights, site::csv_writer csv, std::shared_ptr<holder_filter> only)
 {
-    auto body = [&](db::transaction& tx) { return list_holders(tx, rights, *only, csv_chunk_rows); };
-    const auto rows = co_await ctx.db.snapshot(body);
+    const auto rows = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return list_holders(tx, rights, *only, csv_chunk_rows); });
     const auto time = [](const std::optional<base::time_point>& t) { return t ? base::to_iso8601(*t) : ""; };
     site::csv_chunk out{"", rows.size() < csv_chunk_rows};
     for (const auto& r : rows) {
@@ -199,7 +198,7 @@ async::task<http::response> export_holders_csv(const context& ctx, http::request
     only->cursor.reset();
     const auto rights = site::rights_of(who, site::right::students);
     const auto by = who.as_actor(request);
-    auto note = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         std::set<std::int64_t> courses;
         for (const auto& one : list_visible_templates(tx, rights))
             if (only->template_id.value_or(one.template_id) == one.template_id)
@@ -208,8 +207,7 @@ async::task<http::response> export_holders_csv(const context& ctx, http::request
         for (const auto id : courses)
             site::write_audit(tx, "rewards", by, "certificate.download", "course/" + std::to_string(id),
                 nullptr, {{"table", "certificates"}});
-    };
-    co_await ctx.db.transact(note); // before the first byte, so that no download goes unrecorded
+    }); // before the first byte, so that no download goes unrecorded
     const site::csv_writer csv(who.language);
     const auto head = csv.format_row({"name", "email", "title", "state", "missing", "earned_at", "issued_at",
         "revoked_at", "revocation_reason", "url"});
@@ -223,13 +221,12 @@ async::task<http::response> render_holder_details(
     const auto rights = site::rights_of(who);
     certificate whole;
     site::contact_links links;
-    auto body = [&](db::transaction& tx) {
+    const auto row = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = load_visible_holder(tx, rights, id);
         links = {tx, who, {out.user_id}};
         whole = find_certificate(tx, id).value();
         return out;
-    };
-    const auto row = co_await ctx.db.snapshot(body);
+    });
     const site::page_translator tr(ctx.pages, who);
     auto data = holder_row_data(ctx, tr, row);
     data.update({{"error", error}, {"holder_name", row.name}, {"is_shared", row.is_shared},
@@ -264,8 +261,9 @@ async::task<http::response> handle_certificate_action(
     const auto entered = field.empty() ? field : f.text(field.c_str());
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { apply_certificate_action(tx, ctx, who, by, id, field, entered); };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error = co_await site::catch_form_error_text(ctx.pages, who,
+        ctx.db.transact(
+            [&](db::transaction& tx) { apply_certificate_action(tx, ctx, who, by, id, field, entered); }));
     if (!error.empty())
         co_return co_await render_holder_details(ctx, who, id, error);
     co_return http::response::redirect(admin_certificate_path(id));

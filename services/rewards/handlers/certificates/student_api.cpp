@@ -42,8 +42,8 @@ async::task<http::response> list_own_certificates_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) { return load_own_certificates(tx, who.user_id); };
-    const auto found = co_await ctx.db.snapshot(read);
+    const auto found =
+        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_own_certificates(tx, who.user_id); });
     nlohmann::json out{{"certificates", nlohmann::json::array()}, {"unearned", nlohmann::json::array()}};
     for (const auto& c : found.held)
         out["certificates"].push_back(own_certificate_json(ctx, c));
@@ -60,7 +60,7 @@ async::task<http::response> update_own_certificate_route(
     const auto is_shared = body.optional_flag("is_shared");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         auto c = load_own_certificate(tx, request, who);
         if (name)
             c = set_holder_name(
@@ -68,8 +68,7 @@ async::task<http::response> update_own_certificate_route(
         if (is_shared)
             c = set_certificate_public(tx, by, c.certificate_id, *is_shared);
         return site::json_response(200, own_certificate_json(ctx, c));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, change);
+    });
 }
 
 } // namespace

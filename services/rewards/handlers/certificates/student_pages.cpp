@@ -57,7 +57,7 @@ async::task<http::response> render_own_certificates(
     const context& ctx, http::request& request, const visitor& who, const rejected_name& error)
 {
     std::map<std::string, std::string> shop_paths; // by the codes of refunded certificates
-    auto read = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.transact([&](db::transaction& tx) {
         auto out = load_own_certificates(tx, who.user_id);
         for (const auto& c : out.held)
             if (c.is_refunded())
@@ -67,8 +67,7 @@ async::task<http::response> render_own_certificates(
                 out.prospects, [](const pending_certificate& p) { return p.missing.empty(); }))
             enqueue_user_for_issuance(tx, who.user_id);
         return out;
-    };
-    const auto found = co_await ctx.db.transact(read);
+    });
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{
         {"is_empty", found.held.empty() && found.prospects.empty() && found.revoked_titles.empty()}};
@@ -117,11 +116,10 @@ async::task<http::response> share_own_certificate(
         share_method != "close")
         throw site::invalid("share_via", "Must be link, pdf, linkedin or close.");
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
+    const auto c = co_await ctx.db.transact([&](db::transaction& tx) {
         return set_certificate_public(
             tx, by, load_own_certificate(tx, request, who).certificate_id, share_method != "close");
-    };
-    const auto c = co_await ctx.db.transact(change);
+    });
     co_return http::response::redirect(
         certificate_path(c.code) + (share_method == "close" ? "" : "?then=" + share_method));
 }
@@ -134,12 +132,12 @@ async::task<http::response> handle_set_holder_name(
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     certificate c;
-    auto change = [&](db::transaction& tx) {
-        c = load_own_certificate(tx, request, who);
-        c = set_holder_name(
-            tx, make_signing_context(ctx), by, name_editor::holder, c.certificate_id, error.value);
-    };
-    error.error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(change));
+    error.error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            c = load_own_certificate(tx, request, who);
+            c = set_holder_name(
+                tx, make_signing_context(ctx), by, name_editor::holder, c.certificate_id, error.value);
+        }));
     if (error.error.empty())
         co_return http::response::redirect(c.newest ? certificate_path(c.code) : "/certificates");
     if (c.newest)

@@ -264,10 +264,8 @@ http::response render_template_view(const context& ctx, const visitor& who, cons
 async::task<http::response> load_and_render_template(const context& ctx, const visitor& who, base::uuid id,
     std::optional<template_form_values> sent, std::string error = {}, bool asks_again = false)
 {
-    auto body = [&](db::transaction& tx) {
-        return load_template_view(tx, ctx, who, id, sent, !error.empty());
-    };
-    const auto view = co_await ctx.db.snapshot(body);
+    const auto view = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_template_view(tx, ctx, who, id, sent, !error.empty()); });
     co_return render_template_view(ctx, who, id, view, error, asks_again);
 }
 
@@ -313,8 +311,8 @@ async::task<http::response> redirect_to_first_template(
     site::query_reader query(request);
     const auto course = query.id("course");
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_visible_templates(tx, site::rights_of(who)); };
-    const auto found = co_await ctx.db.snapshot(body);
+    const auto found = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return list_visible_templates(tx, site::rights_of(who)); });
     for (const auto& one : found)
         if (!course || std::ranges::find(one.courses, *course) != one.courses.end())
             co_return http::response::redirect(template_editor_path(one.template_id));
@@ -334,20 +332,20 @@ async::task<http::response> handle_save_template(
     const auto entered = read_template_form(f);
     const auto by = who.as_actor(request);
     bool is_saved = false;
-    auto body = [&](db::transaction& tx) {
-        is_saved = false;
-        const auto saved = find_own_template(tx, site::rights_of(who), id);
-        auto wanted = parse_template_form(tx, ctx, who, saved.value_or(blank_template(id)), entered);
-        wanted.is_enabled = wanted.is_enabled || what == "on";
-        const auto announced = site::validate_number(
-            entered.counted.empty() ? "0" : entered.counted, "counted", 0, std::numeric_limits<int>::max());
-        if (what == "preview" ||
-            (may_issue_new_certificates(saved, wanted) && forecast_issuance(tx, wanted).at_once > announced))
-            return;
-        save_template(tx, by, who, wanted);
-        is_saved = true;
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            is_saved = false;
+            const auto saved = find_own_template(tx, site::rights_of(who), id);
+            auto wanted = parse_template_form(tx, ctx, who, saved.value_or(blank_template(id)), entered);
+            wanted.is_enabled = wanted.is_enabled || what == "on";
+            const auto announced = site::validate_number(entered.counted.empty() ? "0" : entered.counted,
+                "counted", 0, std::numeric_limits<int>::max());
+            if (what == "preview" || (may_issue_new_certificates(saved, wanted) &&
+                                         forecast_issuance(tx, wanted).at_once > announced))
+                return;
+            save_template(tx, by, who, wanted);
+            is_saved = true;
+        }));
     if (!is_saved)
         co_return co_await load_and_render_template(
             ctx, who, id, entered, error, error.empty() && what != "preview");
@@ -360,15 +358,14 @@ async::task<http::response> download_sample_pdf(
     const auto id = site::path_uuid(request, "id");
     const auto sent = parse_template_query(request);
     std::string signature;
-    auto body = [&](db::transaction& tx) {
+    const auto sample = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto view = load_template_view(tx, ctx, who, id, sent, false);
         if (!view.preview)
             throw site::not_found("Certificate template not found.", "id");
         if (const auto& key = view.preview->sample.signature)
             signature = load_signature_png(tx, *key);
         return view.preview->sample;
-    };
-    const auto sample = co_await ctx.db.snapshot(body);
+    });
     const auto render = [&ctx, sample, signature] {
         return render_certificate_pdf(ctx.pages.translations(), sample, ctx.site_url, signature);
     };
@@ -399,11 +396,10 @@ async::task<http::response> handle_disable_template(
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         lock_own_template(tx, site::rights_of(who), id);
         disable_template(tx, by, id);
-    };
-    co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect(template_editor_path(id));
 }
 
@@ -413,10 +409,10 @@ async::task<http::response> handle_delete_template(
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        delete_template(tx, by, lock_own_template(tx, site::rights_of(who), id));
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            delete_template(tx, by, lock_own_template(tx, site::rights_of(who), id));
+        }));
     if (!error.empty())
         co_return co_await load_and_render_template(ctx, who, id, std::nullopt, error);
     co_return http::response::redirect(certificates_tab_path(who));
@@ -427,15 +423,15 @@ async::task<http::response> handle_delete_template(
 async::task<void> update_signature_image(
     const context& ctx, const visitor& who, site::actor by, base::uuid template_id, std::string file)
 {
-    auto check = [&](db::transaction& tx) { lock_own_template(tx, site::rights_of(who), template_id); };
-    co_await ctx.db.transact(check); // nothing is decoded for somebody else's template
+    co_await ctx.db.transact([&](db::transaction& tx) {
+        lock_own_template(tx, site::rights_of(who), template_id);
+    }); // nothing is decoded for somebody else's template
     std::string png;
     if (!file.empty())
         png = co_await site::reencode_image(who.user_id, signature_field, std::move(file));
-    auto body = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         save_signature_image(tx, by, lock_own_template(tx, site::rights_of(who), template_id), png);
-    };
-    co_await ctx.db.transact(body);
+    });
 }
 
 std::vector<site::inner_route> template_page_routes(const context& ctx)

@@ -29,8 +29,8 @@ async::task<http::response> run_exam_query(
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return read(tx, load_editable_exam(tx, rights_of(who), id)); };
-    const auto found = co_await ctx.db.transact(body);
+    const auto found = co_await ctx.db.transact(
+        [&](db::transaction& tx) { return read(tx, load_editable_exam(tx, rights_of(who), id)); });
     co_return http::response::json(200, found);
 }
 
@@ -39,10 +39,8 @@ async::task<http::response> run_exam_mutation(
 {
     const auto id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
-        return change(tx, by, lock_editable_exam(tx, rights_of(who), id));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by,
+        [&](db::transaction& tx) { return change(tx, by, lock_editable_exam(tx, rights_of(who), id)); });
 }
 
 // What the body leaves out stays as it is in `e`.
@@ -59,8 +57,8 @@ exam apply_exam_settings(exam e, site::body_reader& body)
 async::task<http::response> list_exams_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_exams(tx, rights_of(who).viewable_courses()); };
-    const auto found = co_await ctx.db.transact(body);
+    const auto found = co_await ctx.db.transact(
+        [&](db::transaction& tx) { return list_exams(tx, rights_of(who).viewable_courses()); });
     co_return http::response::json(200, {{"exams", site::json_of(found)}});
 }
 
@@ -72,10 +70,9 @@ async::task<http::response> create_exam_route(const context& ctx, http::request&
     desired = apply_exam_settings(desired, body);
     site::require_can_edit(rights_of(who), desired.course_id, "course_id");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(201, site::json_of(create_exam(tx, by, desired)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> get_exam_route(const context& ctx, http::request& request, const visitor& who)
@@ -250,11 +247,10 @@ async::task<http::response> exam_results_route(const context& ctx, http::request
     const int skip = query.offset();
     const int limit = query.limit(100, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.transact([&](db::transaction& tx) {
         load_viewable_exam(tx, rights_of(who), id);
         return list_exam_results(tx, id, {.search = search}, skip, limit + 1);
-    };
-    const auto found = co_await ctx.db.transact(body);
+    });
     const auto shape = [](const student_exam_result& t) { return site::json_of(t); };
     const auto cursor = [&](const student_exam_result&) { return std::to_string(skip + limit); };
     co_return http::response::json(200, site::list_response("participants", found, limit, shape, cursor));

@@ -34,20 +34,19 @@ async::task<http::response> render_exam_list(const context& ctx, const visitor& 
 {
     const site::page_translator tr(ctx.pages, who);
     const auto own = rights_of(who).editable_courses();
-    auto body = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto courses = site::course_titles(tx, own);
         const auto active = site::active_course_titles(tx, own);
-        nlohmann::json data{{"error", error}, {"tab", staff_tabs_data(who, "exams")},
+        nlohmann::json out{{"error", error}, {"tab", staff_tabs_data(who, "exams")},
             {"no_course", active.empty()}, {"once", base::to_string(base::new_uuid())}};
         for (const auto& c : active)
-            data["courses"].push_back({{"id", c.course_id}, {"title", c.title}});
+            out["courses"].push_back({{"id", c.course_id}, {"title", c.title}});
         for (const auto& e : list_exams(tx, own))
-            data["exams"].push_back({{"path", admin_exam_path(e)}, {"title", e.title},
+            out["exams"].push_back({{"path", admin_exam_path(e)}, {"title", e.title},
                 {"facts", site::find_course_title(courses, e.course_id) + " · " + exam_summary_text(tr, e)}});
-        data["none"] = !data.contains("exams");
-        return data;
-    };
-    const auto data = co_await ctx.db.transact(body);
+        out["none"] = !out.contains("exams");
+        return out;
+    });
     co_return render_exam_staff_page(ctx, who, "admin_exams", data);
 }
 
@@ -65,17 +64,18 @@ async::task<http::response> handle_create_exam(const context& ctx, http::request
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string path;
-    auto body = [&](db::transaction& tx) {
-        exam desired;
-        desired.course_id = site::validate_stepik_id(course, "course_id");
-        desired.title = site::validate_line(title, "title", max_exam_title_length, 1);
-        require_can_edit(who, desired.course_id);
-        const auto make = [&] {
-            return site::json_response(201, admin_exam_path(create_exam(tx, by, desired)));
-        };
-        path = nlohmann::json::parse(site::run_idempotent(tx, ctx.keys, call, make).body).get<std::string>();
-    };
-    const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            exam desired;
+            desired.course_id = site::validate_stepik_id(course, "course_id");
+            desired.title = site::validate_line(title, "title", max_exam_title_length, 1);
+            require_can_edit(who, desired.course_id);
+            const auto make = [&] {
+                return site::json_response(201, admin_exam_path(create_exam(tx, by, desired)));
+            };
+            path =
+                nlohmann::json::parse(site::run_idempotent(tx, ctx.keys, call, make).body).get<std::string>();
+        }));
     if (!error.empty())
         co_return co_await render_exam_list(ctx, who, error);
     co_return http::response::redirect(path);
@@ -139,29 +139,28 @@ async::task<http::response> render_admin_exam(
     const context& ctx, const visitor& who, base::uuid id, std::string error, std::int64_t added = 0)
 {
     const site::page_translator tr(ctx.pages, who);
-    auto body = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto e = load_editable_exam(tx, rights_of(who), id);
-        auto data = exam_page_data(e, error);
-        add_exam_rules_summary(data, tr, e);
+        auto out = exam_page_data(e, error);
+        add_exam_rules_summary(out, tr, e);
         const auto totals = load_exam_totals(tx, id);
-        data.update({{"exam_id", base::to_string(id)}, {"participants", totals.participants},
+        out.update({{"exam_id", base::to_string(id)}, {"participants", totals.participants},
             {"passed", totals.passed}, {"has_attempts", totals.participants > 0},
             {"sees_participants", rights_of(who, site::right::students).can_view(e.course_id)},
             {"course_title",
                 site::find_course_title(site::course_titles(tx, std::vector{e.course_id}), e.course_id)}});
-        data["sale"] = sale_status_data(find_best_product_for_item(tx, id), who, e.course_id, false);
+        out["sale"] = sale_status_data(find_best_product_for_item(tx, id), who, e.course_id, false);
         if (added > 0)
-            data["added"] = tr.plural(say("{n} question added."), say("{n} questions added."), added);
+            out["added"] = tr.plural(say("{n} question added."), say("{n} questions added."), added);
         for (const auto& one : list_templates(tx))
             if (one.exam_id == id)
-                data["templates"].push_back({{"id", base::to_string(one.template_id)}, {"title", one.title}});
+                out["templates"].push_back({{"id", base::to_string(one.template_id)}, {"title", one.title}});
         for (const auto& q : list_assessed_questions(tx, id))
-            data[q.needs_review() ? "bad" : "others"].push_back(assessed_question_data(tr, q));
+            out[q.needs_review() ? "bad" : "others"].push_back(assessed_question_data(tr, q));
         for (const std::string list : {"templates", "bad", "others"})
-            data["has_" + list] = data.contains(list);
-        return data;
-    };
-    const auto data = co_await ctx.db.transact(body);
+            out["has_" + list] = out.contains(list);
+        return out;
+    });
     co_return render_exam_staff_page(ctx, who, "admin_exam", data);
 }
 
@@ -176,18 +175,18 @@ async::task<http::response> handle_save_exam_settings(
 {
     const auto id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        const auto e = lock_editable_exam(tx, rights_of(who), id);
-        auto f = site::submitted_form(request);
-        auto desired = e;
-        desired.title = site::validate_line(f.text("title"), "title", max_exam_title_length, 1);
-        for (const auto& s : exam_settings)
-            desired.*s.member =
-                static_cast<int>(site::validate_number(f.text(s.name), s.name, s.min_value, s.max_value));
-        f.reject_unread_fields();
-        update_exam_settings(tx, by, who, e, desired);
-    };
-    const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto e = lock_editable_exam(tx, rights_of(who), id);
+            auto f = site::submitted_form(request);
+            auto desired = e;
+            desired.title = site::validate_line(f.text("title"), "title", max_exam_title_length, 1);
+            for (const auto& s : exam_settings)
+                desired.*s.member =
+                    static_cast<int>(site::validate_number(f.text(s.name), s.name, s.min_value, s.max_value));
+            f.reject_unread_fields();
+            update_exam_settings(tx, by, who, e, desired);
+        }));
     if (!error.empty())
         co_return co_await render_admin_exam(ctx, who, id, error);
     co_return http::response::redirect(request.path);
@@ -198,8 +197,9 @@ async::task<http::response> handle_delete_exam(const context& ctx, http::request
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { delete_exam(tx, by, lock_editable_exam(tx, rights_of(who), id)); };
-    const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error = co_await catch_form_error_text(ctx.pages, who,
+        ctx.db.transact(
+            [&](db::transaction& tx) { delete_exam(tx, by, lock_editable_exam(tx, rights_of(who), id)); }));
     if (!error.empty())
         co_return co_await render_admin_exam(ctx, who, id, error);
     co_return http::response::redirect("/admin/rewards/exams");

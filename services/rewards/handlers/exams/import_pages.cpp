@@ -62,13 +62,12 @@ void add_import_preview(
 async::task<http::response> render_paste_form(
     const context& ctx, const visitor& who, base::uuid id, std::string error)
 {
-    auto body = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto e = load_editable_exam(tx, rights_of(who), id);
         auto out = exam_page_data(e, error);
         out["lesson_options"] = lesson_options_data(tx, e, std::nullopt);
         return out;
-    };
-    const auto data = co_await ctx.db.transact(body);
+    });
     co_return render_exam_staff_page(ctx, who, "admin_exam_paste", data);
 }
 
@@ -92,31 +91,31 @@ async::task<http::response> handle_paste_questions(
     const auto truth = localized_true_false(ctx.pages, who.language);
     nlohmann::json data;
     std::string next_url;
-    auto body = [&](db::transaction& tx) {
-        const auto e = lock_editable_exam(tx, rights_of(who), id);
-        validate_exam_lesson(tx, e, lesson_id);
-        data = exam_page_data(e);
-        data["lesson_options"] = lesson_options_data(tx, e, lesson_id);
-        auto text = file.empty() ? f.text("text") : value_or_throw(decode_upload_to_utf8(file), "file");
-        auto found = value_or_throw(parse_questions(text, truth), "text");
-        if (takes) {
-            for (auto& one : found.drafts)
-                one.parsed.lesson_id = lesson_id;
-            const int added = import_question_drafts(tx, by, e, found.drafts);
-            text = found.invalid_questions_text();
-            next_url = text.empty() ? path_after_import(e, added) : "";
-            if (text.empty())
-                return;
-            data["added"] =
-                ctx.pages.text(who.language, say("{n} question added."), say("{n} questions added."), added);
-            found = parse_questions(text, truth)
-                        .value.value_or(parsed_questions()); // for the lines of the shorter text
-        }
-        mark_duplicates(found.drafts, list_questions(tx, id));
-        data["pasted"] = text;
-        add_import_preview(data, ctx, who, found);
-    };
-    const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto e = lock_editable_exam(tx, rights_of(who), id);
+            validate_exam_lesson(tx, e, lesson_id);
+            data = exam_page_data(e);
+            data["lesson_options"] = lesson_options_data(tx, e, lesson_id);
+            auto text = file.empty() ? f.text("text") : value_or_throw(decode_upload_to_utf8(file), "file");
+            auto found = value_or_throw(parse_questions(text, truth), "text");
+            if (takes) {
+                for (auto& one : found.drafts)
+                    one.parsed.lesson_id = lesson_id;
+                const int added = import_question_drafts(tx, by, e, found.drafts);
+                text = found.invalid_questions_text();
+                next_url = text.empty() ? path_after_import(e, added) : "";
+                if (text.empty())
+                    return;
+                data["added"] = ctx.pages.text(
+                    who.language, say("{n} question added."), say("{n} questions added."), added);
+                found = parse_questions(text, truth)
+                            .value.value_or(parsed_questions()); // for the lines of the shorter text
+            }
+            mark_duplicates(found.drafts, list_questions(tx, id));
+            data["pasted"] = text;
+            add_import_preview(data, ctx, who, found);
+        }));
     if (!error.empty())
         co_return co_await render_paste_form(ctx, who, id, error);
     co_return next_url.empty() ? render_exam_staff_page(ctx, who, "admin_exam_paste", data)
@@ -157,15 +156,14 @@ void add_importable_steps(
 async::task<http::response> render_stepik_import(
     const context& ctx, const visitor& who, base::uuid id, std::string error)
 {
-    auto body = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto e = load_editable_exam(tx, rights_of(who), id);
         const auto offer = load_importable_steps(tx, e);
-        auto data = exam_page_data(e, error);
-        data["is_" + offer.state] = true;
-        add_importable_steps(data, ctx, who, offer);
-        return data;
-    };
-    const auto data = co_await ctx.db.transact(body);
+        auto out = exam_page_data(e, error);
+        out["is_" + offer.state] = true;
+        add_importable_steps(out, ctx, who, offer);
+        return out;
+    });
     std::vector<std::string> scripts;
     if (data.contains("is_waiting"))
         scripts.push_back(ctx.pages.asset_path("poll_stepik_import.js"));
@@ -183,10 +181,9 @@ async::task<http::response> handle_request_stepik_steps(
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         request_stepik_steps(tx, by, load_editable_exam(tx, rights_of(who), id));
-    };
-    co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect(request.path);
 }
 
@@ -203,13 +200,13 @@ async::task<http::response> handle_import_stepik_steps(
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string next_url;
-    auto body = [&](db::transaction& tx) {
-        const auto e = lock_editable_exam(tx, rights_of(who), id);
-        if (picked && picked->empty())
-            throw site::invalid("step", error_message(say("Select at least one question.")));
-        next_url = path_after_import(e, import_steps(tx, by, e, picked));
-    };
-    const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto e = lock_editable_exam(tx, rights_of(who), id);
+            if (picked && picked->empty())
+                throw site::invalid("step", error_message(say("Select at least one question.")));
+            next_url = path_after_import(e, import_steps(tx, by, e, picked));
+        }));
     if (!error.empty())
         co_return co_await render_stepik_import(ctx, who, id, error);
     co_return http::response::redirect(next_url);

@@ -83,18 +83,17 @@ async::task<http::response> render_question_form(
     question blank;
     blank.kind = parse_kind_field(query.text("kind").value_or("one"));
     const bool is_next = query.text("saved").has_value();
-    auto body = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto e = load_editable_exam(tx, rights_of(who), exam_id);
         const auto q = id.is_nil() ? blank : find_question(tx, e, id);
-        auto data = question_editor_data(q);
-        data["lesson_options"] = lesson_options_data(tx, e, q.lesson_id);
-        data.update(exam_page_data(e, error));
-        data["path"] =
+        auto out = question_editor_data(q);
+        out["lesson_options"] = lesson_options_data(tx, e, q.lesson_id);
+        out.update(exam_page_data(e, error));
+        out["path"] =
             admin_exam_path(e) + (id.is_nil() ? "/new-question" : "/questions/" + base::to_string(id));
-        data["is_next"] = is_next;
-        return data;
-    };
-    const auto data = co_await ctx.db.transact(body);
+        out["is_next"] = is_next;
+        return out;
+    });
     co_return render_exam_staff_page(ctx, who, "admin_question", data);
 }
 
@@ -116,15 +115,15 @@ async::task<http::response> handle_save_question(
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string path;
-    auto body = [&](db::transaction& tx) {
-        const auto e = lock_editable_exam(tx, rights_of(who), exam_id);
-        path = admin_exam_path(e);
-        site::run_idempotent(tx, ctx.keys, call, [&] {
-            save_question(tx, by, e, q);
-            return site::stored_response{204, ""};
-        });
-    };
-    const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto e = lock_editable_exam(tx, rights_of(who), exam_id);
+            path = admin_exam_path(e);
+            site::run_idempotent(tx, ctx.keys, call, [&] {
+                save_question(tx, by, e, q);
+                return site::stored_response{204, ""};
+            });
+        }));
     if (!error.empty())
         co_return co_await render_question_form(ctx, request, who, error);
     co_return http::response::redirect(
@@ -142,12 +141,12 @@ async::task<http::response> handle_delete_question(
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string path;
-    auto body = [&](db::transaction& tx) {
-        const auto e = lock_editable_exam(tx, rights_of(who), exam_id);
-        path = admin_exam_path(e);
-        delete_question(tx, by, e, id);
-    };
-    const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto e = lock_editable_exam(tx, rights_of(who), exam_id);
+            path = admin_exam_path(e);
+            delete_question(tx, by, e, id);
+        }));
     if (!error.empty())
         co_return co_await render_question_form(ctx, request, who, error);
     co_return http::response::redirect(path);

@@ -33,17 +33,17 @@ async::task<http::response> render_exam_results(
     const bool has_given = query.text("given").has_value();
     const site::page_translator tr(ctx.pages, who);
     const auto rights = rights_of(who);
-    auto body = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto e = load_viewable_exam(tx, rights, id);
         auto participants = list_exam_results(tx, id, {.user_id = student}, skip, results_per_page + 1);
-        auto data = exam_page_data(e, error);
-        data.update({{"is_narrowed", student.has_value()}, {"none", participants.empty()},
+        auto out = exam_page_data(e, error);
+        out.update({{"is_narrowed", student.has_value()}, {"none", participants.empty()},
             {"has_given", has_given}, {"list_query", list_query(student, skip)},
             {"next", site::drop_extra_row(participants, results_per_page)
                          ? list_query(student, skip + results_per_page)
                          : ""},
             {"edits", rights_of(who, site::right::course).can_edit(e.course_id)}});
-        data["audience_actions"] = site::audience_actions(tx, who, "exam_takers:" + base::to_string(id));
+        out["audience_actions"] = site::audience_actions(tx, who, "exam_takers:" + base::to_string(id));
         for (const auto& t : participants) {
             auto line = site::json_of(t);
             line.update({{"who", !t.name.empty() ? t.name : t.email.value_or(tr.text(texts::say("Student")))},
@@ -52,11 +52,10 @@ async::task<http::response> render_exam_results(
                 {"best", t.best_percent ? std::to_string(*t.best_percent) : ""},
                 {"may_give", rights.can_edit(e.course_id) && !t.is_passed && !t.has_open_attempt},
                 {"once", base::to_string(base::new_uuid())}});
-            data["participants"].push_back(std::move(line));
+            out["participants"].push_back(std::move(line));
         }
-        return data;
-    };
-    const auto data = co_await ctx.db.transact(body);
+        return out;
+    });
     co_return render_exam_staff_page(ctx, who, "admin_exam_results", data);
 }
 
@@ -78,13 +77,13 @@ async::task<http::response> handle_grant_attempt(
         "/participants" + list_query(query.text("student", site::validate_uuid), query.offset()) + "&given=1";
     const auto by = who.as_actor(request);
     std::string path;
-    auto body = [&](db::transaction& tx) {
-        const auto e = load_editable_exam(tx, rights_of(who), id);
-        path = admin_exam_path(e);
-        site::run_idempotent(tx, ctx.keys, call,
-            [&] { return site::json_response(200, grant_extra_attempt(tx, by, who, e, user_id)); });
-    };
-    const auto error = co_await catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    const auto error =
+        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto e = load_editable_exam(tx, rights_of(who), id);
+            path = admin_exam_path(e);
+            site::run_idempotent(tx, ctx.keys, call,
+                [&] { return site::json_response(200, grant_extra_attempt(tx, by, who, e, user_id)); });
+        }));
     if (!error.empty())
         co_return co_await render_exam_results(ctx, request, who, error);
     co_return http::response::redirect(path + back_url);

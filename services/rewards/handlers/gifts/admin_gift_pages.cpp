@@ -187,8 +187,8 @@ void add_gift_plan_data(
 
 page_response render_gifts_page(const context& ctx, const visitor& who, gifts_request asked)
 {
-    auto body = [&](db::transaction& tx) { return load_gifts_view(tx, ctx, who, asked); };
-    const auto v = co_await ctx.db.snapshot(body);
+    const auto v =
+        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_gifts_view(tx, ctx, who, asked); });
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"fault", asked.error}, {"has_any_bot", v.has_any_bot},
         {"has_bots", v.bots.size() > 1},
@@ -238,15 +238,15 @@ page_response handle_send_gifts(const context& ctx, http::request& request, cons
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string next;
-    auto body = [&](db::transaction& tx) {
-        const auto b = load_own_bot(tx, site::rights_of(who), again.bot_name);
-        next = admin_page_path(b);
-        if (skips)
-            skip_gifts(tx, by, b, a);
-        else if (const auto asked = send_gifts(tx, by, b, ctx.gift_stars_a_day, a); !asked.empty())
-            next += "&given=" + std::to_string(asked.size());
-    };
-    again.error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    again.error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto b = load_own_bot(tx, site::rights_of(who), again.bot_name);
+            next = admin_page_path(b);
+            if (skips)
+                skip_gifts(tx, by, b, a);
+            else if (const auto asked = send_gifts(tx, by, b, ctx.gift_stars_a_day, a); !asked.empty())
+                next += "&given=" + std::to_string(asked.size());
+        }));
     if (again.error.empty())
         co_return http::response::redirect(next);
     if (!a.rule_id && !a.selections.empty())
@@ -260,12 +260,11 @@ page_response handle_watch_new_gifts(const context& ctx, http::request& request,
     const auto name = f.text("bot");
     const bool is_enabled = f.text("is_enabled") == "on";
     f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto next = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto b = load_own_bot(tx, site::rights_of(who), name);
         set_catalog_watcher(tx, b, who.user_id, is_enabled);
         return admin_page_path(b) + "#catalogue";
-    };
-    const auto next = co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect(next);
 }
 
@@ -278,14 +277,13 @@ page_response gift_history_page(const context& ctx, http::request& request, cons
     std::vector<purchase> purchases;
     std::vector<catalog_change> sightings;
     site::contact_links links;
-    auto body = [&](db::transaction& tx) {
-        auto b = load_own_bot(tx, site::rights_of(who), name);
-        purchases = list_purchases(tx, site::rights_of(who), b, before, history_page_size + 1);
+    const auto b = co_await ctx.db.snapshot([&](db::transaction& tx) {
+        auto out = load_own_bot(tx, site::rights_of(who), name);
+        purchases = list_purchases(tx, site::rights_of(who), out, before, history_page_size + 1);
         links = {tx, who, purchases, &purchase::user_id};
-        sightings = list_catalog_changes(tx, b, std::nullopt, history_page_size);
-        return b;
-    };
-    const auto b = co_await ctx.db.snapshot(body);
+        sightings = list_catalog_changes(tx, out, std::nullopt, history_page_size);
+        return out;
+    });
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"bot_path", admin_page_path(b)}, {"has_purchases", !purchases.empty()}};
     if (site::drop_extra_row(purchases, history_page_size))
@@ -302,8 +300,7 @@ page_response gift_history_page(const context& ctx, http::request& request, cons
 page_response serve_sticker(const context& ctx, http::request& request, const visitor&)
 {
     const auto hash = site::validate_key(request.path_parameters.at("hash"), "hash", 64);
-    auto body = [&](db::transaction& tx) { return load_sticker(tx, hash); };
-    auto found = co_await ctx.db.read_once(body);
+    auto found = co_await ctx.db.read_once([&](db::transaction& tx) { return load_sticker(tx, hash); });
     auto out = http::response::text(200, std::move(found.content), found.content_type);
     out.headers.set("Cache-Control", "private, max-age=31536000, immutable");
     co_return out;

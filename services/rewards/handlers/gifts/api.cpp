@@ -26,8 +26,8 @@ using bot_operation = std::function<nlohmann::json(db::transaction&, const bot&)
 api_response run_bot_query(
     const context& ctx, const visitor& who, std::optional<std::string> name, bot_operation work)
 {
-    auto body = [&](db::transaction& tx) { return work(tx, load_own_bot(tx, site::rights_of(who), name)); };
-    const auto found = co_await ctx.db.snapshot(body);
+    const auto found = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return work(tx, load_own_bot(tx, site::rights_of(who), name)); });
     co_return http::response::json(200, found);
 }
 
@@ -35,10 +35,9 @@ api_response run_bot_mutation(const context& ctx, http::request& request, const 
     std::optional<std::string> name, bot_operation work)
 {
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(200, work(tx, load_own_bot(tx, site::rights_of(who), name)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, body);
+    });
 }
 
 nlohmann::json skip_reason_json(const std::optional<reason>& why)
@@ -87,7 +86,7 @@ rule parse_rule_body(site::body_reader& body)
 api_response list_bots_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"bots", nlohmann::json::array()}};
         for (const auto& b : list_own_bots(tx, site::rights_of(who))) {
             const auto s = load_planner_input(tx, b, ctx.gift_stars_a_day);
@@ -102,8 +101,7 @@ api_response list_bots_route(const context& ctx, http::request& request, const v
                 {"catalogue", site::json_of(s.snapshot.catalog)}, {"rules", rules}});
         }
         return out;
-    };
-    const auto found = co_await ctx.db.snapshot(body);
+    });
     co_return http::response::json(200, found);
 }
 
@@ -206,12 +204,11 @@ api_response delete_rule_route(const context& ctx, http::request& request, const
 {
     const auto id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto [b, r] = load_own_rule(tx, site::rights_of(who), id);
         delete_rule(tx, by, b, r);
         return site::stored_response{204, ""};
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 api_response backtest_rule_route(const context& ctx, http::request& request, const visitor& who)

@@ -18,8 +18,7 @@ async::task<std::chrono::microseconds> process_all_bots(db::pool& db, std::int64
 {
     const auto bots = co_await db.read_once(list_bots);
     for (const auto& b : bots) {
-        auto body = [&](db::transaction& tx) { process_bot_gifts(tx, b, max_stars_per_day); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { process_bot_gifts(tx, b, max_stars_per_day); });
     }
     co_return std::chrono::minutes(1);
 }

@@ -161,8 +161,8 @@ void add_saved_rule_data(nlohmann::json& data, const site::page_translator& tr, 
 
 page_response render_rule_page(const context& ctx, const visitor& who, rule_request asked)
 {
-    auto body = [&](db::transaction& tx) { return load_rule_view(tx, ctx, who, asked); };
-    const auto v = co_await ctx.db.snapshot(body);
+    const auto v =
+        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_rule_view(tx, ctx, who, asked); });
     const site::page_translator tr(ctx.pages, who);
     const auto entered = asked.sent.value_or(rule_to_form_values(v.shown));
     nlohmann::json data{{"typed", site::json_of(entered)}, {"fault", asked.error},
@@ -218,15 +218,15 @@ page_response handle_save_rule(const context& ctx, http::request& request, const
     f.reject_unread_fields();
     rule_request again{site::path_uuid(request, "id"), entered.bot, entered};
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        const auto b = load_own_bot(tx, site::rights_of(who), entered.bot);
-        auto r = parse_rule_form(entered, b);
-        r.rule_id = again.rule_id;
-        r.author_id = who.user_id;
-        if (!only_tries)
-            save_rule(tx, by, b, r);
-    };
-    again.error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    again.error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto b = load_own_bot(tx, site::rights_of(who), entered.bot);
+            auto r = parse_rule_form(entered, b);
+            r.rule_id = again.rule_id;
+            r.author_id = who.user_id;
+            if (!only_tries)
+                save_rule(tx, by, b, r);
+        }));
     if (only_tries || !again.error.empty())
         co_return co_await render_rule_page(ctx, who, again);
     co_return http::response::redirect(request.path);
@@ -240,13 +240,13 @@ page_response handle_set_approval_mode(const context& ctx, http::request& reques
     const auto version = static_cast<int>(site::validate_number(f.text("version"), "version", 1, max_stars));
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        auto [b, r] = load_own_rule(tx, site::rights_of(who), again.rule_id);
-        r.version = version;
-        r.author_id = who.user_id;
-        set_requires_approval(tx, by, b, r, !request.path.ends_with("/automatic"));
-    };
-    again.error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    again.error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            auto [b, r] = load_own_rule(tx, site::rights_of(who), again.rule_id);
+            r.version = version;
+            r.author_id = who.user_id;
+            set_requires_approval(tx, by, b, r, !request.path.ends_with("/automatic"));
+        }));
     if (!again.error.empty())
         co_return co_await render_rule_page(ctx, who, again);
     co_return http::response::redirect(admin_page_path(rule{.rule_id = again.rule_id}));
@@ -257,12 +257,11 @@ page_response handle_delete_rule(const context& ctx, http::request& request, con
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const auto next = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto [b, r] = load_own_rule(tx, site::rights_of(who), id);
         delete_rule(tx, by, b, r);
         return admin_page_path(b);
-    };
-    const auto next = co_await ctx.db.transact(body);
+    });
     co_return http::response::redirect(next);
 }
 

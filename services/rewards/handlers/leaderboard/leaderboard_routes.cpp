@@ -42,17 +42,16 @@ bool parse_flag_body(const http::request& request, const char* name)
 
 async::task<std::vector<student_rank>> load_own_ranks(const context& ctx, const visitor& who)
 {
-    auto body = [&](db::transaction& tx) { return list_student_ranks(tx, who.user_id); };
-    co_return co_await ctx.db.snapshot(body);
+    co_return co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return list_student_ranks(tx, who.user_id); });
 }
 
 async::task<std::vector<leaderboard_setting>> load_leaderboard_settings(
     const context& ctx, const visitor& who)
 {
-    auto body = [&](db::transaction& tx) {
+    co_return co_await ctx.db.snapshot([&](db::transaction& tx) {
         return list_leaderboard_settings(tx, rights_of(who).editable_courses());
-    };
-    co_return co_await ctx.db.snapshot(body);
+    });
 }
 
 async::task<http::response> leaderboard_page(const context& ctx, http::request&, const visitor& who)
@@ -75,8 +74,8 @@ async::task<http::response> handle_leaderboard_opt_out(
 {
     const auto course_id = site::path_id(request, "course_id");
     const bool is_hidden = parse_yes_no_form(request, "hidden");
-    auto body = [&](db::transaction& tx) { set_leaderboard_opt_out(tx, who.user_id, course_id, is_hidden); };
-    co_await ctx.db.transact(body);
+    co_await ctx.db.transact(
+        [&](db::transaction& tx) { set_leaderboard_opt_out(tx, who.user_id, course_id, is_hidden); });
     co_return http::response::redirect("/leaderboard");
 }
 
@@ -103,10 +102,8 @@ async::task<http::response> handle_toggle_leaderboard(
     const auto course_id = site::path_id(request, "course_id");
     const bool is_enabled = parse_yes_no_form(request, "on");
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        set_leaderboard_enabled(tx, by, rights_of(who), course_id, is_enabled);
-    };
-    co_await ctx.db.transact(body);
+    co_await ctx.db.transact(
+        [&](db::transaction& tx) { set_leaderboard_enabled(tx, by, rights_of(who), course_id, is_enabled); });
     co_return http::response::redirect("/admin/rewards/leaderboards");
 }
 
@@ -122,11 +119,10 @@ async::task<http::response> leaderboard_opt_out_route(
     const auto course_id = site::path_id(request, "course_id");
     const bool is_hidden = parse_flag_body(request, "is_hidden");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(
             200, site::json_of(set_leaderboard_opt_out(tx, who.user_id, course_id, is_hidden)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 async::task<http::response> leaderboard_settings_route(const context& ctx, http::request&, const visitor& who)
@@ -141,11 +137,10 @@ async::task<http::response> toggle_leaderboard_route(
     const auto course_id = site::path_id(request, "course_id");
     const bool is_enabled = parse_flag_body(request, "is_enabled");
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(
             200, site::json_of(set_leaderboard_enabled(tx, by, rights_of(who), course_id, is_enabled)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, work);
+    });
 }
 
 } // namespace

@@ -18,15 +18,14 @@ struct points_change_handler
 
     async::task<events::verdict> operator()(const events::lesson_passed& e, events::message_context&) const
     {
-        auto body = [&](db::transaction& tx) { recalculate_scores(tx, e.course_id, {e.stepik_user_id}); };
-        co_await db.transact(body);
+        co_await db.transact(
+            [&](db::transaction& tx) { recalculate_scores(tx, e.course_id, {e.stepik_user_id}); });
         co_return events::verdict::ack();
     }
     async::task<events::verdict> operator()(
         const events::course_structure_synced& e, events::message_context&) const
     {
-        auto body = [&](db::transaction& tx) { invalidate_scores(tx, e.course_id); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { invalidate_scores(tx, e.course_id); });
         co_return events::verdict::ack();
     }
 };

@@ -56,8 +56,8 @@ bool submit_overdue_attempts(db::transaction& tx)
 
 async::task<void> tick_exam_clock(db::pool& db)
 {
-    auto query = [](db::transaction& tx) { return !tx.exec(select_any_open_attempt).empty(); };
-    bool has_work = co_await db.read_once(query);
+    bool has_work =
+        co_await db.read_once([](db::transaction& tx) { return !tx.exec(select_any_open_attempt).empty(); });
     while (has_work) { // each round writes a heartbeat, so that a long queue does not look like an outage
         co_await db.transact(write_exam_heartbeat);
         has_work = co_await db.transact(submit_overdue_attempts);

@@ -29,11 +29,10 @@ async::task<std::pair<stream, stream_analytics>> load_requested_analytics(
 {
     const auto id = site::path_uuid(request, parameter);
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    co_return co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto s = stream_for_staff_view(tx, who, id);
         return std::pair(s, load_stream_analytics(tx, s));
-    };
-    co_return co_await ctx.db.snapshot(read);
+    });
 }
 
 std::string format_totals(const std::vector<base::money>& sums, const site::page_translator& tr)
@@ -169,8 +168,8 @@ async::task<http::response> stream_analytics_page(
         {"rated", rating_summary_data(n, tr)}};
     data["has_begun"] = !n.minutes.empty();
     if (!n.minutes.empty()) {
-        auto read = [&](db::transaction& tx) { return load_previous_stream(tx, found.first); };
-        const auto previous = co_await ctx.db.snapshot(read);
+        const auto previous = co_await ctx.db.snapshot(
+            [&](db::transaction& tx) { return load_previous_stream(tx, found.first); });
         data["charts"] = stream_charts_data(s, n, previous, tr);
         data["is_grouped"] = n.minutes.size() > max_chart_bars;
     }

@@ -28,16 +28,16 @@ nlohmann::json rating_form_data(const base::uuid& show_id, const std::optional<r
 async::task<http::response> handle_rating_form(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto save = [&](db::transaction& tx) {
-        auto f = site::submitted_form(request);
-        const auto stars = f.text_or("stars", "");
-        const auto text = f.text_or("comment", "");
-        f.reject_unread_fields();
-        if (stars.size() != 1 || stars < "1" || stars > "5")
-            throw site::validation_error("stars", texts::say("Select one to five stars."));
-        save_rating(tx, id, who.user_id, {std::stoi(stars), text});
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(save));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            auto f = site::submitted_form(request);
+            const auto stars = f.text_or("stars", "");
+            const auto text = f.text_or("comment", "");
+            f.reject_unread_fields();
+            if (stars.size() != 1 || stars < "1" || stars > "5")
+                throw site::validation_error("stars", texts::say("Select one to five stars."));
+            save_rating(tx, id, who.user_id, {std::stoi(stars), text});
+        }));
     if (error.empty())
         co_return http::response::redirect("/live/" + base::to_string(id));
     const nlohmann::json data{{"rating", rating_form_data(id, std::nullopt)}, {"error", error}};
@@ -54,10 +54,9 @@ async::task<http::response> put_rating_route(const context& ctx, http::request& 
     const rating given{*stars, body.optional_text("comment").value_or("")};
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto save = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(200, site::json_of(save_rating(tx, id, who.user_id, given)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, save);
+    });
 }
 
 } // namespace

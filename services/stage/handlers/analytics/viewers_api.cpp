@@ -34,12 +34,11 @@ async::task<http::response> viewer_list_route(const context& ctx, http::request&
     search.limit = limit + 1;
     query.reject_unread_fields();
     const auto show_id = site::path_uuid(request, "show_id");
-    auto read = [&](db::transaction& tx) {
+    auto viewers = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto s = stream_for_staff_view(tx, who, show_id);
         search.with_sales = site::rights_of(who, site::right::sales).can_view(s.course_id);
         return list_viewers(tx, show_id, search);
-    };
-    auto viewers = co_await ctx.db.snapshot(read);
+    });
     nlohmann::json out{{"next_cursor", nullptr}};
     if (site::drop_extra_row(viewers, limit))
         out["next_cursor"] = std::to_string(search.offset + limit);

@@ -26,7 +26,7 @@ async::task<http::response> browser_stream_page(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto show_id = site::path_uuid(request, "id");
-    auto draw = [&](db::transaction& tx) {
+    co_return co_await ctx.db.transact([&](db::transaction& tx) {
         const auto s = stream_for_staff_action(tx, who, show_id);
         nlohmann::json data{{"show_id", base::to_string(show_id)}, {"title", s.title},
             {"may_stream_from_browser", may_encoder_publish(s, base::now())}};
@@ -39,8 +39,7 @@ async::task<http::response> browser_stream_page(
         part.is_wide = true;
         part.scripts = std::move(scripts);
         return to_response(part);
-    };
-    co_return co_await ctx.db.transact(draw);
+    });
 }
 
 video_chunk parse_video_chunk(const site::multipart& form)
@@ -67,7 +66,7 @@ async::task<http::response> receive_video_chunk(
     const auto show_id = site::path_uuid(request, "id");
     const auto chunk = parse_video_chunk(
         site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body));
-    auto accept = [&](db::transaction& tx) {
+    co_return co_await ctx.db.transact([&](db::transaction& tx) {
         const auto s = stream_for_staff_action(tx, who, show_id);
         if (chunk.number == 0)
             ensure_stream_row(tx, show_id);
@@ -76,8 +75,7 @@ async::task<http::response> receive_video_chunk(
             audit_stream_action(tx, who.as_actor(request), s, "stream.start_in_browser");
         return http::response::json(
             200, {{"answer", outcome}, {"state", s.state}, {"is_late", s.is_late(base::now())}});
-    };
-    co_return co_await ctx.db.transact(accept);
+    });
 }
 
 } // namespace

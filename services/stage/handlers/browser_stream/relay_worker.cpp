@@ -54,9 +54,10 @@ private:
         running_.set(static_cast<double>(feeds_.running()));
         if (std::cmp_less(feeds_.running(), ctx_.settings.max_browser_streams)) {
             const bool is_last_slot = std::cmp_equal(feeds_.running() + 1, ctx_.settings.max_browser_streams);
-            auto claim = [shows = relayed_shows_, is_last_slot](
-                             db::transaction& tx) { return claim_ingest_session(tx, shows, is_last_slot); };
-            auto take = co_await ctx_.db.autocommit(claim);
+            auto take =
+                co_await ctx_.db.autocommit([shows = relayed_shows_, is_last_slot](db::transaction& tx) {
+                    return claim_ingest_session(tx, shows, is_last_slot);
+                });
             if (take) {
                 relayed_shows_.push_back(take->show_id);
                 feeds_.spawn("take", std::bind_front(&relay_worker::relay_session_to_ffmpeg, this, *take));

@@ -18,12 +18,11 @@ async::task<http::response> handle_chat_write(
 {
     site::body_reader body(request);
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         auto out = action(tx, request, who, body);
         body.reject_unread_fields(); // a validation error rolls the action back
         return out;
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, change);
+    });
 }
 
 site::stored_response post_message(
@@ -89,10 +88,8 @@ async::task<http::response> get_viewer_chat_snapshot(
     const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
-        return load_chat_snapshot(tx, require_participant(tx, request, who));
-    };
-    const auto chat = co_await ctx.db.snapshot(read);
+    const auto chat = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_chat_snapshot(tx, require_participant(tx, request, who)); });
     co_return http::response::json(200, chat);
 }
 
@@ -103,16 +100,15 @@ async::task<http::response> list_chat_messages_for_staff(
     const int limit = query.limit(100, 1000);
     const auto after = query.number("cursor").value_or(0);
     query.reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    const auto chat = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto s = stream_for_staff_view(tx, who, site::path_uuid(request, "id"));
         auto out = site::list_response("messages", list_messages_after(tx, s.show_id, after, limit + 1),
             limit, std::identity(), [](const nlohmann::json& m) { return m.at("number").dump(); });
-        const auto chat = load_chat_snapshot(tx, {s.show_id, who.user_id, true});
-        out.update({{"rules", chat.at("rules")}, {"reactions", chat.at("reactions")},
-            {"pinned", chat.at("pinned")}, {"bans", site::json_of(list_chat_bans(tx, s.course_id))}});
+        const auto stored = load_chat_snapshot(tx, {s.show_id, who.user_id, true});
+        out.update({{"rules", stored.at("rules")}, {"reactions", stored.at("reactions")},
+            {"pinned", stored.at("pinned")}, {"bans", site::json_of(list_chat_bans(tx, s.course_id))}});
         return out;
-    };
-    const auto chat = co_await ctx.db.snapshot(read);
+    });
     co_return http::response::json(200, chat);
 }
 

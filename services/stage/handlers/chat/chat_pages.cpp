@@ -48,15 +48,14 @@ nlohmann::json chat_bans_view(db::transaction& tx, const context& ctx, const str
 async::task<http::response> render_chat_page(
     const context& ctx, http::request& request, const visitor& who, std::string error)
 {
-    auto read = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto s = require_stream(tx, require_participant(tx, request, who).show_id);
-        nlohmann::json data{{"title", s.title}, {"path", s.viewer_page_path()}};
+        nlohmann::json out{{"title", s.title}, {"path", s.viewer_page_path()}};
         std::vector<std::string> unused;
-        add_chat_data(tx, ctx, s, who, data, unused);
-        data["chat"].update({{"is_alone", true}, {"error", error}});
-        return data;
-    };
-    const auto data = co_await ctx.db.snapshot(read);
+        add_chat_data(tx, ctx, s, who, out, unused);
+        out["chat"].update({{"is_alone", true}, {"error", error}});
+        return out;
+    });
     co_return to_response(
         ctx.pages.render_content("live_chat", data, reader_of(who)), error.empty() ? 200 : 422);
 }
@@ -65,13 +64,12 @@ async::task<http::response> render_chat_page(
 async::task<http::response> redirect_to_sender(const context& ctx, http::request& request, const visitor& who)
 {
     const auto number = site::query_reader(request).required_id("sender");
-    auto read = [&](db::transaction& tx) {
+    const auto user_id = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto s = require_stream(tx, site::path_uuid(request, "id"));
         if (!site::rights_of(who, site::right::students).can_view(s.course_id))
             throw site::not_found("Event not found.");
         return message_sender(tx, s, number);
-    };
-    const auto user_id = co_await ctx.db.snapshot(read);
+    });
     co_return http::response::redirect("/admin/students/" + base::to_string(user_id));
 }
 
@@ -92,11 +90,11 @@ async::task<http::response> handle_chat_form(
     auto f = site::submitted_form(request);
     const bool is_script = f.text_if_sent("script").has_value();
     nlohmann::json done;
-    auto change = [&](db::transaction& tx) {
-        done = action(tx, ctx, request, who, f);
-        f.reject_unread_fields();
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(change));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            done = action(tx, ctx, request, who, f);
+            f.reject_unread_fields();
+        }));
     if (is_script)
         co_return http::response::json(200, error.empty() ? done : nlohmann::json{{"error", error}});
     if (!error.empty())
@@ -151,10 +149,8 @@ nlohmann::json submit_moderation_form(
 async::task<site::csv_chunk> next_chat_export_chunk(
     const context& ctx, base::uuid show_id, std::string language, std::shared_ptr<std::int64_t> after)
 {
-    auto read = [&](db::transaction& tx) {
-        return list_messages_after(tx, show_id, *after, export_chunk_messages);
-    };
-    const auto found = co_await ctx.db.read_once(read);
+    const auto found = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return list_messages_after(tx, show_id, *after, export_chunk_messages); });
     const site::csv_writer csv(language);
     site::csv_chunk out{"", found.size() < export_chunk_messages};
     for (const auto& m : found) {
@@ -168,14 +164,13 @@ async::task<site::csv_chunk> next_chat_export_chunk(
 
 async::task<http::response> download_chat(const context& ctx, http::request& request, const visitor& who)
 {
-    auto note = [&](db::transaction& tx) {
-        auto s = stream_for_staff_view(tx, who, site::path_uuid(request, "id"));
-        site::require_can_view(site::rights_of(who, site::right::students), s.course_id, "id");
-        site::write_audit(tx, "stage", who.as_actor(request), "stream.chat_download", s.audit_target(),
+    const auto s = co_await ctx.db.transact([&](db::transaction& tx) {
+        auto out = stream_for_staff_view(tx, who, site::path_uuid(request, "id"));
+        site::require_can_view(site::rights_of(who, site::right::students), out.course_id, "id");
+        site::write_audit(tx, "stage", who.as_actor(request), "stream.chat_download", out.audit_target(),
             nullptr, nlohmann::json::object());
-        return s;
-    };
-    const auto s = co_await ctx.db.transact(note);
+        return out;
+    });
     const auto head = site::csv_writer(who.language)
                           .format_row({"number", "sent_at", "name", "is_staff", "text", "tip", "is_hidden"});
     co_return site::csv_stream("chat-" + std::to_string(s.number) + ".csv",

@@ -121,14 +121,13 @@ private:
             requests.push_back(q->query);
             if (checked_.contains(q->query.show_id))
                 continue;
-            auto check = [&](db::transaction& tx) {
+            co_await ctx_.db.autocommit([&](db::transaction& tx) {
                 end_invalid_viewings(tx, q->query.show_id, ctx_.settings.devices_per_ticket);
-            };
-            co_await ctx_.db.autocommit(check);
+            });
             checked_.insert(q->query.show_id);
         }
-        auto ask = [&](db::transaction& tx) { return authorize_edge_requests(tx, requests); };
-        const auto decisions = co_await ctx_.db.autocommit(ask);
+        const auto decisions = co_await ctx_.db.autocommit(
+            [&](db::transaction& tx) { return authorize_edge_requests(tx, requests); });
         for (std::size_t i = 0; i < batch.size(); ++i)
             batch[i]->decision = decisions[i];
         is_failing_ = is_late_ = false;

@@ -67,7 +67,7 @@ async::task<token_response> request_viewer_token(
     const context& ctx, base::uuid id, const visitor& who, const token_request& params)
 {
     const auto token = new_viewer_token(ctx, id);
-    auto give = [&](db::transaction& tx) -> token_response {
+    co_return co_await ctx.db.transact([&](db::transaction& tx) -> token_response {
         const auto s = find_stream(tx, id);
         // A wrong id gets the same response as a show that is hidden from the user.
         const auto v = s ? issue_playback_token(tx, *s, who, params, token, ctx.settings.devices_per_ticket)
@@ -76,8 +76,7 @@ async::task<token_response> request_viewer_token(
             return {token_denial_json(ctx, who, v)};
         const auto address = ctx.settings.media_url + "/media/" + token + "/" + base::to_string(id) + "/";
         return {{{"verdict", v.verdict}, {"token", token}, {"base", address}}, s->is_over()};
-    };
-    co_return co_await ctx.db.transact(give);
+    });
 }
 
 http::response with_no_store(http::response out)

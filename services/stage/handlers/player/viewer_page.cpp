@@ -77,19 +77,18 @@ async::task<http::response> viewer_page(const context& ctx, http::request& reque
 {
     const auto id = site::path_uuid(request, "id");
     const auto source = request.query.get("from").value_or(""); // box-office checks it
-    auto draw = [&](db::transaction& tx) { return render_viewer_page(tx, ctx, who, id, source); };
-    co_return co_await ctx.db.transact(draw);
+    co_return co_await ctx.db.transact(
+        [&](db::transaction& tx) { return render_viewer_page(tx, ctx, who, id, source); });
 }
 
 // "Live now" leads straight to the stream if the user has only one.
 async::task<http::response> live_now_page(const context& ctx, http::request&, const visitor& who)
 {
     std::vector<viewer_recording> recordings;
-    auto read = [&](db::transaction& tx) {
+    const auto streams = co_await ctx.db.snapshot([&](db::transaction& tx) {
         recordings = list_viewer_recordings(tx, who.user_id);
         return list_viewer_streams(tx, who.user_id);
-    };
-    const auto streams = co_await ctx.db.snapshot(read);
+    });
     if (streams.size() == 1 && recordings.empty())
         co_return http::response::redirect(streams.front().viewer_page_path());
     nlohmann::json data{{"none", streams.empty() && recordings.empty()}};

@@ -103,10 +103,9 @@ nlohmann::json recording_page_data(
 async::task<http::response> recording_page(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto read = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return recording_page_data(tx, ctx, who, stream_for_staff_view(tx, who, id));
-    };
-    const auto data = co_await ctx.db.snapshot(read);
+    });
     auto part = ctx.pages.render_content("live_recording", data, reader_of(who));
     part.is_wide = true;
     co_return to_response(part);
@@ -138,10 +137,8 @@ async::task<http::response> recording_download_page(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto begin = [&](db::transaction& tx) {
-        return issue_download_url(tx, ctx, who, who.as_actor(request), id);
-    };
-    const auto url = co_await ctx.db.transact(begin);
+    const auto url = co_await ctx.db.transact(
+        [&](db::transaction& tx) { return issue_download_url(tx, ctx, who, who.as_actor(request), id); });
     const nlohmann::json data{{"url", url}, {"show_id", base::to_string(id)}};
     co_return to_response(ctx.pages.render_content("live_download", data, reader_of(who)));
 }
@@ -151,10 +148,9 @@ async::task<http::response> recording_download_route(
 {
     const auto id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
-    auto begin = [&](db::transaction& tx) {
+    co_return http::response::json(200, co_await ctx.db.transact([&](db::transaction& tx) {
         return nlohmann::json{{"url", issue_download_url(tx, ctx, who, who.as_actor(request), id)}};
-    };
-    co_return http::response::json(200, co_await ctx.db.transact(begin));
+    }));
 }
 
 async::task<http::response> handle_recording_form(
@@ -162,12 +158,11 @@ async::task<http::response> handle_recording_form(
 {
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
-    auto change = [&](db::transaction& tx) {
+    co_return http::response::redirect(co_await ctx.db.transact([&](db::transaction& tx) {
         const auto s = lock_stream_for_staff(tx, who, id);
         action(tx, who.as_actor(request), s);
         return s.studio_path() + "/recording";
-    };
-    co_return http::response::redirect(co_await ctx.db.transact(change));
+    }));
 }
 
 // Without an action, the route only reads.
@@ -179,15 +174,14 @@ async::task<http::response> recording_route(
     if (!request.body.empty())
         site::body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto response = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         if (action != nullptr)
             action(tx, by, lock_stream_for_staff(tx, who, id));
         else
             stream_for_staff_view(tx, who, id);
         return site::json_response(
             200, site::json_of(load_recording(tx, id, ctx.settings.recording_keep_days)));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, response);
+    });
 }
 
 struct recording_access
@@ -218,11 +212,10 @@ async::task<http::response> viewer_recording_route(
 {
     const auto id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto s = find_stream(tx, id);
         return site::json_of(s ? load_recording_access(tx, *s, who) : recording_access{"none"});
-    };
-    co_return http::response::json(200, co_await ctx.db.snapshot(read));
+    }));
 }
 
 } // namespace

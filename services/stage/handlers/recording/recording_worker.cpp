@@ -80,10 +80,9 @@ async::task<void> recorder::poll_media_folder()
     static auto& hours_gauge = metrics::get_gauge(
         "coursegate_recording_hours_left", "Hours of recording that fit in the free space of MEDIA_DIR");
     hours_gauge.set(hours);
-    auto ask = [&](db::transaction& tx) {
+    const auto news = co_await ctx_.db.autocommit([&](db::transaction& tx) {
         return poll_recorder_status(tx, hours, free < reserve, free >= reserve * 1.1);
-    };
-    const auto news = co_await ctx_.db.autocommit(ask);
+    });
     if (news.has_files_work)
         start_job("joining", &recorder::assemble_recording);
     if (news.has_notifications)
@@ -122,8 +121,8 @@ async::task<void> recorder::sweep_segments(std::vector<recorded_segment> segment
         newest[segment.show_id] = &segment;
     std::map<base::uuid, std::vector<aired_span>> wanted;
     for (const auto& [show_id, segment] : newest) {
-        auto read = [id = show_id](db::transaction& tx) { return recording_time_spans(tx, id); };
-        wanted[show_id] = co_await ctx_.db.read_once(read);
+        wanted[show_id] = co_await ctx_.db.read_once(
+            [id = show_id](db::transaction& tx) { return recording_time_spans(tx, id); });
     }
     for (const auto& segment : segments) {
         const auto& spans = wanted.at(segment.show_id);
@@ -150,8 +149,7 @@ async::task<void> recorder::delete_stale_files()
             return true;
         };
         co_await files_->run(remove);
-        auto note = [&](db::transaction& tx) { mark_recording_cleaned_up(tx, r); };
-        co_await ctx_.db.transact(note);
+        co_await ctx_.db.transact([&](db::transaction& tx) { mark_recording_cleaned_up(tx, r); });
     }
 }
 
@@ -201,22 +199,21 @@ async::task<void> recorder::assemble_recording()
         log::warning("could not concatenate recording segments",
             {{"show_id", base::to_string(taken->show_id)}, {"problem", made.problem},
                 {"message", made.detail}});
-    auto note = [&](db::transaction& tx) {
+    co_await ctx_.db.transact([&](db::transaction& tx) {
         if (made.problem.empty())
             mark_recording_ready(
                 tx, *taken, made.seconds, bytes, made.skipped_segment_count, made.reencoded_segment_count);
         else
             mark_recording_failed(tx, *taken, made.problem, made.skipped_segment_count);
-    };
-    co_await ctx_.db.transact(note);
+    });
     co_await delete_stale_files();
 }
 
 // Each transaction writes its notifications to the outbox together with the progress marker.
 async::task<void> recorder::send_notifications()
 {
-    auto expire = [this](db::transaction& tx) { expire_recordings(tx, ctx_.settings.recording_keep_days); };
-    co_await ctx_.db.transact(expire);
+    co_await ctx_.db.transact(
+        [this](db::transaction& tx) { expire_recordings(tx, ctx_.settings.recording_keep_days); });
     for (bool more = true; more;)
         more = co_await ctx_.db.transact(notify_recording_ready);
 }

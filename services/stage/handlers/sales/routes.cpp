@@ -18,19 +18,17 @@ struct on_tip_paid
     async::task<events::verdict> operator()(
         const events::entitlement_changed& e, events::message_context&) const
     {
-        auto post_tips = [&](db::transaction& tx) { post_paid_tips_to_chat(tx, e.user_id); };
-        co_await db.transact(post_tips);
+        co_await db.transact([&](db::transaction& tx) { post_paid_tips_to_chat(tx, e.user_id); });
         co_return events::verdict::ack();
     }
 };
 
 async::task<void> reconcile_and_post_tips(const context& ctx)
 {
-    auto reconcile = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         reconcile_tip_products(tx, ctx.pages.translations());
         post_paid_tips_to_chat(tx, std::nullopt);
-    };
-    co_await ctx.db.transact(reconcile);
+    });
 }
 
 } // namespace

@@ -45,16 +45,15 @@ async::task<http::response> render_sales_page(
     const context& ctx, const visitor& who, base::uuid show_id, std::string error)
 {
     std::vector<std::string> scripts;
-    auto read = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto s = stream_for_staff_view(tx, who, show_id);
-        nlohmann::json data{
+        nlohmann::json out{
             {"show_id", base::to_string(show_id)}, {"header", event_header_data(ctx, who, s, "studio")}};
         scripts = {};
-        add_sales_data(tx, ctx, s, who, data, scripts);
-        data["sales"]["error"] = error;
-        return data;
-    };
-    const auto data = co_await ctx.db.snapshot(read);
+        add_sales_data(tx, ctx, s, who, out, scripts);
+        out["sales"]["error"] = error;
+        return out;
+    });
     auto part = ctx.pages.render_content("live_sales", data, reader_of(who));
     part.is_wide = true;
     part.scripts = std::move(scripts);
@@ -101,20 +100,20 @@ async::task<http::response> handle_sales_form(const context& ctx, http::request&
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string studio_path;
-    auto change = [&](db::transaction& tx) {
-        const auto s = lock_stream_for_staff(tx, who, show_id);
-        studio_path = s.studio_path();
-        if (tip && *tip != "on" && *tip != "off")
-            throw site::invalid("tip", "Must be on or off.");
-        if (tip)
-            update_tip_setting(tx, ctx, by, s, *tip == "on");
-        else if (product.empty())
-            hide_offer(tx, by, s);
-        else
-            show_offer(tx, who, by, s, site::validate_uuid(product, "product_id"),
-                parse_discount_fields(code_id, percent, minutes));
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(change));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto s = lock_stream_for_staff(tx, who, show_id);
+            studio_path = s.studio_path();
+            if (tip && *tip != "on" && *tip != "off")
+                throw site::invalid("tip", "Must be on or off.");
+            if (tip)
+                update_tip_setting(tx, ctx, by, s, *tip == "on");
+            else if (product.empty())
+                hide_offer(tx, by, s);
+            else
+                show_offer(tx, who, by, s, site::validate_uuid(product, "product_id"),
+                    parse_discount_fields(code_id, percent, minutes));
+        }));
     if (!error.empty())
         co_return co_await render_sales_page(ctx, who, show_id, error);
     co_return http::response::redirect(studio_path + "#sales");
@@ -138,8 +137,9 @@ async::task<http::response> get_sales_route(const context& ctx, http::request& r
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) { return sales_json(tx, stream_for_staff_view(tx, who, show_id)); };
-    co_return http::response::json(200, co_await ctx.db.snapshot(read));
+    co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
+        return sales_json(tx, stream_for_staff_view(tx, who, show_id));
+    }));
 }
 
 async::task<http::response> update_sales_route(const context& ctx, http::request& request, const visitor& who)
@@ -154,7 +154,7 @@ async::task<http::response> update_sales_route(const context& ctx, http::request
     if ((discount.code_id || discount.percent || discount.minutes) && !(product && *product))
         throw site::invalid("product_id", "A discount needs a product.");
     const auto by = who.as_actor(request);
-    auto change = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto s = lock_stream_for_staff(tx, who, show_id);
         if (product && *product)
             show_offer(tx, who, by, s, site::validate_uuid(**product, "product_id"), discount);
@@ -163,8 +163,7 @@ async::task<http::response> update_sales_route(const context& ctx, http::request
         if (accepts_tips)
             update_tip_setting(tx, ctx, by, s, *accepts_tips);
         return site::json_response(200, sales_json(tx, s));
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, change);
+    });
 }
 
 nlohmann::json offer_form_data(db::transaction& tx, const site::page_translator& tr, const stream& s,

@@ -85,19 +85,20 @@ async::task<http::response> handle_tip_form(const context& ctx, http::request& r
     f.reject_unread_fields();
     std::string next_url;
     nlohmann::json data;
-    auto write = [&](db::transaction& tx) {
-        const auto s = require_viewable_stream(tx, who, show_id);
-        data = {{"title", s.title}, {"path", s.viewer_page_path()}, {"tip", tip_form_data(tx, s, who)}};
-        const auto item = save_tip_message(tx, show_id, who.user_id, text, is_anonymous);
-        if (std::ranges::count(item.currencies, currency) == 0)
-            throw site::validation_error(
-                "currency", texts::say("The seller does not accept this payment method."));
-        site::parse_money_input(
-            amount, base::parse_currency(currency).value(), "amount"); // billing knows the limits
-        next_url = "/shop/" + base::to_string(item.product_id) + "?from=live-" + std::to_string(s.number) +
-                   "&amount=" + base::percent_encode(amount) + "&currency=" + currency;
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(write));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            const auto s = require_viewable_stream(tx, who, show_id);
+            data = {{"title", s.title}, {"path", s.viewer_page_path()}, {"tip", tip_form_data(tx, s, who)}};
+            const auto item = save_tip_message(tx, show_id, who.user_id, text, is_anonymous);
+            if (std::ranges::count(item.currencies, currency) == 0)
+                throw site::validation_error(
+                    "currency", texts::say("The seller does not accept this payment method."));
+            site::parse_money_input(
+                amount, base::parse_currency(currency).value(), "amount"); // billing knows the limits
+            next_url = "/shop/" + base::to_string(item.product_id) + "?from=live-" +
+                       std::to_string(s.number) + "&amount=" + base::percent_encode(amount) +
+                       "&currency=" + currency;
+        }));
     if (error.empty())
         co_return http::response::redirect(next_url);
     data["error"] = error;
@@ -108,12 +109,11 @@ async::task<http::response> viewer_offer_route(const context& ctx, http::request
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto offer = offer_json(tx, require_viewable_stream(tx, who, show_id).show_id);
         return nlohmann::json{
             {"offer", offer_unless_redundant(offer, redundant_product_paths(tx, who.user_id))}};
-    };
-    co_return http::response::json(200, co_await ctx.db.snapshot(read));
+    }));
 }
 
 async::task<http::response> prepare_tip_route(const context& ctx, http::request& request, const visitor& who)
@@ -124,13 +124,12 @@ async::task<http::response> prepare_tip_route(const context& ctx, http::request&
     const bool is_anonymous = body.optional_flag("is_anonymous").value_or(false);
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto write = [&](db::transaction& tx) {
+    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto item = save_tip_message(
             tx, require_viewable_stream(tx, who, show_id).show_id, who.user_id, text, is_anonymous);
         return site::json_response(
             200, {{"product_id", base::to_string(item.product_id)}, {"currencies", item.currencies}});
-    };
-    co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, write);
+    });
 }
 
 nlohmann::json decimal_prices(const nlohmann::json& offer)

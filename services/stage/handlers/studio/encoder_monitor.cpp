@@ -135,10 +135,8 @@ async::task<void> poll_origin(const context& ctx, origin_client& origin, const s
         co_await ctx.db.transact(record_origin_outage);
         co_return;
     }
-    auto note_worker = [&](db::transaction& tx) {
-        record_origin_worker(tx, parse_origin_worker(*xml), round.now);
-    };
-    co_await ctx.db.autocommit(note_worker);
+    co_await ctx.db.autocommit(
+        [&](db::transaction& tx) { record_origin_worker(tx, parse_origin_worker(*xml), round.now); });
     segments_by_name segments;
     std::map<std::string, encoder_timing> timings;
     for (const auto& one : *seen) {
@@ -150,8 +148,8 @@ async::task<void> poll_origin(const context& ctx, origin_client& origin, const s
             known->second.encoder_connected_at.time_since_epoch() / std::chrono::milliseconds(1));
         timings[one.name] = judge_timing(known->second.timing, segments[one.name]);
     }
-    auto body = [&](db::transaction& tx) { return reconcile_with_origin(tx, *seen, timings, round.now); };
-    const auto unwanted = co_await ctx.db.autocommit(body);
+    const auto unwanted = co_await ctx.db.autocommit(
+        [&](db::transaction& tx) { return reconcile_with_origin(tx, *seen, timings, round.now); });
     for (const auto& one : unwanted)
         co_await origin.disconnect_publisher(one.name, one.client_id);
     if (!segments.empty() && !ctx.settings.media_dir.empty())

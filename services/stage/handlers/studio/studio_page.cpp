@@ -54,26 +54,25 @@ async::task<http::response> render_studio_page(
 {
     const auto show_id = site::path_uuid(request, "id");
     std::vector<std::string> scripts;
-    auto body = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto s = stream_for_staff_view(tx, who, show_id);
         scripts = {ctx.pages.asset_path("live_studio.js")};
         const bool edits = rights_of(who).can_edit(s.course_id);
-        nlohmann::json data{{"show_id", base::to_string(show_id)}, {"title", s.title},
+        nlohmann::json out{{"show_id", base::to_string(show_id)}, {"title", s.title},
             {"header", event_header_data(ctx, who, s, "studio")}, {"edits", edits},
             {"studio", studio_status_data(tx, ctx, who, s)}};
-        data["studio"]["error"] = error;
+        out["studio"]["error"] = error;
         if (edits && may_encoder_publish(s, base::now())) {
-            data["studio"]["obs"] = {
+            out["studio"]["obs"] = {
                 {"server", ctx.settings.rtmp_url}, {"key", stream_key(tx, ctx.keys, show_id).expose()}};
             record_key_reader(tx, show_id, who.user_id);
         }
         // The other features' parts.
-        add_player_data(tx, ctx, s, who, data, scripts);
-        add_chat_data(tx, ctx, s, who, data, scripts);
-        add_sales_data(tx, ctx, s, who, data, scripts);
-        return data;
-    };
-    const auto data = co_await ctx.db.transact(body);
+        add_player_data(tx, ctx, s, who, out, scripts);
+        add_chat_data(tx, ctx, s, who, out, scripts);
+        add_sales_data(tx, ctx, s, who, out, scripts);
+        return out;
+    });
     auto part = ctx.pages.render_content("live_studio", data, reader_of(who));
     part.is_wide = true;
     part.scripts = std::move(scripts);
@@ -90,10 +89,9 @@ async::task<http::response> studio_status_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto show_id = site::path_uuid(request, "id");
-    auto body = [&](db::transaction& tx) {
+    const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return studio_status_data(tx, ctx, who, stream_for_staff_view(tx, who, show_id));
-    };
-    const auto data = co_await ctx.db.snapshot(body);
+    });
     const auto reader = reader_of(who);
     const nlohmann::json out{{"state", data["state"]},
         {"state_html", ctx.pages.render_partial("live_state", data, reader)},
@@ -106,10 +104,10 @@ async::task<http::response> handle_studio_form(
 {
     const auto show_id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
-        action(tx, who.as_actor(request), lock_stream_for_staff(tx, who, show_id));
-    };
-    auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(body));
+    auto error =
+        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+            action(tx, who.as_actor(request), lock_stream_for_staff(tx, who, show_id));
+        }));
     if (!error.empty())
         co_return co_await render_studio_page(ctx, request, who, std::move(error));
     co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/live");

@@ -27,8 +27,8 @@ async::task<base::result<objects<step_source_response>>> fetch_step_sources(
 async::task<events::verdict> on_questions_requested::operator()(
     const events::questions_requested& e, events::message_context& context) const
 {
-    const auto find = [&](db::transaction& tx) { return find_steps_to_read(tx, e.course_id, e.request_id); };
-    const auto wanted = co_await db.transact(find);
+    const auto wanted = co_await db.transact(
+        [&](db::transaction& tx) { return find_steps_to_read(tx, e.course_id, e.request_id); });
     if (!wanted)
         co_return events::verdict::ack();
     const auto found = co_await fetch_step_sources(stepik, keys, *wanted);
@@ -45,10 +45,8 @@ async::task<events::verdict> on_questions_requested::operator()(
         context.log.warning("could not fetch course questions",
             {{"course_id", e.course_id}, {"reason", found.error().detail}});
     }
-    const auto save = [&](db::transaction& tx) {
-        save_step_sources(tx, e.course_id, e.request_id, outcome, blocks);
-    };
-    co_await db.transact(save);
+    co_await db.transact(
+        [&](db::transaction& tx) { save_step_sources(tx, e.course_id, e.request_id, outcome, blocks); });
     co_return events::verdict::ack();
 }
 

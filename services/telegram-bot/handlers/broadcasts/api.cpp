@@ -85,15 +85,14 @@ async::task<http::response> preview_broadcast_route(
     const site_context& ctx, http::request& request, const site::visitor& who)
 {
     const auto params = parse_broadcast_input(ctx, request, who);
-    auto read = [&](db::transaction& tx) {
+    const auto found = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
         const auto b = params.to_broadcast(tx, who);
-        auto found = preview_broadcast(tx, b, available_transports(ctx.bot_ctx));
-        found.example.locale = who.language.empty() ? "en" : who.language;
-        const auto personalized = personalize_broadcast(ctx.bot_ctx, b, found.example);
-        return nlohmann::json{{"reach", recipient_counts_json(found.reach)},
+        auto stored = preview_broadcast(tx, b, available_transports(ctx.bot_ctx));
+        stored.example.locale = who.language.empty() ? "en" : who.language;
+        const auto personalized = personalize_broadcast(ctx.bot_ctx, b, stored.example);
+        return nlohmann::json{{"reach", recipient_counts_json(stored.reach)},
             {"subject", personalized.heading}, {"text", personalized.body.plain}};
-    };
-    const auto found = co_await ctx.bot_ctx.db.snapshot(read);
+    });
     co_return http::response::json(200, found);
 }
 
@@ -102,13 +101,13 @@ async::task<http::response> send_broadcast_route(
 {
     const auto params = parse_broadcast_input(ctx, request, who);
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
-        auto b = params.to_broadcast(tx, who);
-        b.id = base::new_uuid();
-        send_broadcast(tx, ctx.bot_ctx, by, b);
-        return site::json_response(202, broadcast_json(find_broadcast(tx, b.id).value()));
-    };
-    co_return co_await site::idempotent_write(ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, work);
+    co_return co_await site::idempotent_write(
+        ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
+            auto b = params.to_broadcast(tx, who);
+            b.id = base::new_uuid();
+            send_broadcast(tx, ctx.bot_ctx, by, b);
+            return site::json_response(202, broadcast_json(find_broadcast(tx, b.id).value()));
+        });
 }
 
 async::task<http::response> list_broadcasts_route(
@@ -118,10 +117,9 @@ async::task<http::response> list_broadcasts_route(
     const auto limit = query.limit(50, 200);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    auto all = co_await ctx.bot_ctx.db.read_once([&](db::transaction& tx) {
         return list_recent_broadcasts(tx, rights_of(who).viewable_courses(), who.user_id, limit + 1, skipped);
-    };
-    auto all = co_await ctx.bot_ctx.db.read_once(read);
+    });
     const auto next = [&](const broadcast&) { return std::to_string(skipped + limit); };
     co_return http::response::json(
         200, site::list_response("broadcasts", std::move(all), limit, broadcast_json, next));
@@ -135,7 +133,7 @@ async::task<http::response> get_broadcast_route(
     const auto limit = query.limit(50, 200);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    const auto found = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
         auto out = broadcast_json(load_visible_broadcast(tx, who, id));
         const auto shape = [](const recipient_outcome& r) {
             return nlohmann::json{{"user_id", site::json_or_null(r.user_id)}, {"outcome", r.outcome}};
@@ -144,8 +142,7 @@ async::task<http::response> get_broadcast_route(
         out.update(site::list_response(
             "recipients", list_recipient_outcomes(tx, id, skipped, limit + 1), limit, shape, next));
         return out;
-    };
-    const auto found = co_await ctx.bot_ctx.db.snapshot(read);
+    });
     co_return http::response::json(200, found);
 }
 
@@ -155,11 +152,11 @@ async::task<http::response> stop_broadcast_route(
     const auto id = site::path_uuid(request, "id");
     site::body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
-        authorize_and_stop(tx, who, by, id);
-        return site::json_response(200, broadcast_json(find_broadcast(tx, id).value()));
-    };
-    co_return co_await site::idempotent_write(ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, work);
+    co_return co_await site::idempotent_write(
+        ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
+            authorize_and_stop(tx, who, by, id);
+            return site::json_response(200, broadcast_json(find_broadcast(tx, id).value()));
+        });
 }
 
 nlohmann::json automated_message_json(
@@ -177,15 +174,14 @@ async::task<http::response> automated_messages_route(
 {
     const auto course_id = site::path_id(request, "course_id");
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    const auto found = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
         resolve_broadcast_target(tx, who, {{}, course_id}); // checks the permission and the course
         nlohmann::json out;
         for (const auto occasion : automation_triggers)
             out["messages"].push_back(
                 automated_message_json(tx, ctx, load_automated_message(tx, course_id, occasion)));
         return out;
-    };
-    const auto found = co_await ctx.bot_ctx.db.snapshot(read);
+    });
     co_return http::response::json(200, found);
 }
 
@@ -202,13 +198,13 @@ async::task<http::response> put_automated_message_route(
     const auto content = parse_content(body, ctx, a.who, who);
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
-        resolve_broadcast_target(tx, who, {{}, a.course_id}); // checks the permission and the course
-        set_automated_message(tx, ctx.bot_ctx, by, a, content);
-        return site::json_response(
-            200, automated_message_json(tx, ctx, load_automated_message(tx, a.course_id, a.who)));
-    };
-    co_return co_await site::idempotent_write(ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, work);
+    co_return co_await site::idempotent_write(
+        ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
+            resolve_broadcast_target(tx, who, {{}, a.course_id}); // checks the permission and the course
+            set_automated_message(tx, ctx.bot_ctx, by, a, content);
+            return site::json_response(
+                200, automated_message_json(tx, ctx, load_automated_message(tx, a.course_id, a.who)));
+        });
 }
 
 } // namespace

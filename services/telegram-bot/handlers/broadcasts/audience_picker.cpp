@@ -24,7 +24,7 @@ async::task<response> show_audience_picker(bot_context& ctx, const update_contex
 {
     if (!can_message_students(t, course_id))
         co_return permission_denied_reply(t);
-    auto read = [&](db::transaction& tx) {
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         audience_options out;
         out.course_title =
             site::find_course_title(site::course_titles(tx, std::vector{course_id}), course_id);
@@ -35,8 +35,7 @@ async::task<response> show_audience_picker(bot_context& ctx, const update_contex
         for (const auto& a : all)
             out.sizes.emplace_back(a, site::count_audience(tx, audience_in_courses(a, {course_id})));
         return out;
-    };
-    const auto found = co_await ctx.db.snapshot(read);
+    });
     const auto& v = t.tr;
     const auto course = std::to_string(course_id);
     message m;
@@ -85,8 +84,8 @@ async::task<response> show_course_picker(
     if (const auto chosen = pressed.number_at(2); chosen != 0)
         co_return co_await show_audience_picker(ctx, t, chosen);
     const auto rights = staff_permissions(t);
-    auto read = [&](db::transaction& tx) { return site::course_titles(tx, rights.editable_courses()); };
-    auto all = co_await ctx.db.read_once(read);
+    auto all = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return site::course_titles(tx, rights.editable_courses()); });
     std::erase_if(all, [&](const site::course_title& c) { return !can_message_students(t, c.course_id); });
     if (all.size() == 1)
         co_return co_await show_audience_picker(ctx, t, all.front().course_id);
@@ -113,8 +112,8 @@ async::task<response> show_lesson_picker(
     const auto course_id = pressed.number_at(2);
     if (!can_message_students(t, course_id))
         co_return permission_denied_reply(t);
-    auto read = [&](db::transaction& tx) { return courses::load_course_lessons(tx, course_id); };
-    auto lessons = co_await ctx.db.transact(read);
+    auto lessons = co_await ctx.db.transact(
+        [&](db::transaction& tx) { return courses::load_course_lessons(tx, course_id); });
     std::erase_if(lessons, [](const courses::lesson& l) { return l.is_removed || l.gradable_steps == 0; });
 
     const auto& v = t.tr;

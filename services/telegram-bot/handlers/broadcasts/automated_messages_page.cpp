@@ -51,28 +51,27 @@ nlohmann::json automated_message_section(db::transaction& tx, const bot_context&
 async::task<http::response> show_automated_messages(const site_context& ctx, const site::visitor& who,
     std::optional<std::int64_t> course_id, const rejected_form& sent)
 {
-    auto read = [&](db::transaction& tx) -> nlohmann::json {
+    const auto data = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) -> nlohmann::json {
         const broadcast_target target{{}, course_id};
         const auto courses = resolve_broadcast_target(tx, who, target).draft.courses;
         if (courses.empty())
             return {{"no_course", true}};
-        nlohmann::json data{{"course", courses.front()}, {"lacks_mail", !ctx.bot_ctx.has_mail}};
+        nlohmann::json out{{"course", courses.front()}, {"lacks_mail", !ctx.bot_ctx.has_mail}};
         const auto all = site::course_titles(tx, rights_of(who).editable_courses());
-        data["course_title"] = site::find_course_title(all, courses.front());
+        out["course_title"] = site::find_course_title(all, courses.front());
         if (all.size() > 1)
             for (const auto& c : all)
-                data["choice"]["courses"].push_back(
+                out["choice"]["courses"].push_back(
                     {{"id", c.course_id}, {"option", c.title}, {"chosen", c.course_id == courses.front()}});
         for (const auto occasion : automation_triggers) {
             auto a = load_automated_message(tx, courses.front(), occasion);
             if (!a.is_enabled)
                 a.changed_by = who.user_id;
-            data["messages"].push_back(
+            out["messages"].push_back(
                 automated_message_section(tx, ctx.bot_ctx, site::page_translator(ctx.pages, who), a, sent));
         }
-        return data;
-    };
-    const auto data = co_await ctx.bot_ctx.db.snapshot(read);
+        return out;
+    });
     co_return ctx.render("automated_messages", data, who, sent.error.empty() ? 200 : 422);
 }
 
@@ -100,12 +99,12 @@ async::task<http::response> handle_automation_form(
     a.changed_by = who.user_id;
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto keep = [&](db::transaction& tx) {
-        resolve_broadcast_target(tx, who, {{}, a.course_id}); // checks the permission and the course
-        set_automated_message(
-            tx, ctx.bot_ctx, by, a, validate_content({sent.values.subject, sent.values.text}));
-    };
-    sent.error = co_await site::catch_form_error(ctx.pages, who, ctx.bot_ctx.db.transact(keep));
+    sent.error =
+        co_await site::catch_form_error(ctx.pages, who, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
+            resolve_broadcast_target(tx, who, {{}, a.course_id}); // checks the permission and the course
+            set_automated_message(
+                tx, ctx.bot_ctx, by, a, validate_content({sent.values.subject, sent.values.text}));
+        }));
     if (!sent.error.empty())
         co_return co_await show_automated_messages(ctx, who, a.course_id, sent);
     co_return http::response::redirect(

@@ -158,11 +158,10 @@ async::task<void> send_automated_messages(bot_context& ctx)
         const auto due = co_await ctx.db.transact(claim_due_automated_message);
         if (!due)
             co_return;
-        auto send = [&](db::transaction& tx) {
+        co_await ctx.db.transact([&](db::transaction& tx) {
             if (const auto a = load_automated_message(tx, due->course_id, due->who); a.is_enabled)
                 send_to_due_recipients(tx, ctx, a);
-        };
-        co_await ctx.db.transact(send);
+        });
     }
 }
 

@@ -169,22 +169,20 @@ struct broadcaster::impl
     async::task<std::chrono::microseconds> run_once()
     {
         if (!has_recorded_mail_setup) {
-            auto record = [this](db::transaction& tx) { record_mail_setup(tx, ctx.has_mail); };
-            co_await ctx.db.transact(record);
+            co_await ctx.db.transact([this](db::transaction& tx) { record_mail_setup(tx, ctx.has_mail); });
             has_recorded_mail_setup = true;
         }
         // A scheduled broadcast is accepted once. After a crash the next leader finds it so, and chooses its recipients.
-        auto list = [](db::transaction& tx) { return list_active_broadcasts(tx); };
-        const auto ids = co_await ctx.db.autocommit(list);
+        const auto ids =
+            co_await ctx.db.autocommit([](db::transaction& tx) { return list_active_broadcasts(tx); });
         if (ids.empty()) {
             batch_sizers.clear();
             co_await clean_up();
             co_return poll_interval;
         }
-        auto take = [this](db::transaction& tx) {
+        is_leader = co_await ctx.db.autocommit([this](db::transaction& tx) {
             return db::acquire_lease(tx, "broadcasts", holder, broadcast_lease);
-        };
-        is_leader = co_await ctx.db.autocommit(take);
+        });
         if (!is_leader)
             co_return idle_interval;
         std::chrono::milliseconds next = idle_interval;
@@ -232,8 +230,8 @@ struct broadcaster::impl
     {
         if (steady::now() < next_cleanup)
             co_return;
-        auto forget = [](db::transaction& tx) { return purge_old_recipients(tx); };
-        const bool more = co_await ctx.db.transact(forget);
+        const bool more =
+            co_await ctx.db.transact([](db::transaction& tx) { return purge_old_recipients(tx); });
         if (!more)
             next_cleanup = steady::now() + cleanup_interval;
     }

@@ -62,12 +62,11 @@ async::task<std::optional<broadcast>> load_selected_broadcast(
     const auto id = pressed.uuid_at(2);
     if (!id)
         co_return std::nullopt;
-    auto read = [&](db::transaction& tx) {
+    auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return staff_permissions(t).sees_all || has_rights_for_broadcast(tx, t.account->user_id, *id)
                    ? find_broadcast(tx, *id)
                    : std::nullopt;
-    };
-    auto found = co_await ctx.db.snapshot(read);
+    });
     if (found &&
         !std::ranges::all_of(found->courses, [&](auto c) { return staff_permissions(t).can_view(c); }))
         found.reset();
@@ -108,12 +107,11 @@ broadcast new_draft(
 async::task<response> save_and_preview_draft(bot_context& ctx, const update_context& t, broadcast b)
 {
     std::string lesson;
-    auto read = [&](db::transaction& tx) {
+    auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         if (b.to.who == audience::kind::passed || b.to.who == audience::kind::unpassed)
             lesson = lesson_title(courses::load_course_lessons(tx, b.courses.front()), b.to.number);
         return preview_broadcast(tx, b, available_transports(ctx, b.bot));
-    };
-    auto found = co_await ctx.db.snapshot(read);
+    });
     const auto& v = t.tr;
     found.example.locale = v.language();
     message ask;
@@ -225,11 +223,10 @@ async::task<response> show_broadcast(bot_context& ctx, const update_context& t, 
 async::task<response> show_recent_broadcasts(bot_context& ctx, const update_context& t, const callback_args&)
 {
     const auto rights = staff_permissions(t);
-    auto read = [&](db::transaction& tx) {
+    const auto all = co_await ctx.db.read_once([&](db::transaction& tx) {
         return list_recent_broadcasts(
             tx, rights.viewable_courses(), t.account->user_id, recent_broadcast_count);
-    };
-    const auto all = co_await ctx.db.read_once(read);
+    });
     const auto& v = t.tr;
     message m;
     m.html = "<b>" + v.text(say("Recent broadcasts")) + "</b>";

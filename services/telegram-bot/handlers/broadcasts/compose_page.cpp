@@ -163,8 +163,8 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
 async::task<http::response> render_compose_form(
     const site_context& ctx, const site::visitor& who, compose_form submitted, form_state state)
 {
-    auto read = [&](db::transaction& tx) { return compose_form_data(tx, ctx, who, submitted, state); };
-    const auto data = co_await ctx.bot_ctx.db.snapshot(read);
+    const auto data = co_await ctx.bot_ctx.db.snapshot(
+        [&](db::transaction& tx) { return compose_form_data(tx, ctx, who, submitted, state); });
     co_return ctx.render("compose", data, who, data.contains("wrong") ? 422 : 200);
 }
 
@@ -196,21 +196,22 @@ async::task<http::response> handle_compose_form(
     if (!previewed)
         co_return co_await render_compose_form(ctx, who, submitted, state);
     const auto by = who.as_actor(request);
-    auto send = [&](db::transaction& tx) {
-        auto b = resolve_broadcast_target(tx, who, parse_target(submitted)).draft;
-        validate_and_set_content(b, submitted);
-        b.id = id;
-        state.has_changed = content_digest(b) != *previewed;
-        if (state.has_changed || b.courses.empty() || find_broadcast(tx, id))
-            return;
-        if (scheduled)
-            b.send_at = validate_send_time(site::validate_time_input(submitted.time(), "send_at"), "send_at");
-        else if (!submitted.send_at.empty())
-            throw site::validation_error(
-                "send_at", texts::say("Select “Schedule”, or clear the time to send the message now."));
-        send_broadcast(tx, ctx.bot_ctx, by, std::move(b));
-    };
-    const auto error = co_await site::catch_form_error(ctx.pages, who, ctx.bot_ctx.db.transact(send));
+    const auto error =
+        co_await site::catch_form_error(ctx.pages, who, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
+            auto b = resolve_broadcast_target(tx, who, parse_target(submitted)).draft;
+            validate_and_set_content(b, submitted);
+            b.id = id;
+            state.has_changed = content_digest(b) != *previewed;
+            if (state.has_changed || b.courses.empty() || find_broadcast(tx, id))
+                return;
+            if (scheduled)
+                b.send_at =
+                    validate_send_time(site::validate_time_input(submitted.time(), "send_at"), "send_at");
+            else if (!submitted.send_at.empty())
+                throw site::validation_error(
+                    "send_at", texts::say("Select “Schedule”, or clear the time to send the message now."));
+            send_broadcast(tx, ctx.bot_ctx, by, std::move(b));
+        }));
     if (error.field == "send_at")
         state.time_error = error.sentence;
     if (!error.empty() || state.has_changed)

@@ -33,11 +33,10 @@ async::task<http::response> broadcast_list_page(
     site::query_reader query(request);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
+    auto all = co_await ctx.bot_ctx.db.read_once([&](db::transaction& tx) {
         return list_recent_broadcasts(
             tx, rights_of(who).viewable_courses(), who.user_id, history_rows + 1, skipped);
-    };
-    auto all = co_await ctx.bot_ctx.db.read_once(read);
+    });
     const site::page_translator v(ctx.pages, who);
     nlohmann::json data{{"none", all.empty()}, {"may_write", rights_of(who).can_edit_any()}};
     if (site::drop_extra_row(all, history_rows))
@@ -56,13 +55,12 @@ async::task<http::response> broadcast_details_page(
     query.reject_unread_fields();
     broadcast b;
     std::optional<site::contact_links> links;
-    auto read = [&](db::transaction& tx) {
+    auto readers = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
         b = load_visible_broadcast(tx, who, id);
         auto found = list_recipient_outcomes(tx, id, skipped, history_rows + 1);
         links.emplace(tx, who, found, &recipient_outcome::user_id);
         return found;
-    };
-    auto readers = co_await ctx.bot_ctx.db.snapshot(read);
+    });
     auto data = history_row(site::page_translator(ctx.pages, who), b);
     data["text"] = site::render_message(site::parse_message(b.text)).html;
     data["is_in_progress"] = b.is_in_progress();
@@ -87,8 +85,7 @@ async::task<http::response> handle_stop_form(
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto stop = [&](db::transaction& tx) { authorize_and_stop(tx, who, by, id); };
-    co_await ctx.bot_ctx.db.transact(stop);
+    co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) { authorize_and_stop(tx, who, by, id); });
     co_return http::response::redirect("/admin/messages/" + base::to_string(id));
 }
 

@@ -89,19 +89,18 @@ async::task<bool> refresh_channel_status(const bot_context& ctx, telegram_client
     if (!is_out && !(chat->ok && member->ok))
         co_return false;
     const auto found = is_out ? update{} : parse_chat_status(chat->body, member->body);
-    const auto keep = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         finish_channel_check(tx, c, found.member);
         if (!is_out)
             update_channel_info(tx, c.chat_id, found.chat);
-    };
-    co_await ctx.db.transact(keep);
+    });
     co_return true;
 }
 
 async::task<void> refresh_due_channels(const bot_context& ctx, telegram_client& telegram)
 {
-    const auto claim = [](db::transaction& tx) { return claim_channel_checks(tx, std::nullopt); };
-    const auto due = co_await ctx.db.transact(claim);
+    const auto due =
+        co_await ctx.db.transact([](db::transaction& tx) { return claim_channel_checks(tx, std::nullopt); });
     for (const auto& c : due)
         co_await refresh_channel_status(ctx, telegram, c);
 }

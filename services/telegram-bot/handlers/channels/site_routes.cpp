@@ -95,23 +95,22 @@ async::task<http::response> channel_list_page(
     site::query_reader query(request);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    auto read = [&](db::transaction& tx) {
-        nlohmann::json data{{"has_telegram", has_verified_telegram(tx, who.user_id)}};
+    const auto data = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
+        nlohmann::json out{{"has_telegram", has_verified_telegram(tx, who.user_id)}};
         auto all = list_channels(tx, who, channels_per_page + 1, skipped);
         if (site::drop_extra_row(all, channels_per_page))
-            data["next"] = std::to_string(skipped + channels_per_page);
-        data["has_channels"] = !all.empty();
+            out["next"] = std::to_string(skipped + channels_per_page);
+        out["has_channels"] = !all.empty();
         for (const auto& c : all)
-            data["channels"].push_back(channel_data(tx, ctx, c));
+            out["channels"].push_back(channel_data(tx, ctx, c));
         for (const auto& b : ctx.bot_ctx.bots)
             if (!b.username.empty() && !courses_for_bot(tx, who, b).empty())
-                data["bots"].push_back(
-                    {{"bot_name", b.username}, {"is_second", !all.empty() || data.contains("bots")}});
-        data["telegram_links"] = ctx.telegram_links;
-        data["has_bots"] = data.contains("bots");
-        return data;
-    };
-    const auto data = co_await ctx.bot_ctx.db.snapshot(read);
+                out["bots"].push_back(
+                    {{"bot_name", b.username}, {"is_second", !all.empty() || out.contains("bots")}});
+        out["telegram_links"] = ctx.telegram_links;
+        out["has_bots"] = out.contains("bots");
+        return out;
+    });
     co_return show_channel_page(ctx, "admin_channels", data, who);
 }
 
@@ -119,32 +118,31 @@ async::task<http::response> render_channel_details(
     const channel_context& ctx, const site::visitor& who, base::uuid id, std::string error)
 {
     const site::page_translator tr(ctx.pages, who);
-    auto read = [&](db::transaction& tx) {
+    const auto data = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
         const auto c = load_visible_channel(tx, who, id);
         const auto b = bot_of_channel(ctx, c);
-        auto data = channel_data(tx, ctx, c);
-        data.update({{"error", error}, {"bot_name", b.username}, {"telegram_links", ctx.telegram_links},
+        auto out = channel_data(tx, ctx, c);
+        out.update({{"error", error}, {"bot_name", b.username}, {"telegram_links", ctx.telegram_links},
             {"may_change", !c.course_id || rights_of(who).can_edit(*c.course_id)},
             {"may_give", !c.username || c.is_included_with_course || !c.show_ids.empty()},
             {"may_disconnect", c.buyers == 0 || c.bot_status != "administrator"}});
         if (!c.course_id) {
             for (const auto& one : courses_for_bot(tx, who, b))
-                data["courses"].push_back({{"id", std::to_string(one.course_id)}, {"option", one.title}});
-            return data;
+                out["courses"].push_back({{"id", std::to_string(one.course_id)}, {"option", one.title}});
+            return out;
         }
         for (const auto& s : shows_for_channel(tx, c))
-            data["shows"].push_back({{"show_id", base::to_string(s.show_id)}, {"show_title", s.title},
+            out["shows"].push_back({{"show_id", base::to_string(s.show_id)}, {"show_title", s.title},
                 {"when", tr.format_event_time(s.starts_at, {s.time_zone, !s.is_online})},
                 {"is_ticked", s.is_ticked}});
-        data["has_shows"] = data.contains("shows");
-        data["is_in_product"] = is_channel_on_sale(tx, id);
+        out["has_shows"] = out.contains("shows");
+        out["is_in_product"] = is_channel_on_sale(tx, id);
         // Until Telegram has counted the members, the bot knows only some of them.
         if (const auto counts = count_members(tx, id); counts && counts->unidentified_member_count)
-            data["member_count"] =
+            out["member_count"] =
                 tr.number(counts->identified_member_count + *counts->unidentified_member_count);
-        return data;
-    };
-    const auto data = co_await ctx.bot_ctx.db.snapshot(read);
+        return out;
+    });
     co_return show_channel_page(ctx, "admin_channel", data, who, error.empty() ? 200 : 422);
 }
 
@@ -161,24 +159,24 @@ async::task<http::response> handle_channel_form(
     const auto id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
     auto next = channel_path(id);
-    auto keep = [&](db::transaction& tx) {
-        auto f = site::submitted_form(request, site::form::signed_in_limits);
-        const auto c = lock_editable_channel(tx, who, id);
-        const auto action = f.text("intent");
-        if (action == "connect")
-            next = channel_path(choose_channel_course(tx, ctx, who, by, c, f.id("course_id")));
-        else if (action == "give")
-            set_channel_access(tx, by, who, c, f.text_or("is_included_with_course", "") == "on",
-                parse_show_ids(f.checked_boxes("show-")));
-        else if (action == "disconnect") {
-            disconnect_channel(tx, by, who, c);
-            next = "/admin/channels";
-        }
-        else
-            throw site::invalid("intent", "intent must be connect, give or disconnect.");
-        f.reject_unread_fields();
-    };
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who, ctx.bot_ctx.db.transact(keep));
+    const auto error = co_await site::catch_form_error_text(
+        ctx.pages, who, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
+            auto f = site::submitted_form(request, site::form::signed_in_limits);
+            const auto c = lock_editable_channel(tx, who, id);
+            const auto action = f.text("intent");
+            if (action == "connect")
+                next = channel_path(choose_channel_course(tx, ctx, who, by, c, f.id("course_id")));
+            else if (action == "give")
+                set_channel_access(tx, by, who, c, f.text_or("is_included_with_course", "") == "on",
+                    parse_show_ids(f.checked_boxes("show-")));
+            else if (action == "disconnect") {
+                disconnect_channel(tx, by, who, c);
+                next = "/admin/channels";
+            }
+            else
+                throw site::invalid("intent", "intent must be connect, give or disconnect.");
+            f.reject_unread_fields();
+        }));
     if (!error.empty())
         co_return co_await render_channel_details(ctx, who, id, error);
     co_return http::response::redirect(next);
@@ -190,10 +188,9 @@ async::task<http::response> handle_recheck_form(
 {
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
-    auto claim = [&](db::transaction& tx) {
+    const auto due = co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) {
         return claim_channel_checks(tx, lock_editable_channel(tx, who, id).channel_id);
-    };
-    const auto due = co_await ctx.bot_ctx.db.transact(claim);
+    });
     for (const auto& c : due) {
         const bool is_answered = co_await refresh_channel_status(ctx.bot_ctx, ctx.telegram, c);
         if (!is_answered)
@@ -212,8 +209,8 @@ async::task<http::response> list_channels_route(
     const auto limit = query.limit(50, 200);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    auto read = [&](db::transaction& tx) { return list_channels(tx, who, limit + 1, skipped); };
-    auto all = co_await ctx.bot_ctx.db.read_once(read);
+    auto all = co_await ctx.bot_ctx.db.read_once(
+        [&](db::transaction& tx) { return list_channels(tx, who, limit + 1, skipped); });
     const auto next = [&](const channel_view&) { return std::to_string(skipped + limit); };
     co_return http::response::json(
         200, site::list_response("channels", std::move(all), limit, site::json_of<channel_view>, next));
@@ -224,8 +221,8 @@ async::task<http::response> get_channel_route(
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    auto read = [&](db::transaction& tx) { return site::json_of(load_visible_channel(tx, who, id)); };
-    const auto found = co_await ctx.bot_ctx.db.read_once(read);
+    const auto found = co_await ctx.bot_ctx.db.read_once(
+        [&](db::transaction& tx) { return site::json_of(load_visible_channel(tx, who, id)); });
     co_return http::response::json(200, found);
 }
 
@@ -239,16 +236,17 @@ async::task<http::response> change_channel_route(
     const auto show_ids = body.optional_texts("show_ids");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
-        auto c = lock_editable_channel(tx, who, id);
-        if (course_id)
-            c = load_visible_channel(tx, who, choose_channel_course(tx, ctx, who, by, c, *course_id));
-        if (is_included_with_course || show_ids)
-            set_channel_access(tx, by, who, c, is_included_with_course.value_or(c.is_included_with_course),
-                parse_show_ids(show_ids.value_or(c.show_ids)));
-        return site::json_response(200, site::json_of(load_visible_channel(tx, who, c.channel_id)));
-    };
-    co_return co_await site::idempotent_write(ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, work);
+    co_return co_await site::idempotent_write(
+        ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
+            auto c = lock_editable_channel(tx, who, id);
+            if (course_id)
+                c = load_visible_channel(tx, who, choose_channel_course(tx, ctx, who, by, c, *course_id));
+            if (is_included_with_course || show_ids)
+                set_channel_access(tx, by, who, c,
+                    is_included_with_course.value_or(c.is_included_with_course),
+                    parse_show_ids(show_ids.value_or(c.show_ids)));
+            return site::json_response(200, site::json_of(load_visible_channel(tx, who, c.channel_id)));
+        });
 }
 
 async::task<http::response> disconnect_channel_route(
@@ -257,11 +255,11 @@ async::task<http::response> disconnect_channel_route(
     const auto id = site::path_uuid(request, "id");
     site::body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
-        disconnect_channel(tx, by, who, lock_editable_channel(tx, who, id));
-        return site::stored_response{204, ""};
-    };
-    co_return co_await site::idempotent_write(ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, work);
+    co_return co_await site::idempotent_write(
+        ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
+            disconnect_channel(tx, by, who, lock_editable_channel(tx, who, id));
+            return site::stored_response{204, ""};
+        });
 }
 
 } // namespace

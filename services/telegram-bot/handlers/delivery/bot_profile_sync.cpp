@@ -42,11 +42,10 @@ bot_profile::bot_profile(async::executor ex, bot_context& ctx, telegram_client& 
 async::task<void> bot_profile::start()
 {
     // Start with the stored identities, in case Telegram is unreachable.
-    const auto body = [this](db::transaction& tx) {
+    const auto known = co_await ctx_.db.transact([this](db::transaction& tx) {
         save_bot_courses(tx, ctx_.bots);
         return list_known_bots(tx);
-    };
-    const auto known = co_await ctx_.db.transact(body);
+    });
     ctx_.localize_menu_button = [this](const update_context& t, const std::string& l) {
         localize_menu_button(t, l);
     };
@@ -120,11 +119,10 @@ async::task<void> bot_profile::fetch_identity(bot& b)
     if (now.id != b.id || now.username != b.username) {
         if (now.id != b.id)
             profiles_[b.name] = now.profile_digest = "";
-        const auto body = [&](db::transaction& tx) {
+        co_await ctx_.db.transact([&](db::transaction& tx) {
             save_bot(tx, now);
             save_bot_courses(tx, ctx_.bots);
-        };
-        co_await ctx_.db.transact(body);
+        });
         log::info("bot registered", {{"bot", b.name}, {"username", now.username}});
     }
     b.id = now.id;
@@ -190,8 +188,7 @@ async::task<void> bot_profile::upload_profile(const bot& b)
         co_return;
     for (const auto& [method, parameters] : calls)
         co_await call_or_throw(b, method, parameters);
-    const auto body = [&now](db::transaction& tx) { save_bot(tx, now); };
-    co_await ctx_.db.transact(body);
+    co_await ctx_.db.transact([&now](db::transaction& tx) { save_bot(tx, now); });
     profiles_[b.name] = now.profile_digest;
 }
 

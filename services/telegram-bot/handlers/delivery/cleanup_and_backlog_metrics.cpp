@@ -17,25 +17,21 @@ namespace coursegate::telegram_bot {
 
 async::task<void> purge_old_data(bot_context& ctx)
 {
-    const auto updates = [](db::transaction& tx) { purge_old_updates(tx); };
-    co_await ctx.db.transact(updates);
-    const auto messages = [](db::transaction& tx) { purge_old_messages(tx); };
-    co_await ctx.db.transact(messages);
-    const auto people = [](db::transaction& tx) {
+    co_await ctx.db.transact([](db::transaction& tx) { purge_old_updates(tx); });
+    co_await ctx.db.transact([](db::transaction& tx) { purge_old_messages(tx); });
+    co_await ctx.db.transact([](db::transaction& tx) {
         purge_sync_requests(tx);
         erase_deleted_users(tx);
         purge_unlinked_users(tx);
         purge_unused_channels(tx);
         purge_members(tx);
         erase_abandoned_requests(tx);
-    };
-    co_await ctx.db.transact(people);
+    });
 }
 
 async::task<void> clean_up_removed_bots(bot_context& ctx)
 {
-    const auto body = [&ctx](db::transaction& tx) { purge_removed_bots(tx, ctx.bots); };
-    co_await ctx.db.transact(body);
+    co_await ctx.db.transact([&ctx](db::transaction& tx) { purge_removed_bots(tx, ctx.bots); });
 }
 
 async::task<void> update_backlog_metrics(bot_context& ctx)
@@ -44,8 +40,7 @@ async::task<void> update_backlog_metrics(bot_context& ctx)
         metrics::get_gauge("coursegate_telegram_updates_waiting", "Updates not handled yet");
     static auto& age =
         metrics::get_gauge("coursegate_telegram_oldest_update_seconds", "Age of the oldest unhandled update");
-    const auto inbox = [](db::transaction& tx) { return measure_inbox_backlog(tx); };
-    const auto size = co_await ctx.db.transact(inbox);
+    const auto size = co_await ctx.db.transact([](db::transaction& tx) { return measure_inbox_backlog(tx); });
     updates.set(static_cast<double>(size.waiting));
     age.set(static_cast<double>(size.oldest.count()));
 

@@ -68,8 +68,7 @@ async::task<void> poller::stop()
         if (!s->lease)
             continue;
         try {
-            const auto body = [&s](db::transaction& tx) { release_lease(tx, *s->lease); };
-            co_await db_.transact(body);
+            co_await db_.transact([&s](db::transaction& tx) { release_lease(tx, *s->lease); });
         }
         catch (const base::dependency_down& e) {
             log::info(
@@ -110,10 +109,9 @@ async::task<void> poller::run_leader_election(bot_state& s)
         std::int64_t offset = 0;
         bool is_known = true;
         try {
-            const auto acquire = [&](db::transaction& tx) {
+            now = co_await db_.autocommit([&](db::transaction& tx) {
                 return db::acquire_lease(tx, "poll/" + s.bot, settings_.instance, settings_.lease);
-            };
-            now = co_await db_.autocommit(acquire);
+            });
             const auto read_offset = [&](db::transaction& tx) { return load_poll_offset(tx, s.bot); };
             if (now && (!s.lease || s.lease->term != now->term))
                 offset = co_await db_.transact(read_offset);
@@ -195,8 +193,8 @@ async::task<milliseconds> poller::poll_once(bot_state& s)
         log::info("connection to Telegram restored", {{"bot", s.bot}});
     s.last_error.clear();
     if (all.empty()) {
-        const auto body = [&s](db::transaction& tx) { save_poll_offset(tx, s.bot, s.offset); };
-        co_await db_.transact(body); // records the time
+        co_await db_.transact(
+            [&s](db::transaction& tx) { save_poll_offset(tx, s.bot, s.offset); }); // records the time
         s.pause.reset();
         co_return milliseconds(0);
     }
@@ -213,14 +211,13 @@ async::task<bool> poller::store_update_batch(bot_state& s, std::vector<received_
     const auto worth = update_intake::updates_to_store(s.bot, all);
     const auto claim_owner = intake_.claim_owner();
     const auto lease = *s.lease;
-    const auto body = [&](db::transaction& tx) -> std::optional<stored_updates> {
+    const auto how = co_await db_.transact([&](db::transaction& tx) -> std::optional<stored_updates> {
         if (!db::is_still_leader(tx, lease))
             return std::nullopt;
         auto out = worth.empty() ? stored_updates{} : store_updates(tx, s.bot, worth, claim_owner);
         save_poll_offset(tx, s.bot, next);
         return out;
-    };
-    const auto how = co_await db_.transact(body);
+    });
     if (!how)
         co_return false;
     s.offset = next;

@@ -167,12 +167,11 @@ async::task<void> sender::run_send_loop(bot_state& s)
                 co_await release_claims(s);
             // After failures, a single message tests whether Telegram has recovered.
             const auto capacity = has_failed ? 1 : settings_.max_concurrent_calls - s.calls;
-            const auto body = [&](db::transaction& tx) {
+            auto taken = co_await ctx_.db.transact([&](db::transaction& tx) {
                 record_results(tx, ended);
                 return takes ? claim_due_messages(tx, s.bot, settings_.instance, capacity, settings_.limits)
                              : claimed_batch();
-            };
-            auto taken = co_await ctx_.db.transact(body);
+            });
             for (const auto& one : ended)
                 s.in_flight.erase(one.what.id);
             pause = taken.next_check;
@@ -226,11 +225,10 @@ async::task<void> sender::wait_for_work(bot_state& s, steady::time_point until)
 async::task<void> sender::release_claims(bot_state& s)
 {
     const std::vector<std::int64_t> in_flight(s.in_flight.begin(), s.in_flight.end());
-    const auto body = [&](db::transaction& tx) {
+    co_await ctx_.db.transact([&](db::transaction& tx) {
         release_message_claims(tx, s.bot, settings_.instance, in_flight);
         apply_quiet_hours_and_expiry(tx); // quiet hours may have begun
-    };
-    co_await ctx_.db.transact(body);
+    });
     s.is_in_doubt = false;
 }
 

@@ -85,8 +85,8 @@ async::task<void> dispatcher::stop()
     co_await claims_.stop();
     co_await active_chats_.close(false);
     try {
-        const auto body = [this](db::transaction& tx) { release_update_claims(tx, settings_.instance); };
-        co_await ctx_.db.transact(body);
+        co_await ctx_.db.transact(
+            [this](db::transaction& tx) { release_update_claims(tx, settings_.instance); });
     }
     catch (const base::dependency_down& e) {
         log::info("could not release update claims; they will expire", {{"error", e.what()}});
@@ -128,10 +128,9 @@ async::task<std::chrono::microseconds> dispatcher::claim_and_dispatch_updates()
     if (bots_.empty() || chat_count_ > refill_threshold())
         co_return settings_.inbox_interval;
     const auto limit = static_cast<int>(settings_.max_concurrent_chats - chat_count_);
-    const auto body = [&](db::transaction& tx) {
+    auto rows = co_await ctx_.db.transact([&](db::transaction& tx) {
         return claim_pending_updates(tx, settings_.instance, bots_, position_, limit);
-    };
-    auto rows = co_await ctx_.db.transact(body);
+    });
     // After the last chat, the cursor wraps around to the first.
     const bool is_last = static_cast<int>(rows.size()) < limit;
     const bool more = !is_last || !position_.is_start();
@@ -330,12 +329,11 @@ async::task<bool> dispatcher::handle_failure(
         const bool notify = is_waiting_for_others && expects_reply && attempt_count == 2;
         const auto late = status_reply_for_update(one.row, "late",
             tr.text(say("This is taking longer than usual. I will reply as soon as I can.")));
-        const auto body = [&](db::transaction& tx) {
+        co_await ctx_.db.transact([&](db::transaction& tx) {
             postpone_update(tx, settings_.instance, one.row, pause);
             if (notify)
                 telegram_bot::enqueue_messages(tx, {late});
-        };
-        co_await ctx_.db.transact(body);
+        });
         outcome_counter("postponed").increment();
     }
     catch (const base::dependency_down&) {
@@ -365,8 +363,8 @@ async::task<void> dispatcher::identify_senders(std::vector<identity_lookup*> all
     std::vector<update_sender> asked;
     for (const auto* r : all)
         asked.push_back(r->who);
-    const auto body = [&asked](db::transaction& tx) { return identify_users(tx, asked); };
-    auto found = co_await ctx_.db.transact(body);
+    auto found =
+        co_await ctx_.db.transact([&asked](db::transaction& tx) { return identify_users(tx, asked); });
     for (std::size_t i = 0; i < all.size(); ++i)
         all[i]->found = std::move(found[i]);
 }

@@ -90,11 +90,10 @@ async::task<void> webhooks::store_update_batch(std::vector<call> all)
     for (auto& c : all)
         for (auto& u : c.updates)
             by_bot[c.bot].push_back(std::move(u));
-    const auto body = [&by_bot](db::transaction& tx) {
+    co_await db_.transact([&by_bot](db::transaction& tx) {
         for (const auto& [bot, updates] : by_bot)
             store_updates(tx, bot, updates);
-    };
-    co_await db_.transact(body);
+    });
 }
 
 } // namespace coursegate::telegram_bot

@@ -65,8 +65,8 @@ async::task<void> membership_worker::stop()
 
 async::task<std::chrono::microseconds> membership_worker::sweep_due_channels()
 {
-    const auto body = [](db::transaction& tx) { return reconcile_channel_members(tx); };
-    const bool has_more = co_await ctx_.db.autocommit(body);
+    const bool has_more =
+        co_await ctx_.db.autocommit([](db::transaction& tx) { return reconcile_channel_members(tx); });
     steps_.wake();
     co_return has_more ? std::chrono::seconds(0) : membership_poll_interval;
 }
@@ -80,14 +80,13 @@ async::task<std::chrono::microseconds> membership_worker::process_steps()
     bots.reserve(ctx_.bots.size());
     for (const auto& b : ctx_.bots)
         bots.push_back(b.name);
-    const auto claim = [&](db::transaction& tx) {
+    const auto steps = co_await ctx_.db.transact([&](db::transaction& tx) {
         auto all = claim_member_steps(tx, bots, capacity);
         for (const auto& s : all)
             if (s.step.starts_with("tell_"))
                 notify_member(tx, ctx_, s);
         return all;
-    };
-    const auto steps = co_await ctx_.db.transact(claim);
+    });
     for (const auto& s : steps)
         if (!s.step.starts_with("tell_")) {
             ++running_;
@@ -124,8 +123,7 @@ async::task<void> membership_worker::execute_step(member_step s)
             {{"channel_id", s.channel_id}, {"method", s.step},
                 {"error", api_result ? api_result->description : api_result.error().detail}});
     }
-    const auto settle = [&](db::transaction& tx) { record_member_step_result(tx, s, call_result); };
-    co_await ctx_.db.transact(settle);
+    co_await ctx_.db.transact([&](db::transaction& tx) { record_member_step_result(tx, s, call_result); });
 }
 
 } // namespace coursegate::telegram_bot

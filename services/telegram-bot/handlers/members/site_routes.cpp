@@ -24,7 +24,7 @@ constexpr int members_per_page = 50;
 
 async::task<nlohmann::json> read_own_channels(const site_context& ctx, const site::visitor& who, bool is_page)
 {
-    const auto read = [&](db::transaction& tx) {
+    co_return co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) {
         schedule_invite_link_checks(tx, who.user_id);
         const auto me = find_student_by_id(tx, who.user_id);
         const site::page_translator tr(ctx.pages, who);
@@ -36,8 +36,7 @@ async::task<nlohmann::json> read_own_channels(const site_context& ctx, const sit
                 row.update({{c.status, true}, {"ends", c.until ? tr.format_expiry(*c.until) : ""}});
         }
         return out;
-    };
-    co_return co_await ctx.bot_ctx.db.transact(read);
+    });
 }
 
 // With ?item=: the fragment for the confirmation page, or 204 if the person does not have that channel.
@@ -103,15 +102,14 @@ async::task<http::response> members_page(
     site::query_reader query(request);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    const auto read = [&](db::transaction& tx) {
+    auto data = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
         auto out = members_json(tx, who, id, skipped, members_per_page, true);
         out["audience_actions"] = site::audience_actions(tx, who, "channel_members:" + base::to_string(id));
         if (auto& actions = out["audience_actions"];
             !actions.is_null() && has_members_without_account(tx, id))
             actions["can_download"] = false; // an export of contacts would omit them
         return out;
-    };
-    auto data = co_await ctx.bot_ctx.db.snapshot(read);
+    });
     data["channel_id"] = base::to_string(id);
     data["may_change"] = rights_of(who).can_edit(data["course_id"]);
     data["has_held"] = data["pending_removal_count"] > 0;
@@ -130,8 +128,8 @@ async::task<http::response> list_members_route(
     const auto limit = query.limit(members_per_page, 200);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    const auto read = [&](db::transaction& tx) { return members_json(tx, who, id, skipped, limit); };
-    const auto found = co_await ctx.bot_ctx.db.snapshot(read);
+    const auto found = co_await ctx.bot_ctx.db.snapshot(
+        [&](db::transaction& tx) { return members_json(tx, who, id, skipped, limit); });
     co_return http::response::json(200, found);
 }
 
@@ -179,8 +177,7 @@ async::task<http::response> handle_decision_form(
     what.is_managed = choice == "yes";
     form.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const auto work = [&](db::transaction& tx) { apply_member_decision(tx, who, by, what); };
-    co_await ctx.bot_ctx.db.transact(work);
+    co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) { apply_member_decision(tx, who, by, what); });
     co_return http::response::redirect("/admin/channels/" + base::to_string(what.channel_id) + "/members");
 }
 
@@ -196,10 +193,10 @@ async::task<http::response> member_decision_route(
     what.is_managed = body.flag("is_managed");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const auto work = [&](db::transaction& tx) {
-        return site::json_response(200, {{"people", apply_member_decision(tx, who, by, what)}});
-    };
-    co_return co_await site::idempotent_write(ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, work);
+    co_return co_await site::idempotent_write(
+        ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
+            return site::json_response(200, {{"people", apply_member_decision(tx, who, by, what)}});
+        });
 }
 
 } // namespace

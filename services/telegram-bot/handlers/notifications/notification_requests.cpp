@@ -165,8 +165,7 @@ async::task<events::verdict> on_notification_requested::operator()(
 {
     if (auto error = validation_error_of(ctx, e); !error.empty())
         co_return events::verdict::dead_letter(std::move(error));
-    auto body = [&](db::transaction& tx) { save_notification_request(tx, e); };
-    co_await ctx.db.transact(body);
+    co_await ctx.db.transact([&](db::transaction& tx) { save_notification_request(tx, e); });
     co_return events::verdict::ack();
 }
 

@@ -39,11 +39,10 @@ struct on_grant_issued
         o.lesson_id = e.lesson_id;
         o.is_backfill = e.priority == "backfill";
         o.confirmed_at = e.confirmed_at;
-        auto body = [&](db::transaction& tx) {
+        co_await ctx.db.transact([&](db::transaction& tx) {
             if (!is_unlocked_by_purchase(tx, e))
                 record_unlock(tx, o);
-        };
-        co_await ctx.db.transact(body);
+        });
         co_return events::verdict::ack();
     }
 };
@@ -56,10 +55,8 @@ struct on_lesson_passed
     {
         if (e.backfill) // backfill causes no notification
             co_return events::verdict::ack();
-        auto body = [&](db::transaction& tx) {
-            notify_if_course_completed(tx, e.course_id, e.stepik_user_id);
-        };
-        co_await ctx.db.transact(body);
+        co_await ctx.db.transact(
+            [&](db::transaction& tx) { notify_if_course_completed(tx, e.course_id, e.stepik_user_id); });
         co_return events::verdict::ack();
     }
 };
@@ -116,34 +113,31 @@ struct notification_sender::impl
             co_return std::min<microseconds>(next.value_or(db::fallback_interval), db::fallback_interval);
         log::error("could not notify student of unlocked lessons",
             {{"user_id", base::to_string(*user_id)}, {"error", error}});
-        auto put_off = [&user_id](db::transaction& tx) {
+        co_await ctx.db.transact([&user_id](db::transaction& tx) {
             schedule_subscriber(tx, *user_id, base::now() + failure_retry_delay, false, false);
-        };
-        co_await ctx.db.transact(put_off);
+        });
         co_return microseconds(0);
     }
 
     async::task<microseconds> check_expiring_access()
     {
-        auto body = [this](db::transaction& tx) {
-            return send_expiry_reminders(tx, ctx, has_mail, expiry_cursor);
-        };
-        expiry_cursor = co_await ctx.db.transact(body);
+        expiry_cursor = co_await ctx.db.transact(
+            [this](db::transaction& tx) { return send_expiry_reminders(tx, ctx, has_mail, expiry_cursor); });
         co_return expiry_cursor ? microseconds(0) : microseconds(expiry_poll_interval);
     }
 
     async::task<microseconds> collect_outcomes()
     {
-        auto body = [](db::transaction& tx) { return collect_delivery_results(tx); };
-        const auto done = co_await ctx.db.transact(body);
+        const auto done =
+            co_await ctx.db.transact([](db::transaction& tx) { return collect_delivery_results(tx); });
         record_metrics(done.delivered);
         co_return done.count > 0 ? microseconds(0) : microseconds(db::fallback_interval);
     }
 
     async::task<microseconds> update_metrics()
     {
-        auto body = [](db::transaction& tx) { return count_notification_backlog(tx); };
-        record_metrics(co_await ctx.db.read_once(body));
+        record_metrics(
+            co_await ctx.db.read_once([](db::transaction& tx) { return count_notification_backlog(tx); }));
         co_return metrics_interval;
     }
 

@@ -49,8 +49,7 @@ async::task<void> notify_sign_in_changes(bot_context& ctx)
 {
     if (ctx.bots.empty())
         co_return;
-    auto body = [&](db::transaction& tx) { queue_sign_in_alerts(tx, ctx); };
-    co_await ctx.db.transact(body);
+    co_await ctx.db.transact([&](db::transaction& tx) { queue_sign_in_alerts(tx, ctx); });
 }
 
 } // namespace coursegate::telegram_bot

@@ -46,8 +46,7 @@ async::task<events::verdict> on_sign_in_link_issued::operator()(
     const events::sign_in_link_issued& e, events::message_context& context) const
 {
     const auto event = context.message_id();
-    auto body = [&](db::transaction& tx) { notify_sign_in_link(tx, ctx, e.user_id, event); };
-    co_await ctx.db.transact(body);
+    co_await ctx.db.transact([&](db::transaction& tx) { notify_sign_in_link(tx, ctx, e.user_id, event); });
     co_return events::verdict::ack();
 }
 

@@ -86,12 +86,11 @@ async::task<response> show_problems(bot_context& ctx, const update_context& t, c
     }
     std::vector<site::course_title> courses;
     std::string broken, readiness;
-    auto read = [&](db::transaction& tx) {
+    co_await ctx.db.snapshot([&](db::transaction& tx) {
         courses = site::course_titles(tx, rights.viewable_courses());
         broken = format_problem_list(t.tr, faults::read_by_course(tx, faults::readers_for_rights(rights)));
         readiness = format_readiness(t.tr, faults::load_readiness(tx, rights.viewable_courses()));
-    };
-    co_await ctx.db.snapshot(read);
+    });
     const auto& v = t.tr;
     if (!failures)
         co_return response::edit_or_send(t, gateway_error_message(v, failures.error_code));

@@ -170,11 +170,10 @@ std::string format_problem_list(const texts::localizer& v, std::vector<faults::f
 async::task<void> watch_incidents(bot_context& ctx)
 {
     static const std::string holder = base::to_string(base::new_uuid());
-    auto work = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         if (db::acquire_lease(tx, "incidents", holder, incident_lease))
             sync_and_announce_incidents(tx, ctx);
-    };
-    co_await ctx.db.transact(work);
+    });
 }
 
 } // namespace coursegate::telegram_bot

@@ -250,7 +250,7 @@ async::task<response> link_with_proof(
     auto out = link_result_reply(ctx, t, done, by);
     if (done.status != link_status::linked && done.status != link_status::already_linked)
         co_return out;
-    const auto with_buttons = [&](db::transaction& tx) {
+    out.replies.front().content = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto m = out.replies.front().content;
         const auto who = find_student_by_telegram(tx, t.update.from.id);
         if (!who)
@@ -262,8 +262,7 @@ async::task<response> link_with_proof(
             add_first_step(tx, ctx, t.bot, t.tr, who->user_id, m);
         add_join_buttons(tx, t.tr, who->user_id, std::nullopt, m);
         return m;
-    };
-    out.replies.front().content = co_await ctx.db.snapshot(with_buttons);
+    });
     co_return out;
 }
 

@@ -191,12 +191,11 @@ struct on_sync_completed
         answered.course_id = e.course_id;
         answered.outcome = e.outcome;
         answered.newly_passed_lesson_ids = e.newly_passed_lesson_ids;
-        auto body = [&](db::transaction& tx) {
+        co_await ctx.db.transact([&](db::transaction& tx) {
             if (outbox::is_first_delivery(tx, context.handler, context.message_id()))
                 for (const auto& m : record_sync_result(tx, answered))
                     report_sync_result(tx, ctx.texts, m);
-        };
-        co_await ctx.db.transact(body);
+        });
         co_return events::verdict::ack();
     }
 };

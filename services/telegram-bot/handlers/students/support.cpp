@@ -90,8 +90,8 @@ async::task<void> add_help_buttons(bot_context& ctx, const update_context& t, me
     std::vector<std::int64_t> ids;
     for (const auto* c : s.courses_of(t.bot))
         ids.push_back(c->course.id);
-    const auto query = [&](db::transaction& tx) { return list_faq_entries(tx, ids, max_faq_buttons + 1); };
-    const auto entries = co_await ctx.db.read_once(query);
+    const auto entries = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return list_faq_entries(tx, ids, max_faq_buttons + 1); });
     auto& rows = help_message.rows;
     for (int i = 0; i < std::ssize(entries); ++i)
         if (i < max_faq_buttons)
@@ -106,8 +106,7 @@ async::task<void> add_help_buttons(bot_context& ctx, const update_context& t, me
 async::task<response> show_faq_entry(bot_context& ctx, const update_context& t)
 {
     const auto id = callback_args(t.update.data).uuid_at(1).value_or(base::uuid{});
-    const auto query = [&](db::transaction& tx) { return find_faq_entry(tx, id); };
-    const auto entry = co_await ctx.db.read_once(query);
+    const auto entry = co_await ctx.db.read_once([&](db::transaction& tx) { return find_faq_entry(tx, id); });
     if (!entry)
         co_return co_await show_help(ctx, t);
     message m{"<b>" + escape_html(entry->question) + "</b>\n\n" + faq_answer_html(entry->answer)};

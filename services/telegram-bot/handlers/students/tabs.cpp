@@ -105,10 +105,8 @@ async::task<response> show_library(bot_context& ctx, const update_context& t)
     if (!t.account)
         co_return co_await show_link_options(ctx, t);
     const auto s = co_await find_visible_courses(ctx, t);
-    const auto query = [&](db::transaction& tx) {
-        return courses::load_library_items(tx, t.account->user_id);
-    };
-    auto items = co_await ctx.db.read_once(query);
+    auto items = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return courses::load_library_items(tx, t.account->user_id); });
     const auto sections = courses::library_sections(t.tr, items_served_by(t.bot, std::move(items)));
     message out{bold_title_html(t.tr.text(say("Library")))};
     if (s.is_own)

@@ -20,8 +20,7 @@ void add_publisher_hooks(integration_hooks& to)
 
 async::task<void> clean_up_posts(db::pool& database)
 {
-    const auto body = [](db::transaction& tx) { purge_old_posts(tx); };
-    co_await database.transact(body);
+    co_await database.transact([](db::transaction& tx) { purge_old_posts(tx); });
 }
 
 } // namespace

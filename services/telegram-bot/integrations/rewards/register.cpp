@@ -10,11 +10,10 @@ namespace {
 
 async::task<void> clean_up_gifts(db::pool& database)
 {
-    const auto body = [](db::transaction& tx) {
+    co_await database.transact([](db::transaction& tx) {
         expire_unconfirmed_gifts(tx);
         purge_old_gift_catalogs(tx);
-    };
-    co_await database.transact(body);
+    });
 }
 
 } // namespace

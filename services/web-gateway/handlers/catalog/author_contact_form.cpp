@@ -32,12 +32,11 @@ async::task<http::response> author_contact_form(gateway& g, http::request& reque
         is_wrong = true;
     }
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         const auto c = require_course(tx, desired.id, "course");
         if (!is_wrong)
             put_course(tx, g.keys, by, desired, c.source);
-    };
-    co_await g.db.transact(body);
+    });
     if (!is_wrong)
         co_return http::response::redirect(course_settings_path(desired.id) + "?done=settings");
     auto data = co_await course_settings_json(g, who, desired.id);

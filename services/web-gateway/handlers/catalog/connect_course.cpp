@@ -169,7 +169,7 @@ bool is_claiming_course(const visitor& who, std::int64_t course_id)
 async::task<stored_connection> load_visible_connection(
     gateway& g, const visitor& who, std::int64_t course_id, bool claims)
 {
-    auto body = [&](db::transaction& tx) {
+    co_return co_await g.db.snapshot([&](db::transaction& tx) {
         auto out = claims ? stored_connection{} : load_connection(tx, g.keys, course_id);
         std::vector<std::int64_t> source_ids;
         if (!out.course)
@@ -180,8 +180,7 @@ async::task<stored_connection> load_visible_connection(
                 }
         out.has_paywalled_source = has_paywalled_course(tx, source_ids);
         return out;
-    };
-    co_return co_await g.db.snapshot(body);
+    });
 }
 
 // Makes the visitor the author of the course that this transaction has just stored. Throws `request_error`, which
@@ -216,8 +215,8 @@ std::string_view field_error_message(const std::string& field)
 
 async::task<credential_check> verify_course_settings(gateway& g, const course_settings& desired)
 {
-    auto load = [&](db::transaction& tx) { return load_connection(tx, g.keys, desired.id); };
-    const auto existing = co_await g.db.snapshot(load);
+    const auto existing =
+        co_await g.db.snapshot([&](db::transaction& tx) { return load_connection(tx, g.keys, desired.id); });
     auto keys = credentials_to_verify(desired, existing);
     if (!keys)
         throw request_error(error_kind::invalid, slug::missing_field,
@@ -272,10 +271,9 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
     const bool copies = entered.copy_from && !existing.course; // a form that is sent again copies nothing
     if (copies) {
         require_can_edit(rights_of(who), *entered.copy_from, "copy_from");
-        auto load = [&](db::transaction& tx) {
+        desired = co_await g.db.snapshot([&](db::transaction& tx) {
             return with_copied_settings(tx, g.keys, who.as_actor(request), *entered.copy_from, desired);
-        };
-        desired = co_await g.db.snapshot(load);
+        });
     }
     auto keys = credentials_to_verify(desired, existing);
     if (!keys) {
@@ -302,7 +300,7 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
         if (!tried.title.empty() && tried.title.size() <= 200)
             desired.title = tried.title;
     const auto by = who.as_actor(request);
-    auto save = [&](db::transaction& tx) {
+    wrong.push_back(co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
         const auto done = put_course(tx, g.keys, by, desired, source);
         if (claims)
             claim_course(tx, g, who, by, done);
@@ -312,8 +310,7 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
         const auto& code = done.course.default_subscription;
         if (code && !tried.subscription_kind.empty())
             put_subscription(tx, by, done.course, *code, tried.subscription_kind);
-    };
-    wrong.push_back(co_await catch_form_error_text(g.pages, who, g.db.transact(save)));
+    })));
     if (!wrong.front().empty())
         co_return render_connect_page(g, who, entered, existing, wrong, false, 422);
     if (!may_be_saved(

@@ -55,13 +55,12 @@ async::task<http::response> render_probe(gateway& g, const visitor& who, std::in
     probe_status status;
     course_summary summary;
     player_status player{};
-    auto body = [&](db::transaction& tx) {
+    const auto c = co_await g.db.snapshot([&](db::transaction& tx) {
         summary = load_course_summary(tx, id);
         status = probe_status_of(tx, id);
         player = load_player_status(tx, id);
         return require_course(tx, id, "course");
-    };
-    const auto c = co_await g.db.snapshot(body);
+    });
     const page_translator tr(g.pages, who);
     auto data = course_header_json(g, c, summary, "settings", who);
     data["wrong"] = wrong;
@@ -129,11 +128,10 @@ async::task<http::response> probe_form(gateway& g, http::request& request, const
     const auto learner = f.text_or("learner", "");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    auto wrong = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course");
         request_probe(tx, by, id, learner.empty() ? "" : validate_email(learner, "learner"));
-    };
-    auto wrong = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    }));
     if (!wrong.empty())
         co_return co_await render_probe(g, who, id, std::move(wrong));
     co_return http::response::redirect(path_of_course(id) + "/probe");

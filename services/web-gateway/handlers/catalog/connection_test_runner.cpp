@@ -46,13 +46,12 @@ probe_runner::probe_runner(async::executor ex, gateway& g, std::string stepik_ur
 async::task<std::chrono::microseconds> probe_runner::run_next_probe()
 {
     auto s = common_;
-    auto take = [&](db::transaction& tx) {
+    const auto claim = co_await g_.db.transact([&](db::transaction& tx) {
         auto due = claim_probe(tx, probe_lease);
         if (due)
             read_probed_course(tx, g_, *due, s);
         return due;
-    };
-    const auto claim = co_await g_.db.transact(take);
+    });
     if (!claim)
         co_return db::fallback_interval;
 
@@ -67,13 +66,12 @@ async::task<std::chrono::microseconds> probe_runner::run_next_probe()
     };
     const auto found = co_await probe::run(std::move(s));
 
-    auto save = [&, is_stopping = loop_.is_stopping()](db::transaction& tx) {
+    co_await g_.db.transact([&, is_stopping = loop_.is_stopping()](db::transaction& tx) {
         if (is_stopping)
             release_probe(tx, *claim);
         else
             finish_probe(tx, *claim, found.summary, found.report);
-    };
-    co_await g_.db.transact(save);
+    });
     co_return std::chrono::seconds(0);
 }
 

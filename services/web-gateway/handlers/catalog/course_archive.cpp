@@ -25,13 +25,12 @@ async::task<http::response> archive_course_form(gateway& g, http::request& reque
         validate_number(f.text_or("subscriptions_ending", "0"), "subscriptions_ending", 0, INT32_MAX);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const bool is_done = co_await g.db.transact([&](db::transaction& tx) {
         if (is_archived && count_ending_subscriptions(tx, id) > confirmed)
             return false;
         set_archived(tx, by, id, is_archived);
         return true;
-    };
-    const bool is_done = co_await g.db.transact(body);
+    });
     if (!is_done) {
         std::string wrong(g.pages.text(who.language,
             texts::say("Archiving ends paid subscriptions. Check their number, and confirm it.")));
@@ -49,14 +48,13 @@ async::task<http::response> archive_course_route(gateway& g, api_call& c)
     const int confirmed =
         is_archived ? body.optional_integer("subscriptions_ending", 0, INT32_MAX).value_or(0) : 0;
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         if (const auto ending = count_ending_subscriptions(tx, id); is_archived && ending > confirmed)
             throw invalid("subscriptions_ending",
                 "Archiving ends paid subscriptions. Nothing was changed. Send \"subscriptions_ending\": " +
                     std::to_string(ending) + " to confirm.");
         return json_response(200, json_of(set_archived(tx, c.by, id, is_archived)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

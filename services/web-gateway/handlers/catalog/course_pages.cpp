@@ -129,7 +129,7 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
     std::set<std::int64_t> faulty;
     std::map<std::int64_t, course_health> reading;
     std::map<std::int64_t, provider_health> provider;
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.snapshot([&](db::transaction& tx) {
         courses = list_courses(tx);
         for (const auto& c : courses)
             if (may.can_view(c.id)) {
@@ -141,8 +141,7 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
             }
         reading = health_of_courses(tx);
         provider = provider_health_of_courses(tx);
-    };
-    co_await g.db.snapshot(body);
+    });
     const page_translator tr(g.pages, who);
     nlohmann::json data;
     data["courses"] = nlohmann::json::array();

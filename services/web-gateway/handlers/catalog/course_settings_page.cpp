@@ -105,7 +105,7 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
     const auto by = who.as_actor(request);
     course there;
     int concerned = 0; // people who lose access earlier, if more than the author was told
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         there = require_course(tx, desired.id, "course");
         if (there.archived_at)
             desired.state = there.state;
@@ -116,8 +116,7 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
             return;
         concerned = 0;
         put_course(tx, g.keys, by, desired, source);
-    };
-    co_await g.db.transact(body);
+    });
     if (concerned == 0)
         co_return http::response::redirect(course_settings_path(desired.id) + "?done=settings");
 
@@ -147,24 +146,23 @@ async::task<nlohmann::json> course_settings_json(gateway& g, const visitor& who,
 {
     const page_translator tr(g.pages, who);
     course_sync_state v;
-    auto body = [&](db::transaction& tx) {
+    const auto cards = co_await g.db.snapshot([&](db::transaction& tx) {
         v = {require_course(tx, course_id, "course"), health_of_course(tx, course_id),
             provider_health_of(tx, course_id)};
-        nlohmann::json cards{{"course_summary", course_summary_json(tr, load_course_summary(tx, course_id))}};
+        nlohmann::json out{{"course_summary", course_summary_json(tr, load_course_summary(tx, course_id))}};
         if (rights_of(who, right::course).can_view(course_id))
-            cards["subscription"] = subscription_card_json(tx, tr, v.course);
+            out["subscription"] = subscription_card_json(tx, tr, v.course);
         if (rights_of(who, right::owner).can_view(course_id))
-            cards["keys"] = keys_card_json(tr, v.course, probe_status_of(tx, course_id));
+            out["keys"] = keys_card_json(tr, v.course, probe_status_of(tx, course_id));
         if (rights_of(who, right::owner).can_edit(course_id)) {
-            cards["transfer"] = transfer_card_json(tx, g, who, course_id);
+            out["transfer"] = transfer_card_json(tx, g, who, course_id);
             if (const auto n = count_ending_subscriptions(tx, course_id); n > 0)
-                cards["ending"] = {
+                out["ending"] = {
                     {"count", n}, {"label", tr.plural(say("Stop renewing {n} paid subscription"),
                                                 say("Stop renewing {n} paid subscriptions"), n)}};
         }
-        return cards;
-    };
-    const auto cards = co_await g.db.snapshot(body);
+        return out;
+    });
     auto data = course_header_json(g, v.course, "settings", who);
     data.update(cards);
     if (!v.course.archived_at) {

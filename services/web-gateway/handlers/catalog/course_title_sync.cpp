@@ -7,8 +7,8 @@ namespace coursegate::web_gateway {
 
 async::task<void> sync_course_title(gateway& g, next_title_lookups& next)
 {
-    auto load = [&](db::transaction& tx) { return untitled_course_applications(tx, g.keys); };
-    const auto applications = co_await g.db.snapshot(load);
+    const auto applications =
+        co_await g.db.snapshot([&](db::transaction& tx) { return untitled_course_applications(tx, g.keys); });
     const auto now = std::chrono::steady_clock::now();
     for (const auto& app : applications) {
         if (next[app.course_id] > now)

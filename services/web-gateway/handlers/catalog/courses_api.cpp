@@ -149,17 +149,17 @@ async::task<http::response> list_courses_route(gateway& g, api_call& c)
     const auto after = query.id("cursor").value_or(0); // the last course's id
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto out = co_await g.db.transact([&](db::transaction& tx) {
         const auto reading = health_of_courses(tx);
         const auto provider = provider_health_of_courses(tx);
-        nlohmann::json out;
-        auto& courses = out["courses"] = nlohmann::json::array();
-        out["next_cursor"] = nullptr;
+        nlohmann::json result;
+        auto& courses = result["courses"] = nlohmann::json::array();
+        result["next_cursor"] = nullptr;
         for (const auto& course : list_courses(tx)) { // sorted by id; there are not many
             if (course.id <= after || !c.staff.rights.can_view(course.id))
                 continue;
             if (courses.size() == static_cast<std::size_t>(limit)) {
-                out["next_cursor"] = std::to_string(courses.back()["course_id"].get<std::int64_t>());
+                result["next_cursor"] = std::to_string(courses.back()["course_id"].get<std::int64_t>());
                 break;
             }
             const auto r = reading.find(course.id);
@@ -170,9 +170,8 @@ async::task<http::response> list_courses_route(gateway& g, api_call& c)
                 json_of(p == provider.end() ? std::nullopt : std::optional(p->second), course);
             courses.push_back(std::move(entry));
         }
-        return out;
-    };
-    const auto out = co_await g.db.transact(body);
+        return result;
+    });
     co_return http::response::json(200, out);
 }
 
@@ -180,7 +179,7 @@ async::task<http::response> get_course_route(gateway& g, api_call& c)
 {
     const auto id = path_id(c.request, "course_id");
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto out = co_await g.db.transact([&](db::transaction& tx) {
         course_resource v;
         v.course = require_course(tx, id, "course_id");
         v.media = load_media_catalog(tx, v.course);
@@ -188,8 +187,7 @@ async::task<http::response> get_course_route(gateway& g, api_call& c)
         v.sync_health = health_of_course(tx, id);
         v.provider = provider_health_of(tx, id);
         return course_details_json(v);
-    };
-    const auto out = co_await g.db.transact(body);
+    });
     co_return http::response::json(200, out);
 }
 
@@ -199,12 +197,11 @@ async::task<http::response> request_sweep_route(gateway& g, api_call& c)
     body_reader body(c.request);
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         request_sweep(tx, c.by, id);
         return json_response(202, {{"poll_path", "/v1/courses/" + std::to_string(id) +
                                                      "/sweeps?since=" + base::to_iso8601(base::now())}});
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> sweep_status_route(gateway& g, api_call& c)
@@ -213,11 +210,10 @@ async::task<http::response> sweep_status_route(gateway& g, api_call& c)
     query_reader query(c.request);
     const auto since = validate_time(query.required_text("since"), "since");
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto now = co_await g.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         return health_of_course(tx, id).value_or(course_health{});
-    };
-    const auto now = co_await g.db.transact(body);
+    });
     nlohmann::json out;
     out["state"] = now.last_good_sweep_at && *now.last_good_sweep_at > since ? "done" : "running";
     out["finished_at"] = json_of(now.last_good_sweep_at);
@@ -260,7 +256,7 @@ async::task<http::response> put_course_route(gateway& g, api_call& c)
     if (copy_from)
         require_can_edit(rights_of(c.who, right::owner), *copy_from, "copy_from");
     const auto source = credentials_source(desired, g.environment_course);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         const auto done = put_course(tx, g.keys, c.by,
             copy_from ? with_copied_settings(tx, g.keys, c.by, *copy_from, desired) : desired, source,
             dry_run);
@@ -270,8 +266,7 @@ async::task<http::response> put_course_route(gateway& g, api_call& c)
         if (dry_run)
             out["students_losing_access"] = done.students_losing_access;
         return json_response(done.created && !dry_run ? 201 : 200, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

@@ -64,12 +64,11 @@ async::task<http::response> render_free_lesson_form(
 {
     const auto id = path_id(request, "course_id");
     free_lesson_status status;
-    auto body = [&](db::transaction& tx) {
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) {
         auto view = read_media_view(tx, g, id);
         status = free_lesson_status_of(tx, id);
         return view;
-    };
-    const auto v = co_await g.db.snapshot(body);
+    });
     const auto& l = require_course_lesson(v, path_id(request, "lesson_id"));
     const page_translator tr(g.pages, who);
     auto data = lesson_header_json(g, v.course, v.summary, l, who);
@@ -126,7 +125,7 @@ async::task<http::response> free_lesson_form(gateway& g, http::request& request,
     const auto entered = f.text_or("subscription_code", "");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
         std::optional<std::string> code;
         if (is_free && !entered.empty())
             code = validate_subscription_code(entered, "subscription_code");
@@ -137,8 +136,7 @@ async::task<http::response> free_lesson_form(gateway& g, http::request& request,
         if (is_free)
             lessons.push_back(lesson_id);
         put_free_lessons(tx, by, id, lessons, code, "lesson");
-    };
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    }));
     if (!error.empty())
         co_return co_await render_free_lesson_form(g, request, who, entered, error);
     co_return http::response::redirect(
@@ -149,11 +147,10 @@ async::task<http::response> free_lessons_route(gateway& g, api_call& c)
 {
     const auto id = path_id(c.request, "course_id");
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto status = co_await g.db.snapshot([&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         return free_lesson_status_of(tx, id);
-    };
-    const auto status = co_await g.db.snapshot(body);
+    });
     co_return http::response::json(200, free_lessons_json(status));
 }
 
@@ -169,11 +166,10 @@ async::task<http::response> put_free_lessons_route(gateway& g, api_call& c)
     const auto code = body.optional_text("subscription_code", validate_subscription_code);
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         put_free_lessons(tx, c.by, id, lessons, code, "lessons");
         return json_response(200, free_lessons_json(free_lesson_status_of(tx, id)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

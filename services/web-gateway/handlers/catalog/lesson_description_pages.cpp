@@ -37,11 +37,10 @@ async::task<http::response> render_description_editor(
     gateway& g, const http::request& request, const visitor& who, std::string entered, std::string error)
 {
     course_summary summary;
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         summary = load_course_summary(tx, path_id(request, "course_id"));
         return require_described_lesson(tx, request);
-    };
-    const auto found = co_await g.db.snapshot(body);
+    });
     auto data = lesson_header_json(g, found.course, summary, found.lesson, who);
     data.update({{"wrong", error}, {"description", error.empty() ? found.description : entered},
         {"description_html", markdown_to_html(found.description, 3)}});
@@ -66,11 +65,10 @@ async::task<http::response> lesson_description_form(gateway& g, http::request& r
     const auto entered = f.text("description");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
         const auto found = require_described_lesson(tx, request);
         put_lesson_description(tx, by, found.course.id, found.lesson.id, entered);
-    };
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    }));
     if (error.empty())
         co_return http::response::redirect(request.path + "?done=saved");
     co_return co_await render_description_editor(g, request, who, entered, error);
@@ -79,8 +77,8 @@ async::task<http::response> lesson_description_form(gateway& g, http::request& r
 async::task<http::response> lesson_description_route(gateway& g, api_call& c)
 {
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return require_described_lesson(tx, c.request); };
-    const auto found = co_await g.db.snapshot(body);
+    const auto found =
+        co_await g.db.snapshot([&](db::transaction& tx) { return require_described_lesson(tx, c.request); });
     co_return http::response::json(200, {{"description", found.description}});
 }
 
@@ -89,12 +87,11 @@ async::task<http::response> put_description_route(gateway& g, api_call& c)
     body_reader body(c.request);
     const auto entered = body.text("description");
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         const auto found = require_described_lesson(tx, c.request);
         return json_response(200,
             {{"description", put_lesson_description(tx, c.by, found.course.id, found.lesson.id, entered)}});
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

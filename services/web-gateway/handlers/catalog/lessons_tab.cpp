@@ -150,8 +150,8 @@ async::task<http::response> render_lessons_tab(
     require_can_view(who, id);
     query_reader query(request);
     const lesson_table_query shown{query.id("lesson").value_or(0), query.text("show") == "problems"};
-    auto body = [&](db::transaction& tx) { return read_lessons_tab(tx, g, who, id); };
-    const auto v = co_await g.db.snapshot(body);
+    const auto v =
+        co_await g.db.snapshot([&](db::transaction& tx) { return read_lessons_tab(tx, g, who, id); });
     const page_translator tr(g.pages, who);
     auto data = course_header_json(g, v.table.course, v.table.summary, "lessons", who);
     data["wrong"] = error;

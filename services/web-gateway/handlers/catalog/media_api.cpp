@@ -110,11 +110,10 @@ media_rows_input parse_media_rows(const http::request& request)
 async::task<std::set<std::string>> find_missing_videos(
     gateway& g, std::int64_t course_id, const std::vector<media_part>& rows)
 {
-    auto load = [&](db::transaction& tx) {
+    const auto view = co_await g.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         return read_media_view(tx, g, course_id);
-    };
-    const auto view = co_await g.db.snapshot(load);
+    });
     const auto unlisted = co_await find_unlisted_videos(g, view, rows);
     co_return unlisted.missing;
 }
@@ -129,7 +128,7 @@ async::task<http::response> put_media_rows(gateway& g, api_call& c, bool whole_c
     c.by.why = sent.why;
     const auto missing = co_await find_missing_videos(g, course_id, rows);
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         const auto course = require_course(tx, course_id, "course_id");
         lock_course(tx, course_id);
         require_etag_match(c.request, media_map_json(load_media_catalog(tx, course)));
@@ -146,8 +145,7 @@ async::task<http::response> put_media_rows(gateway& g, api_call& c, bool whole_c
         out["field"] = first.field();
         out["message"] = first.message();
         return json_response(first.kind() == error_kind::not_found ? 404 : 409, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace
@@ -156,10 +154,9 @@ async::task<http::response> media_route(gateway& g, api_call& c)
 {
     const auto course_id = path_id(c.request, "course_id");
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto media = co_await g.db.snapshot([&](db::transaction& tx) {
         return load_media_catalog(tx, require_course(tx, course_id, "course_id"));
-    };
-    const auto media = co_await g.db.snapshot(body);
+    });
     co_return http::response::json(200, media_map_json(media));
 }
 
@@ -176,7 +173,7 @@ async::task<http::response> put_lesson_media_route(gateway& g, api_call& c)
     body.reject_unread_fields();
     const auto missing = co_await find_missing_videos(g, course_id, parts);
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         const auto course = require_course(tx, course_id, "course_id");
         const auto plan = put_media(tx, c.by, course, parts, lesson_id, false, false, missing);
         if (const auto bad = plan.first_refused()) {
@@ -204,8 +201,7 @@ async::task<http::response> put_lesson_media_route(gateway& g, api_call& c)
             if (std::find(used.begin(), used.end(), u.code) != used.end())
                 out["subscriptions"].push_back(json_of(u));
         return json_response(200, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> put_many_media_route(gateway& g, api_call& c)
@@ -227,15 +223,14 @@ async::task<http::response> put_subscription_route(gateway& g, api_call& c)
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         const auto course = require_course(tx, course_id, "course_id");
         const bool is_new = put_subscription(tx, c.by, course, code, kind);
         const auto uses = subscription_uses(load_media_catalog(tx, course));
         const auto use =
             std::find_if(uses.begin(), uses.end(), [&](const auto& u) { return u.code == code; });
         return json_response(is_new ? 201 : 200, json_of(*use));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

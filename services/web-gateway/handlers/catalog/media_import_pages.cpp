@@ -290,11 +290,10 @@ enum class save_outcome
 async::task<void> add_previewed_videos(gateway& g, std::int64_t course_id, const media_table_input& sent)
 {
     media_view v;
-    auto load = [&](db::transaction& tx) {
+    const auto p = co_await g.db.snapshot([&](db::transaction& tx) {
         v = read_media_view(tx, g, course_id);
         return plan_media_import(v.media, read_media_table(sent.text, v.media));
-    };
-    const auto p = co_await g.db.snapshot(load);
+    });
     if (!p.may_save || media_fingerprint(v.media) != sent.fingerprint)
         co_return;
     const auto unlisted = co_await find_unlisted_videos(g, v, p.plan.to_write);
@@ -308,7 +307,7 @@ async::task<http::response> preview_media_changes(
     media_table table;
     input::error_message wrong;
     // Parse the table on a database thread: a long table would block the event loop.
-    auto load = [&](db::transaction& tx) {
+    co_await g.db.snapshot([&](db::transaction& tx) {
         v = read_media_view(tx, g, course_id);
         if (v.media.structure.empty()) {
             wrong.text = say(
@@ -321,8 +320,7 @@ async::task<http::response> preview_media_changes(
         catch (const input::table_error& f) {
             wrong = f.message();
         }
-    };
-    co_await g.db.snapshot(load);
+    });
     if (!wrong.empty())
         co_return render_media_import(g, who, v, text, translate_error(g.pages, who.language, wrong));
     auto plan = [&] { return plan_media_import(v.media, table); };
@@ -382,8 +380,7 @@ async::task<http::response> media_import_form(gateway& g, http::request& request
     }
     if (wrong.empty())
         co_return co_await preview_media_changes(g, who, id, sent.text);
-    auto load = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
-    const auto v = co_await g.db.snapshot(load);
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
     co_return render_media_import(g, who, v, sent.text, wrong);
 }
 
@@ -391,8 +388,7 @@ async::task<http::response> media_csv(gateway& g, http::request& request, const 
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    auto body = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
-    const auto v = co_await g.db.snapshot(body);
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
     const page_translator tr(g.pages, who);
     const csv_writer csv(tr.language());
     auto out = csv.format_row({tr.text(say("Lesson")), tr.text(say("Stepik lesson ID")), tr.text(say("Part")),
@@ -414,10 +410,9 @@ async::task<http::response> media_csv(gateway& g, http::request& request, const 
     while (!parts.empty()) // videos of unknown lessons: an upload removes what the file does not name
         add(parts.begin()->first, "");
     const auto by = who.as_actor(request);
-    auto note = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         audit_download(tx, by, "media.download", "course/" + std::to_string(id), {{"table", "videos"}});
-    };
-    co_await g.db.transact(note);
+    });
     co_return csv_response("course-" + std::to_string(id) + "-videos.csv", std::move(out));
 }
 
@@ -426,8 +421,7 @@ async::task<http::response> list_project_videos_route(gateway& g, api_call& c)
     const auto id = path_id(c.request, "course_id");
     query_reader(c.request).reject_unread_fields();
     require_can_edit(c.staff.rights, id, "course_id"); // Boomstream is asked with the author's key
-    auto body = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
-    const auto v = co_await g.db.snapshot(body);
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
     const auto at_boomstream = co_await fetch_all_subscriptions(g, v);
     nlohmann::json out;
     out["subscriptions"] = nlohmann::json::array();

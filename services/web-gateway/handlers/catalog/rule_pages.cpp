@@ -240,8 +240,7 @@ async::task<http::response> rules_page(gateway& g, http::request& request, const
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    auto body = [&](db::transaction& tx) { return load_rules_view(tx, id); };
-    const auto v = co_await g.db.snapshot(body);
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return load_rules_view(tx, id); });
     auto current = parse_rule_scope(std::string(request.query.get("place").value_or("course")), id);
     current.name = current.scope == "course" ? "on_pass" : "default";
     for (const auto& r : v.rules)
@@ -283,14 +282,13 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
         rules_view v;
         rule_impact gains;
         site::contact_links links;
-        auto body = [&](db::transaction& tx) {
+        co_await g.db.snapshot([&](db::transaction& tx) {
             v = load_rules_view(tx, id);
             const auto after = replace_rule(v.rules, entered.scope, entered.scope_id, entered.rule);
             gains = compute_rule_impact(
                 tx, v.course, v.media, v.rules, after, sees_everybody, visible_names_limit(who, id));
             links = {tx, who, gains.people, &affected_person::user_id};
-        };
-        co_await g.db.snapshot(body);
+        });
         co_return render_rule_impact(g, who, v, entered, gains, links);
     }
     if (!wrong) {
@@ -336,14 +334,13 @@ async::task<http::response> rule_impact_route(gateway& g, api_call& c)
     const auto of = validate_scope(id, scope, scope_id);
     const auto rule = name ? std::optional(validate_rule(id, scope, scope_id, *name, days)) : std::nullopt;
     site::contact_links links;
-    auto body = [&](db::transaction& tx) {
+    const auto gains = co_await g.db.snapshot([&](db::transaction& tx) {
         const auto v = load_rules_view(tx, id);
         auto impact = compute_rule_impact(tx, v.course, v.media, v.rules,
             replace_rule(v.rules, scope, of, rule), c.staff.rights.sees_all, visible_names_limit(c.who, id));
         links = {tx, c.who, impact.people, &affected_person::user_id};
         return impact;
-    };
-    const auto gains = co_await g.db.snapshot(body);
+    });
     nlohmann::json out;
     out["people_count"] = gains.people_count;
     out["unenrolled_count"] = gains.unenrolled_count;

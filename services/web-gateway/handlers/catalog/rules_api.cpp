@@ -23,11 +23,10 @@ async::task<http::response> put_rule_route(gateway& g, api_call& c)
     const auto rule = validate_rule(course_id, scope, scope_id, name, days);
     require_rule_permission(c.staff.rights, validate_rule_kind(name));
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         put_rule(tx, c.by, require_course(tx, course_id, "course_id"), rule);
         return json_response(200, json_of(rule));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 // The scope is in the query (?scope=lesson&scope_id=…), because many tools drop the body of a DELETE. A body
@@ -48,11 +47,10 @@ async::task<http::response> remove_rule_route(gateway& g, api_call& c)
     body.reject_unread_fields();
     const auto id = validate_scope(course_id, *scope, scope_id);
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         remove_rule(tx, c.by, require_course(tx, course_id, "course_id"), *scope, id);
         return stored_response{204, ""};
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

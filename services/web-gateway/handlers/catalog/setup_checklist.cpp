@@ -200,11 +200,10 @@ async::task<http::response> dismiss_checklist_form(gateway& g, http::request& re
     require_can_edit(who, id);
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course");
         dismiss_setup_checklist(tx, by, id);
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect("/admin/courses/" + std::to_string(id));
 }
 

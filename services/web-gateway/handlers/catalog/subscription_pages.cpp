@@ -58,8 +58,8 @@ subscription_change plan_change(
 // Sets `asked.reported`. Throws `request_error` if Boomstream can't be asked or has no such subscription.
 async::task<media_view> look_up_subscription(gateway& g, change_request& asked)
 {
-    auto body = [&](db::transaction& tx) { return read_media_view(tx, g, asked.course_id); };
-    auto v = co_await g.db.snapshot(body);
+    auto v =
+        co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, asked.course_id); });
     if (!v.api_key)
         throw unsuitable_subscription_error(say("The Boomstream API key is missing"));
     asked.reported = co_await g.checks.boomstream.describe_subscription(*v.api_key, asked.code);
@@ -147,10 +147,9 @@ std::string subscription_summary(const page_translator& tr, const subscription_s
 async::task<std::vector<std::string>> videos_missing_from(
     gateway& g, const page_translator& tr, const course_credentials& keys)
 {
-    auto body = [&](db::transaction& tx) {
+    auto media = co_await g.db.snapshot([&](db::transaction& tx) {
         return load_media_catalog(tx, require_course(tx, keys.stepik.course_id, "course"));
-    };
-    auto media = co_await g.db.snapshot(body);
+    });
     std::erase_if(media.existing, [](const media_part& m) { return m.subscription_code.has_value(); });
     std::vector<std::string> out;
     if (media.existing.empty() || !keys.boomstream_api_key || !keys.subscription ||
@@ -209,10 +208,8 @@ async::task<http::response> subscription_type_form(gateway& g, http::request& re
     const auto kind = validate_subscription_type(f.text("kind"), "kind");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        put_subscription(tx, by, require_course(tx, id, "course"), code, kind);
-    };
-    co_await g.db.transact(body);
+    co_await g.db.transact(
+        [&](db::transaction& tx) { put_subscription(tx, by, require_course(tx, id, "course"), code, kind); });
     co_return http::response::redirect(path_of_subscription(id));
 }
 
@@ -224,8 +221,7 @@ async::task<http::response> retry_migration_form(gateway& g, http::request& requ
     require_can_edit(who, id);
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { request_sweep(tx, by, id); };
-    co_await g.db.transact(body);
+    co_await g.db.transact([&](db::transaction& tx) { request_sweep(tx, by, id); });
     co_return http::response::redirect(path_of_subscription(id));
 }
 
@@ -233,7 +229,7 @@ async::task<http::response> subscription_route(gateway& g, api_call& c)
 {
     const auto id = path_id(c.request, "course_id");
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto out = co_await g.db.snapshot([&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         const auto s = subscription_status_of(tx, id);
         return nlohmann::json{{"subscriptions_of_unknown_kind", s.subscriptions_of_unknown_kind},
@@ -241,8 +237,7 @@ async::task<http::response> subscription_route(gateway& g, api_call& c)
             {"exposed_video_count", s.exposed_video_count},
             {"unmigrated_student_count", s.unmigrated_student_count},
             {"migration_stopped", s.migration_stopped}};
-    };
-    const auto out = co_await g.db.snapshot(body);
+    });
     co_return http::response::json(200, out);
 }
 
@@ -263,12 +258,11 @@ async::task<http::response> change_subscription_route(gateway& g, api_call& c)
     out["missing_videos"] = change.missing ? nlohmann::json::array() : nlohmann::json();
     for (const auto& m : change.missing.value_or(std::vector<media_part>()))
         out["missing_videos"].push_back(json_of(m));
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         if (!dry_run)
             change_subscription(tx, g, c.by, asked);
         return json_response(200, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

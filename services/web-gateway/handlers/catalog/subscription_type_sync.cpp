@@ -10,22 +10,20 @@ namespace coursegate::web_gateway {
 
 async::task<void> sync_subscription_types(gateway& g)
 {
-    auto take = [&](db::transaction& tx) {
+    const auto v = co_await g.db.transact([&](db::transaction& tx) {
         const auto course_id = claim_due_type_check(tx);
         return course_id ? read_media_view(tx, g, *course_id) : media_view();
-    };
-    const auto v = co_await g.db.transact(take);
+    });
     if (!v.api_key)
         co_return;
     const auto listed = co_await g.checks.boomstream.list_subscriptions(*v.api_key);
     actor by;
     by.who = service_name;
-    auto store = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         for (const auto& [code, kind] : listed.kinds)
             if (v.media.kinds.contains(code) && v.media.kinds.at(code) != kind)
                 put_subscription(tx, by, v.course, code, kind);
-    };
-    co_await g.db.transact(store);
+    });
 }
 
 } // namespace coursegate::web_gateway

@@ -62,12 +62,11 @@ media_catalog load_working_videos(db::transaction& tx, std::int64_t course_id)
 // Sets `a.listed`. Does nothing without an offer, so that a repeated API call gets its stored response.
 async::task<void> verify_recipient_keys(gateway& g, transfer_acceptance& a)
 {
-    auto load = [&](db::transaction& tx) {
+    const auto media = co_await g.db.snapshot([&](db::transaction& tx) {
         return find_transfer(tx, a.entered.id, a.recipient)
                    ? std::optional(load_working_videos(tx, a.entered.id))
                    : std::nullopt;
-    };
-    const auto media = co_await g.db.snapshot(load);
+    });
     if (!media)
         co_return;
     course_credentials keys;
@@ -115,7 +114,7 @@ async::task<http::response> render_acceptance(
     gateway& g, const visitor& who, std::int64_t course_id, std::string wrong)
 {
     const page_translator tr(g.pages, who);
-    auto body = [&](db::transaction& tx) {
+    const auto data = co_await g.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"wrong", wrong}, {"account", *tr.seen_by.name}};
         if (const auto offer = find_transfer(tx, course_id, who.user_id)) {
             const auto obstacle = transfer_obstacle(tx, course_id, offer->author_id);
@@ -125,8 +124,7 @@ async::task<http::response> render_acceptance(
                 {"applications", courses::stepik_site() + "/oauth2/applications/"}};
         }
         return out;
-    };
-    const auto data = co_await g.db.snapshot(body);
+    });
     co_return g.pages.render("accept_transfer", data, tr.seen_by,
         !data.contains("offer") ? 404
         : wrong.empty()         ? 200
@@ -150,8 +148,7 @@ async::task<http::response> accept_transfer_form(gateway& g, http::request& requ
     auto work = [&]() -> async::task<void> {
         auto asked = parse_acceptance(submitted_form(request), request, who.user_id);
         co_await verify_recipient_keys(g, asked);
-        auto save = [&](db::transaction& tx) { accept_transfer(tx, g, by, asked); };
-        co_await g.db.transact(save);
+        co_await g.db.transact([&](db::transaction& tx) { accept_transfer(tx, g, by, asked); });
     };
     auto wrong = co_await catch_form_error_text(g.pages, who, work());
     if (wrong.empty())
@@ -163,11 +160,10 @@ async::task<http::response> accept_transfer_route(gateway& g, api_call& c)
 {
     auto asked = parse_acceptance(body_reader(c.request), c.request, c.user_id.value_or(base::uuid{}));
     co_await verify_recipient_keys(g, asked);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         accept_transfer(tx, g, c.by, asked);
         return json_response(200, json_of(require_course(tx, asked.entered.id, "course_id")));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

@@ -65,13 +65,12 @@ async::task<http::response> transfer_offer_form(gateway& g, http::request& reque
     if (!cancels)
         require_fresh_sign_in(who);
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    auto wrong = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
         if (cancels)
             cancel_transfer(tx, by, id);
         else
             offer_transfer(tx, by, id, offering_author(who), validate_email(email, "email"));
-    };
-    auto wrong = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    }));
     if (wrong.empty())
         co_return http::response::redirect(course_settings_path(id) + "#transfer");
     co_return co_await render_course_settings(g, who, id, std::move(wrong));
@@ -81,8 +80,7 @@ async::task<http::response> transfer_route(gateway& g, api_call& c)
 {
     const auto id = path_id(c.request, "course_id");
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return transfer_json(tx, g, id); };
-    const auto out = co_await g.db.snapshot(body);
+    const auto out = co_await g.db.snapshot([&](db::transaction& tx) { return transfer_json(tx, g, id); });
     co_return http::response::json(200, out);
 }
 
@@ -93,14 +91,13 @@ async::task<http::response> change_transfer_route(gateway& g, api_call& c)
     const auto email = c.request.method == "PUT" ? validate_email(body.text("email"), "email") : "";
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         if (email.empty())
             cancel_transfer(tx, c.by, id);
         else
             offer_transfer(tx, c.by, id, std::nullopt, email);
         return json_response(200, transfer_json(tx, g, id));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

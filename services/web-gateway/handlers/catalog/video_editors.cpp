@@ -228,8 +228,7 @@ async::task<http::response> media_import_page(gateway& g, http::request& request
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    auto body = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
-    const auto v = co_await g.db.snapshot(body);
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
     co_return render_media_import(g, who, v, "", "");
 }
 
@@ -237,8 +236,7 @@ async::task<http::response> lesson_videos_page(gateway& g, http::request& reques
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    auto body = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
-    const auto v = co_await g.db.snapshot(body);
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
     const edited_lesson edited{path_id(request, "lesson_id")};
     co_return co_await render_lesson_videos(g, who, v, edited);
 }
@@ -255,8 +253,7 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
     const bool removes_previous = f.text_or("remove_previous", "") == "on";
     read_entered_videos(f, params);
     f.reject_unread_fields();
-    auto load = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
-    const auto v = co_await g.db.snapshot(load);
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
     std::string wrong;
     auto work = [&]() -> async::task<void> {
         validate_entered_codes(params);
@@ -267,7 +264,7 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
             !plan_media_changes(v.media, wanted, params.lesson_id).first_refused())
             co_await add_to_subscriptions(g, v, unlisted);
         const auto by = who.as_actor(request);
-        auto save = [&](db::transaction& tx) {
+        co_await g.db.transact([&](db::transaction& tx) {
             const auto c = require_course(tx, id, "course");
             lock_course(tx, id);
             const auto rows = desired_parts(load_media_catalog(tx, c), params, subscriptions);
@@ -277,8 +274,7 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
                     record_refused_video(g, who, v, params, rows[*bad].boom_media, *plan.rows[*bad].reason);
             else if (removes_previous)
                 remove_previous_videos(tx, by, id, params.lesson_id);
-        };
-        co_await g.db.transact(save);
+        });
     };
     const auto error = co_await catch_form_error_text(g.pages, who, work());
     if (wrong.empty())

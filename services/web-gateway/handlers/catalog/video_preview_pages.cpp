@@ -58,13 +58,12 @@ async::task<http::response> video_preview_page(gateway& g, http::request& reques
     const bool may_watch = rights_of(who).can_edit(id); // support opens the page, but gets no code
     std::map<std::string, video_preview> previews;
     player_status status{};
-    auto body = [&](db::transaction& tx) {
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) {
         status = load_player_status(tx, id);
         if (may_watch)
             previews = load_video_previews(tx, g.keys, id);
         return read_media_view(tx, g, id);
-    };
-    const auto v = co_await g.db.snapshot(body);
+    });
     const auto& l = require_course_lesson(v, path_id(request, "lesson_id"));
     const page_translator tr(g.pages, who);
     auto data = lesson_header_json(g, v.course, v.summary, l, who);
@@ -104,11 +103,10 @@ async::task<http::response> video_preview_form(gateway& g, http::request& reques
     const auto lesson_id = path_id(request, "lesson_id");
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         if (require_course(tx, id, "course").has_boomstream_key)
             request_video_previews(tx, by, id, lesson_id);
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect(request.path);
 }
 

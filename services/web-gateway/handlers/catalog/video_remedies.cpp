@@ -28,8 +28,8 @@ async::task<void> add_to_subscription(gateway& g, const actor& by, const media_v
         problem = co_await g.checks.boomstream.add_video(*v.api_key, *subscription, code);
     if (problem)
         throw site::validation_error("video", problem_message(*problem));
-    auto body = [&](db::transaction& tx) { record_added_to_subscription(tx, by, v.course.id, *video); };
-    co_await g.db.transact(body);
+    co_await g.db.transact(
+        [&](db::transaction& tx) { record_added_to_subscription(tx, by, v.course.id, *video); });
 }
 
 } // namespace
@@ -48,8 +48,8 @@ async::task<http::response> video_remedy_form(gateway& g, http::request& request
     const auto target_id = moves ? f.id("to_lesson") : 0;
     f.reject_unread_fields();
 
-    auto load = [&](db::transaction& tx) { return read_media_view(tx, g, course_id); };
-    const auto v = co_await g.db.snapshot(load);
+    const auto v =
+        co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, course_id); });
     const auto by = who.as_actor(request);
     auto save = [&](db::transaction& tx) {
         if (moves)

@@ -117,8 +117,7 @@ async::task<http::response> media_choice_page(gateway& g, http::request& request
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id); // Boomstream is asked with the author's key
-    auto body = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
-    const auto v = co_await g.db.snapshot(body);
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
     const auto found = co_await fetch_project_videos(g, v);
 
     const page_translator tr(g.pages, who);
@@ -162,8 +161,7 @@ async::task<http::response> media_choice_form(gateway& g, http::request& request
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
     auto f = submitted_form(request, form::signed_in_limits);
-    auto body = [&](db::transaction& tx) { return read_media_view(tx, g, id); };
-    const auto v = co_await g.db.snapshot(body);
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
     std::map<std::int64_t, std::optional<available_video>> choices;
     for (const auto& l : v.media.structure) {
         const auto field = lesson_field_name(l.id);

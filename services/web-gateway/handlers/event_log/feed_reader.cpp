@@ -114,8 +114,8 @@ async::task<std::chrono::microseconds> feed_reader::poll_log()
     auto pause = feed_poll_interval;
     while (!followers_.empty() && !loop_.is_stopping()) {
         const auto from = position_;
-        auto body = [&](db::transaction& tx) { return read_feed(tx, from, page_rows); };
-        const auto page = co_await db_.transact(body);
+        const auto page =
+            co_await db_.transact([&](db::transaction& tx) { return read_feed(tx, from, page_rows); });
         // While the query ran, the last follower may have left and a new one may have moved the position.
         if (position_ != from)
             continue;

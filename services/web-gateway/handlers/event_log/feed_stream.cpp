@@ -57,8 +57,8 @@ async::task<bool> send_pending(client_stream& w)
 async::task<feed_page> read_feed_page(client_stream& w, std::optional<feed_position> up_to)
 {
     const auto permit = co_await w.g.user_limits.event_replays.acquire("log");
-    auto body = [&](db::transaction& tx) { return read_feed(tx, w.from.after, replay_rows, up_to); };
-    co_return co_await w.g.db.transact(body);
+    co_return co_await w.g.db.transact(
+        [&](db::transaction& tx) { return read_feed(tx, w.from.after, replay_rows, up_to); });
 }
 
 // Writes what the table has up to `up_to`. False: the stream is over.

@@ -86,14 +86,14 @@ private:
         const auto now = std::chrono::steady_clock::now();
         if (!user_id_ || now - checked_at_ < std::chrono::seconds(1))
             co_return true;
-        auto body = [&](db::transaction& tx) -> std::optional<authenticated_user> {
-            if (!api_key_hash_)
-                return find_authenticated_user(tx, *user_id_);
-            auto owner = find_api_key(tx, *api_key_hash_);
-            return owner && owner->scopes.contains(api_scope::read) ? std::optional(std::move(owner->who))
-                                                                    : std::nullopt;
-        };
-        const auto who = co_await g_.db.transact(body);
+        const auto who =
+            co_await g_.db.transact([&](db::transaction& tx) -> std::optional<authenticated_user> {
+                if (!api_key_hash_)
+                    return find_authenticated_user(tx, *user_id_);
+                auto owner = find_api_key(tx, *api_key_hash_);
+                return owner && owner->scopes.contains(api_scope::read) ? std::optional(std::move(owner->who))
+                                                                        : std::nullopt;
+            });
         checked_at_ = now;
         co_return who && who->permissions(right::owner).viewable_courses() == allowed_.visible_courses;
     }
@@ -111,7 +111,7 @@ async::task<http::response> grant_stream_route(gateway& g, api_call& c)
 {
     auto params = parse_stream_params(c.request);
     params.filter.visible_courses = c.staff.rights.viewable_courses();
-    auto body = [&](db::transaction& tx) {
+    const auto from = co_await g.db.transact([&](db::transaction& tx) {
         if (params.filter.course_id) {
             require_can_view(c.staff.rights, *params.filter.course_id);
             require_course(tx, *params.filter.course_id, "course");
@@ -119,8 +119,7 @@ async::task<http::response> grant_stream_route(gateway& g, api_call& c)
         if (params.from)
             return *params.from;
         return params.since ? feed_cursor_since(tx, *params.since) : feed_end_cursor(tx);
-    };
-    const auto from = co_await g.db.transact(body);
+    });
 
     auto out = sse_response();
     out.stream = [&g, filter = params.filter, from, key = c.api_key_hash, who = c.user_id,

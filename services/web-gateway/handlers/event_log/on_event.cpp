@@ -49,11 +49,10 @@ void apply_enrollment_events(db::transaction& tx, const std::vector<feed_record>
 on_event::on_event(async::executor ex, db::pool& db)
     : records_(std::move(ex), max_events_per_batch,
           [&db](std::vector<feed_record> all) -> async::task<void> {
-              auto body = [&all](db::transaction& tx) {
+              co_await db.transact([&all](db::transaction& tx) {
                   append_to_feed(tx, all);
                   apply_enrollment_events(tx, all);
-              };
-              co_await db.transact(body);
+              });
           },
           {.pause = write_batch_window, .isolate_failures = true})
 {}

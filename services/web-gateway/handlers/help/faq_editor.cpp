@@ -35,13 +35,12 @@ constexpr auto suggested_faq = std::to_array<std::pair<std::string_view, std::st
 async::task<http::response> render_faq(gateway& g, const visitor& who, faq_entry entered, std::string error)
 {
     std::vector<faq_list> lists;
-    auto body = [&](db::transaction& tx) {
+    const auto entries = co_await g.db.snapshot([&](db::transaction& tx) {
         lists = faq_lists_of(tx, staff_member_of(who));
         if (entered.list.empty() && !lists.empty())
             entered.list = lists.front().list;
         return faq_entries_of(tx, staff_member_of(who), entered.list);
-    };
-    const auto entries = co_await g.db.snapshot(body);
+    });
     const page_translator tr(g.pages, who);
     nlohmann::json data{
         {"list", entered.list}, {"has_lists", lists.size() > 1}, {"has_entries", !entries.empty()}};
@@ -107,7 +106,7 @@ async::task<http::response> faq_form(gateway& g, http::request& request, const v
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto editor = staff_member_of(who);
-    auto body = [&](db::transaction& tx) {
+    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
         faq_entries_of(tx, editor, entered.list); // rejects a list that the redirect must not name
         if (entered.entry_id.is_nil())
             add_faq_entry(tx, by, editor, entered);
@@ -115,8 +114,7 @@ async::task<http::response> faq_form(gateway& g, http::request& request, const v
             remove_faq_entry(tx, by, editor, entered.entry_id);
         else
             change_faq_entry(tx, by, editor, entered.entry_id, change);
-    };
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    }));
     if (!error.empty())
         co_return co_await render_faq(g, who, entered, error);
     co_return http::response::redirect(

@@ -34,8 +34,7 @@ async::task<http::response> list_questions(gateway& g, const http::request& requ
     s.limit = limit + 1;
     s.skipped = query.offset();
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return find_questions(tx, s); };
-    auto found = co_await g.db.snapshot(body);
+    auto found = co_await g.db.snapshot([&](db::transaction& tx) { return find_questions(tx, s); });
     const auto cursor = [&](const question_thread&) { return std::to_string(s.skipped + limit); };
     co_return http::response::json(
         200, list_response("questions", std::move(found), limit, question_json, cursor));
@@ -63,11 +62,10 @@ async::task<http::response> answer_or_close(gateway& g, api_call& c, bool has_te
     const auto text = has_text ? std::optional(body.text("text")) : std::nullopt;
     const auto seen = body.optional_integer("read_message_count", 1, 1000);
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         answer_question(tx, c.by, c.staff, id, text, seen);
         return json_response(has_text ? 201 : 200, question_json(question_for_staff(tx, c.staff.rights, id)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace
@@ -75,13 +73,12 @@ async::task<http::response> answer_or_close(gateway& g, api_call& c, bool has_te
 async::task<http::response> faq_route(gateway& g, api_call& c)
 {
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto out = co_await g.db.snapshot([&](db::transaction& tx) {
         auto lists = nlohmann::json::array();
         for (const auto& [list, title] : faq_lists_of(tx, c.staff))
             lists.push_back({{"list", list}, {"entries", site::json_of(faq_entries_of(tx, c.staff, list))}});
         return nlohmann::json{{"lists", std::move(lists)}};
-    };
-    const auto out = co_await g.db.snapshot(body);
+    });
     co_return http::response::json(200, out);
 }
 
@@ -93,10 +90,9 @@ async::task<http::response> add_faq_route(gateway& g, api_call& c)
     params.question = body.text("question");
     params.answer = body.text("answer");
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         return json_response(201, site::json_of(add_faq_entry(tx, c.by, c.staff, params)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> change_faq_route(gateway& g, api_call& c)
@@ -106,21 +102,19 @@ async::task<http::response> change_faq_route(gateway& g, api_call& c)
     const faq_change params{body.optional_text("question"), body.optional_text("answer"),
         body.optional_integer("position", 1, max_faq_entries)};
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         return json_response(200, site::json_of(change_faq_entry(tx, c.by, c.staff, id, params)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> remove_faq_route(gateway& g, api_call& c)
 {
     const auto id = path_uuid(c.request, "id");
     body_reader(c.request).reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         remove_faq_entry(tx, c.by, c.staff, id);
         return stored_response{204, ""};
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> questions_route(gateway& g, api_call& c)
@@ -132,8 +126,8 @@ async::task<http::response> question_route(gateway& g, api_call& c)
 {
     const auto id = path_uuid(c.request, "id");
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return question_for_staff(tx, c.staff.rights, id); };
-    const auto q = co_await g.db.snapshot(body);
+    const auto q = co_await g.db.snapshot(
+        [&](db::transaction& tx) { return question_for_staff(tx, c.staff.rights, id); });
     co_return http::response::json(200, question_json(q));
 }
 
@@ -159,8 +153,8 @@ async::task<http::response> ask_question_route(gateway& g, http::request& reques
     params.user_id = who.user_id;
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) { return create_question_response(tx, params); };
-    co_return co_await write_idempotently(g, request, by, work);
+    co_return co_await write_idempotently(
+        g, request, by, [&](db::transaction& tx) { return create_question_response(tx, params); });
 }
 
 async::task<http::response> ask_in_chat_route(gateway& g, api_call& c)
@@ -175,14 +169,13 @@ async::task<http::response> ask_in_chat_route(gateway& g, api_call& c)
     person.last_name = validate_line(body.optional_text("last_name").value_or(""), "last_name", 100);
     person.language = body.optional_text("language", validate_locale).value_or("ru");
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         const auto known = find_user_by_telegram_id(tx, person.id);
         params.user_id = known ? *known
                                : create_provisional_account(
                                      tx, g.keys, c.by, person, placeholder_email_domain(g.urls.site));
         return create_question_response(tx, params);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

@@ -58,12 +58,11 @@ async::task<http::response> render_ask_page(
     const auto lesson_id = entered.lesson ? entered.lesson : query.id("lesson");
     const auto homework = entered.homework ? entered.homework : query.id("homework");
     std::optional<std::string> lesson_title;
-    auto body = [&](db::transaction& tx) {
+    const auto courses = co_await g.db.snapshot([&](db::transaction& tx) {
         if (lesson_id)
             lesson_title = find_own_lesson_title(tx, who.user_id, named, *lesson_id);
         return list_question_courses(tx, who.user_id, named);
-    };
-    const auto courses = co_await g.db.snapshot(body);
+    });
     nlohmann::json data{{"is_unclear", courses.size() > 1}, {"to_school", entered.course == 0}};
     for (const auto& c : courses)
         data["courses"].push_back(
@@ -81,8 +80,8 @@ async::task<http::response> render_own_question(
     gateway& g, const http::request& request, const visitor& who, const question_input& entered)
 {
     const auto id = path_uuid(request, "id");
-    auto body = [&](db::transaction& tx) { return load_own_question(tx, who.user_id, id); };
-    const auto q = co_await g.db.snapshot(body);
+    const auto q =
+        co_await g.db.snapshot([&](db::transaction& tx) { return load_own_question(tx, who.user_id, id); });
     auto data = conversation_data(page_translator(g.pages, who), q);
     data["asker"] = g.pages.text(who.language, say("You"));
     co_return render_question_form(g, request, who, "own_question", std::move(data), entered);
@@ -105,11 +104,10 @@ async::task<http::response> send_question(gateway& g, const http::request& reque
     const new_question params{who.user_id, follows, entered.course == 0 ? std::nullopt : entered.course, "",
         entered.text, entered.lesson, entered.homework};
     std::string id;
-    auto body = [&](db::transaction& tx) {
+    entered.error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
         const auto ask = [&] { return stored_response{201, base::to_string(ask_question(tx, params))}; };
         id = run_idempotent(tx, g.keys, once_only, ask).body;
-    };
-    entered.error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    }));
     // The app's script follows no redirect: it shows the page that Location names.
     auto out = http::response::redirect("/help/questions/" + id);
     if (is_mini_app_request(request))
@@ -123,12 +121,11 @@ async::task<http::response> help_page(gateway& g, http::request& request, const 
 {
     const auto named = query_reader(request).id("course");
     std::vector<question_thread> own;
-    auto body = [&](db::transaction& tx) {
+    auto data = co_await g.db.snapshot([&](db::transaction& tx) {
         if (who.is_authenticated())
             own = find_questions(tx, {.asker = who.user_id});
         return faq_data(tx, list_question_courses(tx, who.user_id, named), faq_on_help_page);
-    };
-    auto data = co_await g.db.snapshot(body);
+    });
     const page_translator tr(g.pages, help_reader(request, who));
     for (const auto& q : own)
         data["own"].push_back(conversation_data(tr, q));

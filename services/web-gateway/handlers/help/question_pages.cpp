@@ -38,12 +38,11 @@ async::task<http::response> render_question(
 {
     const auto id = path_uuid(request, "id");
     site::contact_links links;
-    auto body = [&](db::transaction& tx) {
+    const auto q = co_await g.db.snapshot([&](db::transaction& tx) {
         auto out = question_for_staff(tx, rights_of(who), id);
         links = {tx, who, {out.user_id}};
         return out;
-    };
-    const auto q = co_await g.db.snapshot(body);
+    });
     auto data = question_data(page_translator(g.pages, who), who, q, links);
     data.update({{"text", text}, {"error", error}, {"is_first", true}});
     co_return render_admin_page(
@@ -60,15 +59,14 @@ async::task<http::response> questions_page(gateway& g, http::request& request, c
     const auto may = rights_of(who);
     std::optional<question_thread> just_answered;
     site::contact_links links;
-    auto body = [&](db::transaction& tx) {
+    auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         if (answered)
             just_answered = question_for_staff(tx, may, *answered);
         auto out = find_questions(
             tx, {.courses = may.viewable_courses(), .limit = questions_per_page + 1, .skipped = skipped});
         links = {tx, who, out, &question_thread::user_id};
         return out;
-    };
-    auto found = co_await g.db.snapshot(body);
+    });
     const page_translator tr(g.pages, who);
     nlohmann::json data{{"writes_faq", rights_of(who, right::course).can_edit_any()}};
     if (drop_extra_row(found, questions_per_page))
@@ -101,13 +99,12 @@ async::task<http::response> answer_form(gateway& g, http::request& request, cons
     const auto once_only = form_idempotency_key(who, request, f);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
         run_idempotent(tx, g.keys, once_only, [&] {
             answer_question(tx, by, staff_member_of(who), id, text, seen);
             return stored_response{204, ""};
         });
-    };
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    }));
     if (!error.empty())
         co_return co_await render_question(g, request, who, entered, error);
     co_return http::response::redirect(
@@ -123,15 +120,14 @@ async::task<http::response> question_to_faq_form(gateway& g, http::request& requ
     auto editor = staff_member_of(who);
     editor.rights = rights_of(who, right::course);
     faq_entry entry;
-    auto body = [&](db::transaction& tx) {
+    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
         const auto q = question_for_staff(tx, rights_of(who), id);
         const auto answer = std::ranges::find_if(q.messages, &question_message::is_answer);
         entry.list = faq_list_of(q.course_id);
         entry.question = excerpt_of(q.messages.front().text, max_faq_question_length);
         entry.answer = answer == q.messages.end() ? "" : answer->text;
         entry = add_faq_entry(tx, by, editor, entry);
-    };
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    }));
     if (!error.empty())
         co_return co_await render_question(g, request, who, "", error);
     co_return http::response::redirect(path_of_faq(entry.list) + "&open=" + base::to_string(entry.entry_id));

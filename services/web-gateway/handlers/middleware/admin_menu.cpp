@@ -203,12 +203,11 @@ async::task<void> refresh_menu_state(gateway& g)
     for (const auto& e : g.navigation)
         if (!e.only_with.empty())
             kinds.push_back(e.only_with);
-    auto read = [&](db::transaction& tx) {
+    auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         auto problems = faults::read_by_course(tx, faults::everybody);
         update_health_metrics(problems, faults::load_readiness(tx));
         return menu_state{std::move(problems), find_agenda_items(tx, site::all_rights(), kinds, {}, {})};
-    };
-    auto found = co_await g.db.snapshot(read);
+    });
     g.menu = std::make_shared<const menu_state>(std::move(found));
 }
 

@@ -277,11 +277,10 @@ async::task<http::response> write_idempotently(gateway& g, const http::request& 
 {
     auto read = [&] { return idempotent_call_of(request, by); };
     const auto once_only = co_await g.user_limits.parse_body(request, read);
-    auto body = [&](db::transaction& tx) {
+    const auto done = co_await g.db.transact([&](db::transaction& tx) {
         const std::function<stored_response()> now = [&] { return work(tx); };
         return run_idempotent(tx, g.keys, once_only, now);
-    };
-    const auto done = co_await g.db.transact(body);
+    });
     co_return to_response(done);
 }
 

@@ -63,8 +63,7 @@ async::task<std::optional<key_caller>> find_key_caller(gateway& g, const http::r
     if (g.api_limits.is_enabled())
         out.quota = g.api_limits.try_acquire(base::to_string(out.owner.key_id), rate_limiter::clock::now());
     if (out.owner.should_record_use) {
-        auto note = [&](db::transaction& tx) { record_api_key_used(tx, out.owner.key_id); };
-        co_await g.db.transact(note);
+        co_await g.db.transact([&](db::transaction& tx) { record_api_key_used(tx, out.owner.key_id); });
     }
     co_return out;
 }

@@ -8,8 +8,7 @@ async::task<std::optional<api_key_owner>> look_up_api_key(
     gateway& g, const http::request& request, std::string key_hash)
 {
     const auto slot = co_await g.user_limits.key_lookups.acquire(caller_network(request));
-    auto load = [&](db::transaction& tx) { return find_api_key(tx, key_hash); };
-    co_return co_await g.db.read_once(load);
+    co_return co_await g.db.read_once([&](db::transaction& tx) { return find_api_key(tx, key_hash); });
 }
 
 } // namespace coursegate::web_gateway

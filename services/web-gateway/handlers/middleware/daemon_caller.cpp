@@ -104,8 +104,8 @@ async::task<std::optional<key_caller>> find_daemon_caller(
     const auto id = base::parse_uuid(*actor);
     std::optional<authenticated_user> person;
     if (id.has_value()) {
-        auto load = [&](db::transaction& tx) { return find_authenticated_user(tx, *id); };
-        person = co_await g.db.read_once(load);
+        person =
+            co_await g.db.read_once([&](db::transaction& tx) { return find_authenticated_user(tx, *id); });
     }
     if (!person)
         throw request_error(

@@ -71,8 +71,8 @@ async::task<http::response> error_page_with_contacts(
     if (is_staff && !who.has_role(role::admin) &&
         challenge_for_admin_area(who.auth, false) == auth_challenge::none)
     {
-        auto body = [&](db::transaction& tx) { return access_contacts_json(tx, courses); };
-        data["to_ask"] = co_await g.db.snapshot(body);
+        data["to_ask"] =
+            co_await g.db.snapshot([&](db::transaction& tx) { return access_contacts_json(tx, courses); });
     }
     co_return g.pages.render("access_denied", data, reader_of(who), status);
 }

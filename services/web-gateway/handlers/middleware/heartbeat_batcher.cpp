@@ -10,8 +10,7 @@ heartbeat_batcher::heartbeat_batcher(async::executor ex, db::pool& db, const bas
               std::vector<heartbeat_report*> each;
               for (const auto& one : beats)
                   each.push_back(one.get());
-              auto body = [&](db::transaction& tx) { record_heartbeats(tx, keys, each); };
-              co_await db.transact(body);
+              co_await db.transact([&](db::transaction& tx) { record_heartbeats(tx, keys, each); });
           })
 {}
 

@@ -51,9 +51,8 @@ async::task<void> live_pages::resync(std::shared_ptr<page> p)
     std::int64_t age = 0;
     if (std::exchange(p->may_be_stale_, false))
         age = std::chrono::ceil<std::chrono::seconds>(std::chrono::steady_clock::now() - p->shown_at).count();
-    auto load = [user_id = p->user_id, age](
-                    db::transaction& tx) { return load_page_subscriber(tx, user_id, age); };
-    auto facts = co_await db_.read_once(load);
+    auto facts = co_await db_.read_once(
+        [user_id = p->user_id, age](db::transaction& tx) { return load_page_subscriber(tx, user_id, age); });
     p->index_ids(std::move(facts));
 }
 

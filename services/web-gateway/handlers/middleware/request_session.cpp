@@ -73,11 +73,10 @@ async::task<http::response> run_with_session(
     const bool renews = session.needs_touch && is_safe_method(request);
     if (renews) {
         const auto zone = browser_time_zone(request);
-        auto body = [&](db::transaction& tx) {
+        co_await g.db.transact([&](db::transaction& tx) {
             touch_session(tx, session.who.session_id);
             set_time_zone_if_missing(tx, session.who.session_id, zone);
-        };
-        co_await g.db.transact(body);
+        });
     }
     auto out = co_await u(g, request, session.who);
     if (renews)

@@ -15,8 +15,8 @@ session_lookups::session_lookups(async::executor ex, db::pool& db)
               std::vector<std::string> hashes;
               for (const auto& one : batch)
                   hashes.push_back(one->token_hash);
-              auto body = [&hashes](db::transaction& tx) { return find_sessions(tx, hashes); };
-              auto found = co_await db.read_once(body);
+              auto found =
+                  co_await db.read_once([&hashes](db::transaction& tx) { return find_sessions(tx, hashes); });
               for (std::size_t i = 0; i < batch.size(); ++i)
                   batch[i]->found = std::move(found[i]);
           })

@@ -47,8 +47,8 @@ async::task<void> write_quota::enforce(std::string person, const http::request& 
     {
         mine.writes = 0;
         const auto who = "user/" + person;
-        auto body = [&who](db::transaction& tx) { return daily_audit_usage(tx, who); };
-        const auto bytes = co_await db_->read_once(body);
+        const auto bytes =
+            co_await db_->read_once([&who](db::transaction& tx) { return daily_audit_usage(tx, who); });
         is_over = bytes > bytes_per_day_;
         people_[person].exceeded_at =
             is_over ? std::optional(now) : std::nullopt; // `mine` may be gone by now

@@ -229,27 +229,26 @@ async::task<http::response> explain_access_route(gateway& g, api_call& c)
             error_kind::invalid, slug::missing_field, "Specify user (ID or email) or stepik_user.", "user");
 
     reader student_reads;
-    auto body = [&](db::transaction& tx) {
-        access_trail t;
-        t.now = base::now();
-        t.lesson.id = lesson_id;
+    const auto t = co_await g.db.snapshot([&](db::transaction& tx) {
+        access_trail out;
+        out.now = base::now();
+        out.lesson.id = lesson_id;
         const auto scope = scope_of(c.staff);
         const auto known =
             stepik_user_id ? find_user_by_stepik_id(tx, *stepik_user_id) : std::optional<user>();
         if (who)
-            t.student = to_trail_student(require_student(tx, scope, *who, "user"));
+            out.student = to_trail_student(require_student(tx, scope, *who, "user"));
         else if (known && (scope.everybody || find_student_in_scope(tx, scope, known->id)))
-            t.student = to_trail_student(*known);
+            out.student = to_trail_student(*known);
         else
-            t.student.stepik_user_id = stepik_user_id;
-        t.course = resolve_lesson_course(tx, c.staff.rights, course_id, lesson_id);
+            out.student.stepik_user_id = stepik_user_id;
+        out.course = resolve_lesson_course(tx, c.staff.rights, course_id, lesson_id);
         load_access_facts(
-            tx, texts::localizer(g.pages.translations(), {requested_language.value_or("en")}), t);
-        if (const auto profile = t.student.user_id ? load_profile(tx, *t.student.user_id) : std::nullopt)
+            tx, texts::localizer(g.pages.translations(), {requested_language.value_or("en")}), out);
+        if (const auto profile = out.student.user_id ? load_profile(tx, *out.student.user_id) : std::nullopt)
             student_reads.time_zone = profile->time_zone;
-        return t;
-    };
-    const auto t = co_await g.db.snapshot(body);
+        return out;
+    });
     const auto language = response_language(c.request, requested_language, t.student.locale);
     const texts::localizer tr(g.pages.translations(), {language});
     co_return http::response::json(200, explanation_json(t, tr, student_reads, g.urls.link_stepik_url()));

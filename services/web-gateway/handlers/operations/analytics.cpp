@@ -34,10 +34,9 @@ constexpr int analytics_rows_per_chunk = 1000; // of a file
 async::task<void> audit_csv_export(
     gateway& g, const actor& by, std::int64_t course_id, const std::string& table)
 {
-    auto note = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         audit_download(tx, by, "course.download", "course/" + std::to_string(course_id), {{"table", table}});
-    };
-    co_await g.db.transact(note);
+    });
 }
 
 struct analytics_builder : page_translator
@@ -265,8 +264,8 @@ async::task<http::response> analytics_page(gateway& g, http::request& request, c
     const analytics_builder builder(g.pages, who);
     const site::report_period period(days, builder.now(), builder.seen_by);
     const auto may = rights_of(who);
-    auto body = [&](db::transaction& tx) { return load_analytics_view(tx, may, course_id, period); };
-    const auto found = co_await g.db.snapshot(body);
+    const auto found = co_await g.db.snapshot(
+        [&](db::transaction& tx) { return load_analytics_view(tx, may, course_id, period); });
     auto data = nlohmann::json::object();
     if (found.chosen) {
         const auto id = found.chosen->id;
@@ -301,14 +300,13 @@ async::task<http::response> analytics_csv(gateway& g, http::request& request, co
     const auto days = recent_day_starts(base::now(), day_count, builder.seen_by);
     course_stats stats;
     std::vector<int> unlocks;
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
         if (table == "days")
             unlocks = count_unlocks(tx, course_id, days);
         else
             stats = load_course_stats(tx, course_id);
-    };
-    co_await g.db.snapshot(body);
+    });
     const csv_writer csv(builder.seen_by.language);
     std::string out;
     if (table == "days") {
@@ -337,15 +335,14 @@ async::task<http::response> segment_students_page(gateway& g, http::request& req
     std::vector<lesson> lessons;
     course of;
     nlohmann::json actions;
-    auto body = [&](db::transaction& tx) {
+    auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         if (const auto terms = segment_audience(params); !terms.empty())
             actions = site::audience_actions(tx, who, terms, params.course_id);
         of = require_course(tx, params.course_id, "course");
         lessons = load_course_lessons(tx, params.course_id);
         return list_segment_students(tx, params.course_id, params.segment, params.lesson_id, params.after,
             analytics_rows_per_page + 1);
-    };
-    auto found = co_await g.db.snapshot(body);
+    });
     const bool more = drop_extra_row(found, analytics_rows_per_page);
     nlohmann::json data;
     data["heading"] = segment_heading(builder, params, lessons);
@@ -389,11 +386,10 @@ async::task<http::response> segment_students_csv(gateway& g, http::request& requ
 
     auto at = std::make_shared<segment_params>(params);
     auto more = [&g, at, csv, of_lesson, seen_by = builder.seen_by]() -> async::task<csv_chunk> {
-        auto body = [&](db::transaction& tx) {
+        const auto rows = co_await g.db.transact([&](db::transaction& tx) {
             return list_segment_students(
                 tx, at->course_id, at->segment, at->lesson_id, at->after, analytics_rows_per_chunk);
-        };
-        const auto rows = co_await g.db.transact(body);
+        });
         csv_chunk out;
         for (const auto& s : rows) {
             std::vector<std::string> cells{std::to_string(s.stepik_user_id), display_email(s.email), s.name,
@@ -421,12 +417,11 @@ async::task<http::response> analytics_route(gateway& g, api_call& c)
     const reader in_utc;
     const auto days = recent_day_starts(base::now(), site::default_period_days, in_utc);
     std::vector<int> unlocks;
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         unlocks = count_unlocks(tx, course_id, days);
         return load_course_stats(tx, course_id);
-    };
-    const auto found = co_await g.db.snapshot(body);
+    });
     nlohmann::json out;
     out["course_id"] = course_id;
     out["students"] = found.students;
@@ -458,11 +453,10 @@ async::task<http::response> segment_students_route(gateway& g, api_call& c)
     const auto after = query.id("cursor"); // the last Stepik id
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         return list_segment_students(tx, course_id, which, lesson_id, after, limit + 1);
-    };
-    const auto found = co_await g.db.snapshot(body);
+    });
     const std::string table = which == student_segment::passed ? "passed" : "students";
     co_await audit_csv_export(g, c.by, course_id, table);
     co_return http::response::json(

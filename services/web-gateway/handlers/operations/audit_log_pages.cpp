@@ -197,10 +197,9 @@ async::task<http::response> audit_log_csv(gateway& g, http::request& request, co
 {
     const auto params = parse_audit_log_params(request, who);
     const auto by = who.as_actor(request);
-    auto note = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         audit_download(tx, by, "audit_log.download", "audit_log", {{"asked", params.query_string()}});
-    };
-    co_await g.db.transact(note);
+    });
     const auto seen_by = reader_of(who);
     const auto text = [&](std::string_view msgid) { return g.pages.text(seen_by.language, msgid); };
     const csv_writer csv(seen_by.language);
@@ -210,10 +209,9 @@ async::task<http::response> audit_log_csv(gateway& g, http::request& request, co
 
     auto at = std::make_shared<audit_log_params>(params);
     auto more = [&g, at, csv, seen_by]() -> async::task<csv_chunk> {
-        auto body = [&](db::transaction& tx) {
+        const auto rows = co_await g.db.transact([&](db::transaction& tx) {
             return find_audit_rows(tx, at->filter, at->before, audit_rows_per_chunk);
-        };
-        const auto rows = co_await g.db.transact(body);
+        });
         csv_chunk out;
         for (const auto& r : rows)
             out.rows += csv.format_row({format_date_time(r.at, seen_by), actor_label(r), r.action,
@@ -253,10 +251,9 @@ async::task<http::response> audit_log_route(gateway& g, api_call& c)
     };
     const auto alone = co_await g.user_limits.acquire_heavy_slot(caller_limit_key(c));
     const auto rows = co_await g.db.snapshot(body);
-    auto note = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         audit_download(tx, c.by, "audit_log.download", "audit_log", {{"asked", "by the API"}});
-    };
-    co_await g.db.transact(note);
+    });
     const auto cursor = [](const audit_row& r) { return std::to_string(r.id); };
     co_return http::response::json(200, list_response("rows", rows, limit, row_json, cursor));
 }

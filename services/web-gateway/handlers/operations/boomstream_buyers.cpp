@@ -78,12 +78,11 @@ async::task<http::response> add_devices_form(gateway& g, http::request& request,
     f.reject_unread_fields();
     require_can_repair(who, course_id);
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
         const auto student = require_student(tx, scope_of(staff_member_of(who)), user_id);
         request_more_devices(tx, by, student.user.id, course_id);
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect(std::string(health_path) + "?done=devices");
 }
 
@@ -96,12 +95,11 @@ async::task<http::response> external_buyers_page(gateway& g, http::request& requ
     const auto scope = scope_of(staff_member_of(who));
     std::string title;
     external_buyer_counts count;
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         title = require_course(tx, course_id, "course").name();
         count = count_external_buyers(tx, scope, course_id);
         return external_buyers_of(tx, scope, course_id, 0, max_buyers_shown);
-    };
-    const auto found = co_await g.db.snapshot(body);
+    });
     const page_translator tr(g.pages, who);
     nlohmann::json data;
     data["course_id"] = course_id;
@@ -149,11 +147,10 @@ async::task<http::response> external_buyers_form(gateway& g, http::request& requ
     f.reject_unread_fields();
     require_can_edit(who, course_id);
     const auto scope = scope_of(staff_member_of(who));
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
         import_or_ignore_buyers(tx, by, scope, course_id, d);
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect(std::string(health_path) + "?done=buyers");
 }
 
@@ -166,12 +163,11 @@ async::task<http::response> list_external_buyers_route(gateway& g, api_call& c)
     query.reject_unread_fields();
     const auto scope = scope_of(c.staff);
     external_buyer_counts count;
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         count = count_external_buyers(tx, scope, course_id);
         return external_buyers_of(tx, scope, course_id, skip, limit + 1);
-    };
-    const auto found = co_await g.db.snapshot(body);
+    });
     const auto shape = [](const external_buyer& b) -> nlohmann::json {
         return {{"buyer_id", base::to_string(b.id)}, {"email", b.email},
             {"subscription_code", b.subscription_code}, {"lessons", b.lessons},
@@ -194,7 +190,7 @@ async::task<http::response> buyer_decision_route(gateway& g, api_call& c)
     c.by.why = body.reason();
     body.reject_unread_fields();
     const auto scope = scope_of(c.staff);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         nlohmann::json out;
         out["requests"] = nlohmann::json::array();
@@ -202,8 +198,7 @@ async::task<http::response> buyer_decision_route(gateway& g, api_call& c)
             out["requests"].push_back({{"buyer_id", json_of(t.buyer_id)}, {"user_id", json_of(t.user_id)},
                 {"request_id", base::to_string(t.request_id)}});
         return json_response(202, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

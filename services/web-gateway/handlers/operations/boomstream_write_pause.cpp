@@ -77,8 +77,7 @@ async::task<http::response> write_pause_form(gateway& g, http::request& request,
     require_operator(rights_of(who));
     if (what != "pause" && what != "resume")
         throw invalid("what", "The value must be pause or resume.");
-    auto body = [&](db::transaction& tx) { set_writes_paused(tx, by, what == "pause"); };
-    co_await g.db.transact(body);
+    co_await g.db.transact([&](db::transaction& tx) { set_writes_paused(tx, by, what == "pause"); });
     co_return http::response::redirect("/admin/problems?done=writes");
 }
 
@@ -86,8 +85,8 @@ async::task<http::response> write_pause_route(gateway& g, api_call& c)
 {
     query_reader query(c.request);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return pause_status_json(tx, c.staff.rights); };
-    const auto out = co_await g.db.snapshot(body);
+    const auto out =
+        co_await g.db.snapshot([&](db::transaction& tx) { return pause_status_json(tx, c.staff.rights); });
     co_return http::response::json(200, out);
 }
 
@@ -97,12 +96,11 @@ async::task<http::response> set_write_pause_route(gateway& g, api_call& c)
     const auto paused = body.flag("paused");
     c.by.why = body.reason();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_operator(c.staff.rights);
         set_writes_paused(tx, c.by, paused);
         return json_response(200, pause_status_json(tx, c.staff.rights));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

@@ -46,8 +46,8 @@ void apply_branding(const school_branding& s)
 async::task<void> update_shop_links(gateway& g)
 {
     const auto shop = slices::find_page_by_role(slices::page_role::shop);
-    auto load = [&](db::transaction& tx) { return module_has_content(tx, shop.service); };
-    const bool sells_anything = co_await g.db.read_once(load);
+    const bool sells_anything =
+        co_await g.db.read_once([&](db::transaction& tx) { return module_has_content(tx, shop.service); });
     auto terms = co_await g.db.read_once(list_seller_terms_paths);
     auto now = site::current_school();
     now.sells_anything = sells_anything;
@@ -99,8 +99,7 @@ http::response render_branding_page(
 
 async::task<bool> may_brand(gateway& g, const visitor& who)
 {
-    auto body = [&](db::transaction& tx) { return may_brand_school(tx, who.user_id); };
-    co_return co_await g.db.read_once(body);
+    co_return co_await g.db.read_once([&](db::transaction& tx) { return may_brand_school(tx, who.user_id); });
 }
 
 request_error branding_forbidden()
@@ -113,11 +112,10 @@ request_error branding_forbidden()
 // one after its restart.
 async::task<school_branding> update_branding(gateway& g, const actor& by, const branding_input& params)
 {
-    auto body = [&](db::transaction& tx) {
+    co_return co_await g.db.transact([&](db::transaction& tx) {
         save_branding(tx, by, params);
         return load_branding(tx);
-    };
-    co_return co_await g.db.transact(body);
+    });
 }
 
 } // namespace
@@ -186,12 +184,11 @@ async::task<http::response> put_branding_route(gateway& g, api_call& c)
         file = co_await site::reencode_image(any_admin, logo_field, std::move(*file));
     params.logo = std::move(file);
     school_branding now;
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         save_branding(tx, c.by, params);
         now = load_branding(tx);
         return json_response(200, branding_json(now));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> branding_asset_route(gateway& g, http::request& request)

@@ -233,11 +233,10 @@ async::task<http::response> dead_letters_page(gateway& g, http::request& request
     const auto may = rights_of(who);
     std::vector<subject_names> names;
     std::vector<course> courses;
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.snapshot([&](db::transaction& tx) {
         names = load_subject_names(tx, scope_of(staff_member_of(who)), shown);
         courses = list_visible_courses(tx, may);
-    };
-    co_await g.db.snapshot(body);
+    });
 
     const page_translator tr(g.pages, who);
     nlohmann::json data;
@@ -294,8 +293,8 @@ async::task<http::response> dead_letters_form(gateway& g, http::request& request
         co_await discard_dead_letters(g, by, queue, which, found);
         co_return http::response::redirect(std::string(dead_letters_section) + "?done=discarded");
     }
-    auto body = [&](db::transaction& tx) { return record_redrive(tx, by, queue, which, found); };
-    const auto id = co_await g.db.transact(body);
+    const auto id = co_await g.db.transact(
+        [&](db::transaction& tx) { return record_redrive(tx, by, queue, which, found); });
     co_await execute_redrive(g, id);
     co_return http::response::redirect(
         std::string(dead_letters_section) + "/redrives/" + base::to_string(id));
@@ -304,8 +303,7 @@ async::task<http::response> dead_letters_form(gateway& g, http::request& request
 async::task<http::response> redrive_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "redrive_id");
-    auto find = [&](db::transaction& tx) { return find_redrive(tx, id); };
-    const auto asked = co_await g.db.transact(find);
+    const auto asked = co_await g.db.transact([&](db::transaction& tx) { return find_redrive(tx, id); });
     if (!asked || (!rights_of(who).repairs && asked->actor != who.name()))
         co_return g.pages.error_page(404, reader_of(who));
     const auto r = co_await load_redrive_result(g, *asked);
@@ -314,7 +312,7 @@ async::task<http::response> redrive_page(gateway& g, http::request& request, con
     std::vector<failed_message> shown;
     std::vector<std::string> outcomes;
     std::vector<subject_names> names;
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.snapshot([&](db::transaction& tx) {
         shown = r.failed_again;
         shown.resize(std::min(shown.size(), max_result_rows));
         outcomes.assign(shown.size(), tr.text(say("failed again")));
@@ -329,8 +327,7 @@ async::task<http::response> redrive_page(gateway& g, http::request& request, con
         add(r.done, say("done"));
         add(asked->previously_processed, say("already processed"));
         names = load_subject_names(tx, scope_of(staff_member_of(who)), shown);
-    };
-    co_await g.db.snapshot(body);
+    });
 
     nlohmann::json data;
     const auto total = asked->requeued_message_ids.size();

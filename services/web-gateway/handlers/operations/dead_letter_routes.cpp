@@ -145,12 +145,11 @@ async::task<http::response> redrive_route(gateway& g, api_call& c)
         co_await discard_dead_letters(g, c.by, queue, which, found);
         co_return http::response::json(200, {{"discarded", found.messages.size()}, {"has_more", found.more}});
     }
-    auto work = [&](db::transaction& tx) {
+    auto out = co_await write_idempotently(g, c, [&](db::transaction& tx) {
         const auto id = base::to_string(record_redrive(tx, c.by, queue, which, found));
         return json_response(
             202, {{"redrive_id", id}, {"poll_path", "/v1/redrives/" + id}, {"has_more", found.more}});
-    };
-    auto out = co_await write_idempotently(g, c, work);
+    });
     const auto id = nlohmann::json::parse(out.body).at("redrive_id").get<std::string>();
     co_await execute_redrive(g, base::parse_uuid(id).value());
     co_return out;
@@ -163,8 +162,7 @@ async::task<http::response> redrive_result_route(gateway& g, api_call& c)
     query_reader query(c.request);
     const auto limit = static_cast<std::size_t>(query.limit(max_dead_letters, max_dead_letters));
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return find_redrive(tx, id); };
-    const auto asked = co_await g.db.transact(body);
+    const auto asked = co_await g.db.transact([&](db::transaction& tx) { return find_redrive(tx, id); });
     if (!asked)
         throw request_error(
             error_kind::not_found, slug::not_found, "No redrive found with this ID.", "redrive_id");

@@ -89,12 +89,11 @@ async::task<http::response> render_calendar(
     const expiry_filter filter{from, who.time_zone, expiries_per_page + 1, max_names_per_expiry};
     std::optional<base::time_point> link_since;
     nlohmann::json data;
-    auto body = [&](db::transaction& tx) {
+    auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         data["audience_actions"] = site::audience_actions(tx, who, "expiring:30");
         link_since = calendar_link_created_at(tx, who.user_id);
         return list_expiries(tx, scope_of(staff_member_of(who)), filter);
-    };
-    auto found = co_await g.db.snapshot(body);
+    });
     add_expiries_by_day(data, tr, who, std::move(found));
     data["link_since"] = link_since ? tr.format_day(*link_since) : std::string();
     data["address"] = token.empty() ? token : g.urls.site + "/calendar/" + token + "/expiries.ics";
@@ -131,7 +130,7 @@ http::response ics_response(const gateway& g, const reader& seen_by, const std::
 async::task<http::response> calendar_for_token(gateway& g, const std::string& token)
 {
     reader seen_by;
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         const auto owner = find_calendar_link_owner(tx, token);
         if (!owner || !owner->permissions(right::students).is_staff())
             throw not_found("Calendar not found.");
@@ -139,8 +138,7 @@ async::task<http::response> calendar_for_token(gateway& g, const std::string& to
         seen_by.time_zone = owner->time_zone;
         return load_ics_expiries(
             tx, {owner->permissions(right::students), audit_user_name(owner->user_id)}, seen_by);
-    };
-    const auto found = co_await g.db.snapshot(body);
+    });
     co_return ics_response(g, seen_by, found);
 }
 
@@ -165,13 +163,12 @@ async::task<http::response> calendar_link_form(gateway& g, http::request& reques
     const auto token = f.text("what") == "renew" ? generate_token() : std::string();
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         if (!token.empty())
             save_calendar_link(tx, by, who.user_id, token);
         else if (remove_calendar_link(tx, who.user_id))
             write_audit(tx, by, "calendar_link.remove", audit_user_name(who.user_id), nullptr, nullptr);
-    };
-    co_await g.db.transact(body);
+    });
     if (token.empty())
         co_return http::response::redirect("/admin/calendar");
     const auto today = recent_day_starts(base::now(), 1, reader_of(who)).front();
@@ -182,11 +179,10 @@ async::task<http::response> calendar_file(gateway& g, http::request& request, co
 {
     query_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.transact([&](db::transaction& tx) {
         audit_download(tx, by, "calendar.download", audit_user_name(who.user_id), nullptr);
         return load_ics_expiries(tx, staff_member_of(who), reader_of(who));
-    };
-    const auto found = co_await g.db.transact(body);
+    });
     auto out = ics_response(g, reader_of(who), found);
     out.headers.set("Content-Disposition", "attachment; filename=\"ends.ics\"");
     co_return out;

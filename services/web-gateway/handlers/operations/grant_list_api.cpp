@@ -78,14 +78,13 @@ async::task<http::response> list_grants_route(gateway& g, api_call& c)
 
     filter.visible_courses = c.staff.rights.viewable_courses();
     filter.limit = limit + 1;
-    auto body = [&](db::transaction& tx) {
+    const auto grants = co_await g.db.transact([&](db::transaction& tx) {
         require_course_and_lesson(tx, c.staff.rights, filter);
         auto wanted = filter;
         if (who)
             wanted.user_id = require_student(tx, scope_of(c.staff), *who, "user").id;
         return list_grants(tx, wanted);
-    };
-    const auto grants = co_await g.db.transact(body);
+    });
     const auto cursor = [](const listed_grant& l) { return cursor_after(l.grant.id); };
     co_return http::response::json(200, list_response("grants", grants, limit, grant_json, cursor));
 }

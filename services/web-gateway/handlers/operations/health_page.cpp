@@ -284,7 +284,7 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
     const auto hours = hours_of_today(tr.now(), tr.seen_by);
     live_filter own;
     own.visible_courses = may.viewable_courses();
-    auto body = [&](db::transaction& tx) {
+    const auto times = co_await g.db.snapshot([&](db::transaction& tx) {
         found = {list_visible_courses(tx, may), list_staff_problems(tx, may, max_shown),
             failures_by_cause(tx, may.viewable_courses(), 0, max_shown),
             recent_boomstream_audits(tx, may.viewable_courses()),
@@ -295,8 +295,7 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
         if (!has_health_module())
             found.offline_daemons = list_offline_daemons(tx);
         return load_unlock_latency(tx, own, hours);
-    };
-    const auto times = co_await g.db.snapshot(body);
+    });
     data["speed"] = todays_unlock_latency_json(g.pages, tr, times);
     data["failures"] = nlohmann::json::array();
     for (const auto& f : found.failures)
@@ -346,12 +345,11 @@ async::task<http::response> failures_page(gateway& g, http::request& request, co
     query.reject_unread_fields();
     require_can_view(who, cause.course_id);
     site::contact_links links;
-    auto body = [&](db::transaction& tx) {
+    auto found = co_await g.db.transact([&](db::transaction& tx) {
         auto out = list_failed_grants(tx, cause, max_shown + 1);
         links = {tx, who, out, &failed_grant::user_id};
         return out;
-    };
-    auto found = co_await g.db.transact(body);
+    });
     const page_translator tr(g.pages, who);
     nlohmann::json data;
     data["more"] = found.size() > static_cast<std::size_t>(max_shown);
@@ -386,8 +384,7 @@ async::task<http::response> retry_failed_grants_form(gateway& g, http::request& 
     const auto by = actor_with_reason(who, request, f);
     f.reject_unread_fields();
     require_can_repair(who, cause.course_id);
-    auto body = [&](db::transaction& tx) { return retry_failed_grants(tx, by, cause); };
-    co_await g.db.transact(body);
+    co_await g.db.transact([&](db::transaction& tx) { return retry_failed_grants(tx, by, cause); });
     co_return http::response::redirect(std::string(health_path) + "?done=retried");
 }
 
@@ -403,11 +400,10 @@ async::task<http::response> reconcile_form(gateway& g, http::request& request, c
     f.reject_unread_fields();
     require_can_repair(who, course_id);
     constexpr int budget = 1000; // repairs; a larger difference should be reviewed before a second request
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
         request_boomstream_audit(tx, by, course_id, !repairs, budget);
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect(std::string(health_path) + "?done=audit");
 }
 
@@ -418,10 +414,8 @@ async::task<http::response> list_problems_route(gateway& g, api_call& c)
     const auto limit = query.limit(50, 500);
     const auto requested_language = query.language();
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
-        return list_staff_problems(tx, c.staff.rights, skip + limit + 1);
-    };
-    auto all = co_await g.db.snapshot(body);
+    auto all = co_await g.db.snapshot(
+        [&](db::transaction& tx) { return list_staff_problems(tx, c.staff.rights, skip + limit + 1); });
     all.erase(all.begin(), all.begin() + std::min<std::ptrdiff_t>(skip, std::ssize(all)));
     const texts::localizer tr(
         g.pages.translations(), {response_language(c.request, requested_language, "en")});
@@ -443,10 +437,9 @@ async::task<http::response> list_failures_route(gateway& g, api_call& c)
     const auto skip = query.offset();
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.transact([&](db::transaction& tx) {
         return failures_by_cause(tx, c.staff.rights.viewable_courses(), skip, limit + 1);
-    };
-    const auto found = co_await g.db.transact(body);
+    });
     const auto shape = [](const failure_group& f) -> nlohmann::json {
         return {{"course_id", f.cause.course_id}, {"provider_reason", f.cause.reason},
             {"needs_manual_action", f.cause.needs_action}, {"grants", f.grants}, {"people", f.people},
@@ -466,7 +459,7 @@ async::task<http::response> retry_failed_grants_route(gateway& g, api_call& c)
     cause.needs_action = body.flag("needs_manual_action");
     c.by.why = body.reason();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_can_repair(c.staff.rights, cause.course_id);
         require_course(tx, cause.course_id, "course");
         nlohmann::json out;
@@ -476,8 +469,7 @@ async::task<http::response> retry_failed_grants_route(gateway& g, api_call& c)
                 {"request_id", base::to_string(o.request_id)}});
         }
         return json_response(202, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

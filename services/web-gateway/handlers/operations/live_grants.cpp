@@ -282,7 +282,7 @@ public:
         std::vector<live_grant> grants;
         site::contact_links links;
         std::vector<latency_percentiles> times;
-        auto body = [&](db::transaction& tx) {
+        const bool may_see = co_await g_.db.snapshot([&](db::transaction& tx) {
             const auto session = find_session(tx, token_hash_);
             if (!session)
                 return false;
@@ -295,8 +295,7 @@ public:
             links = {tx, who_, grants, &live_grant::user_id};
             times = with_times ? load_unlock_latency(tx, filter, hours) : std::vector<latency_percentiles>();
             return true;
-        };
-        const bool may_see = co_await g_.db.snapshot(body);
+        });
         if (!may_see)
             co_return std::nullopt;
         std::string out;
@@ -403,8 +402,7 @@ async::task<http::response> live_grants_stream(gateway& g, http::request& reques
         from = *cursor;
     }
     if (!from) {
-        auto body = [](db::transaction& tx) { return feed_end_cursor(tx); };
-        from = co_await g.db.transact(body);
+        from = co_await g.db.transact([](db::transaction& tx) { return feed_end_cursor(tx); });
     }
     feed_filter filter;
     filter.visible_courses = params.filter.visible_courses;

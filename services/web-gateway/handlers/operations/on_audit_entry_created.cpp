@@ -45,8 +45,7 @@ async::task<events::verdict> on_audit_entry_created::operator()(
         co_return events::verdict::dead_letter(std::move(error));
     const auto id = context.message_id();
     const auto daemon = name_of_sender(context);
-    auto body = [&](db::transaction& tx) { write_remote_audit(tx, id, e, daemon); };
-    co_await db_->transact(body);
+    co_await db_->transact([&](db::transaction& tx) { write_remote_audit(tx, id, e, daemon); });
     co_return events::verdict::ack();
 }
 

@@ -62,12 +62,11 @@ async::task<http::response> problem_students_page(gateway& g, http::request& req
     const auto after = cursor ? site::validate_uuid(*cursor, "cursor") : base::uuid();
 
     site::contact_links links;
-    auto body = [&](db::transaction& tx) {
+    const auto students = co_await g.db.snapshot([&](db::transaction& tx) {
         auto out = list_problem_students(tx, course_id, kind, after, problem_students_per_page);
         links = {tx, who, out, &problem_student::user_id};
         return out;
-    };
-    const auto students = co_await g.db.snapshot(body);
+    });
 
     nlohmann::json data;
     data["sentence"] = g.pages.text(

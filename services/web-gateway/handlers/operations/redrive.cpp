@@ -54,8 +54,8 @@ async::task<std::set<std::string>> find_matching_people(gateway& g, student_scop
 {
     student_filter wanted;
     wanted.search = text;
-    auto body = [&](db::transaction& tx) { return search_students(tx, scope, wanted); };
-    const auto people = co_await g.db.transact(body);
+    const auto people =
+        co_await g.db.transact([&](db::transaction& tx) { return search_students(tx, scope, wanted); });
     std::set<std::string> out{text}; // may be a Stepik id that has no account here
     for (const auto& p : people) {
         out.insert(base::to_string(p.user.id));
@@ -84,8 +84,7 @@ base::uuid record_redrive(db::transaction& tx, const actor& by, const std::strin
 
 async::task<void> execute_redrive(gateway& g, base::uuid id)
 {
-    auto body = [&](db::transaction& tx) { return find_redrive(tx, id).value(); };
-    const auto r = co_await g.db.transact(body);
+    const auto r = co_await g.db.transact([&](db::transaction& tx) { return find_redrive(tx, id).value(); });
     if (!r.previously_processed.empty())
         co_await g.dead_letters.drop(r.queue, r.previously_processed);
     if (!r.requeued_message_ids.empty())
@@ -95,20 +94,17 @@ async::task<void> execute_redrive(gateway& g, base::uuid id)
 async::task<void> discard_dead_letters(
     gateway& g, const actor& by, std::string queue, dead_letter_filter which, dead_letter_matches found)
 {
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         write_audit(tx, by, "messages.discard", "queue/" + queue, nullptr, selection_json(which, found));
-    };
-    co_await g.db.transact(body);
+    });
     co_await g.dead_letters.drop(queue, message_ids_of(found.messages));
 }
 
 async::task<redrive_result> load_redrive_result(gateway& g, redrive r)
 {
     std::set<std::string> handled;
-    auto body = [&](db::transaction& tx) {
-        handled = handled_after_redrive(tx, r.queue, r.requeued_message_ids);
-    };
-    co_await g.db.transact(body);
+    co_await g.db.transact(
+        [&](db::transaction& tx) { handled = handled_after_redrive(tx, r.queue, r.requeued_message_ids); });
 
     dead_letter_filter rest;
     for (const auto& id : r.requeued_message_ids)

@@ -250,8 +250,8 @@ async::task<http::response> today_route(gateway& g, api_call& c)
         response_language(c.request, requested_language, c.who.language.empty() ? "en" : c.who.language);
     const page_translator tr(g.pages, seen_by);
     const auto days = recent_day_starts(tr.now(), 1, seen_by);
-    auto body = [&](db::transaction& tx) { return read_agenda(tx, c.who, tr, days); };
-    const auto found = co_await g.db.snapshot(body);
+    const auto found =
+        co_await g.db.snapshot([&](db::transaction& tx) { return read_agenda(tx, c.who, tr, days); });
     nlohmann::json out{{"headline", found.headline}, {"lines", nlohmann::json::array()}};
     for (const auto& line : found.lines)
         out["lines"].push_back(agenda_line_json(line));

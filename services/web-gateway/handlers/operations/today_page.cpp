@@ -182,8 +182,8 @@ public:
 
     async::task<std::optional<std::string>> format_events(const std::vector<item_with_cursor>&) override
     {
-        auto body = [&](db::transaction& tx) { return find_session(tx, token_hash_).has_value(); };
-        const bool is_there = co_await g_.db.transact(body);
+        const bool is_there = co_await g_.db.transact(
+            [&](db::transaction& tx) { return find_session(tx, token_hash_).has_value(); });
         if (!is_there)
             co_return std::nullopt;
         http::sse_event e;
@@ -204,8 +204,8 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
     query_reader(request).reject_unread_fields();
     const page_translator tr(g.pages, who);
     const site::report_period period(days_shown, tr.now(), tr.seen_by);
-    auto body = [&](db::transaction& tx) { return load_today_view(tx, who, tr, period.bounds); };
-    const auto m = co_await g.db.snapshot(body);
+    const auto m = co_await g.db.snapshot(
+        [&](db::transaction& tx) { return load_today_view(tx, who, tr, period.bounds); });
 
     nlohmann::json data;
     data["date"] = tr.format_day(tr.now());
@@ -252,8 +252,8 @@ async::task<http::response> staff_updates_stream(gateway& g, http::request& requ
     query.reject_unread_fields();
     feed_filter filter;
     filter.visible_courses = rights_of(who).viewable_courses();
-    auto body = [&](db::transaction& tx) { return feed_cursor_since(tx, base::now() - age); };
-    const auto from = co_await g.db.transact(body);
+    const auto from =
+        co_await g.db.transact([&](db::transaction& tx) { return feed_cursor_since(tx, base::now() - age); });
 
     auto out = sse_response();
     out.stream = [&g, filter, from, batch_window,

@@ -93,8 +93,8 @@ async::task<http::response> unlock_latency_route(gateway& g, api_call& c)
         require_can_view(c.staff.rights, *filter.course_id);
     filter.visible_courses = c.staff.rights.viewable_courses();
     const auto hours = hours_of_today(base::now(), whose_day);
-    auto body = [&](db::transaction& tx) { return load_unlock_latency(tx, filter, hours); };
-    const auto found = co_await g.db.transact(body);
+    const auto found =
+        co_await g.db.transact([&](db::transaction& tx) { return load_unlock_latency(tx, filter, hours); });
     const auto shape = [](const latency_percentiles& t) -> nlohmann::json {
         return {{"count", t.count}, {"p50", t.p50}, {"p95", t.p95}, {"p99", t.p99}};
     };

@@ -51,14 +51,13 @@ async::task<http::response> handle_lesson_request(gateway& g, api_call& c, lesso
     c.by.message_to_student = body.note_for_student();
     body.reject_unread_fields();
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_can_edit(c.staff.rights, course_id);
         const auto user = require_student(tx, scope_of(c.staff), who, "user");
         const auto course = require_course(tx, course_id, "course");
         require_lesson(tx, course, lesson_id);
         return json_response(202, accepted_json(submit(tx, c.by, user.id, course_id, lesson_id)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 void describe_grant_request(db::transaction& tx, const work_request& o, nlohmann::json& out)
@@ -113,13 +112,12 @@ async::task<http::response> add_devices_route(gateway& g, api_call& c)
     const auto course_id = validate_id(body.integer("course"), "course");
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_can_repair(c.staff.rights, course_id);
         const auto user = require_student(tx, scope_of(c.staff), who, "user");
         require_course(tx, course_id, "course");
         return json_response(202, accepted_json(request_more_devices(tx, c.by, user.id, course_id)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> sync_student_route(gateway& g, api_call& c)
@@ -137,7 +135,7 @@ async::task<http::response> sync_student_route(gateway& g, api_call& c)
     if (stepik_user_id)
         validate_id(*stepik_user_id, "stepik_user_id");
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_can_repair(c.staff.rights, course_id);
         std::optional<user> student;
         if (who) {
@@ -160,8 +158,7 @@ async::task<http::response> sync_student_route(gateway& g, api_call& c)
         auto out = accepted_json(id);
         out.update(json_of(estimate));
         return json_response(202, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> reconcile_route(gateway& g, api_call& c)
@@ -175,12 +172,11 @@ async::task<http::response> reconcile_route(gateway& g, api_call& c)
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         return json_response(
             202, accepted_json(request_boomstream_audit(tx, c.by, course_id, dry_run, max_repairs)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> list_audits_route(gateway& g, api_call& c)
@@ -190,11 +186,10 @@ async::task<http::response> list_audits_route(gateway& g, api_call& c)
     const auto skip = query.offset();
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         return list_boomstream_audits(tx, course_id, skip, limit + 1);
-    };
-    const auto found = co_await g.db.transact(body);
+    });
     const auto shape = [](const audit_state& a) {
         auto out = json_of(a);
         out["state"] = a.state;
@@ -209,21 +204,20 @@ async::task<http::response> list_audits_route(gateway& g, api_call& c)
 async::task<http::response> get_request_route(gateway& g, api_call& c)
 {
     const auto id = path_uuid(c.request, "request_id");
-    auto body = [&](db::transaction& tx) {
+    const auto out = co_await g.db.transact([&](db::transaction& tx) {
         const auto o = find_request(tx, id);
         if (!o || !c.staff.rights.can_view(o->course_id))
             throw request_error(
                 error_kind::not_found, slug::request_not_found, "Request not found.", "request_id");
-        auto out = json_of(*o);
+        auto result = json_of(*o);
         if (o->kind == "sync")
-            describe_sync(tx, *o, out);
+            describe_sync(tx, *o, result);
         else if (o->kind == "audit")
-            describe_audit(tx, *o, out);
+            describe_audit(tx, *o, result);
         else
-            describe_grant_request(tx, *o, out);
-        return out;
-    };
-    const auto out = co_await g.db.transact(body);
+            describe_grant_request(tx, *o, result);
+        return result;
+    });
     co_return http::response::json(200, out);
 }
 

@@ -36,14 +36,13 @@ async::task<http::response> invite_to_bot_form(gateway& g, http::request& reques
     link.ttl = invitation_ttl;
     link.issued_by = by.who;
     link.first_sign_in_only = !rights_of(who).changes_all;
-    auto body = [&](db::transaction& tx) {
+    const auto made = co_await g.db.transact([&](db::transaction& tx) {
         authorize_sign_in_change(tx, staff_member_of(who), id);
         return run_idempotent(tx, g.keys, sent, [&] {
             invite_to_telegram(tx, by, link);
             return json_response(201, {{"link", bot_deep_link(g, token)}});
         });
-    };
-    const auto made = co_await g.db.transact(body);
+    });
     auto data = nlohmann::json::parse(made.body);
     data["path"] = student_page_path(id);
     co_return render_admin_page(g, who, "/admin/students", "bot_invitation", std::move(data));

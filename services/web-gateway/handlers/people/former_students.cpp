@@ -55,13 +55,12 @@ async::task<http::response> former_students_page(gateway& g, http::request& requ
     course c;
     std::vector<undoable_batch> undoable;
     nlohmann::json actions;
-    auto body = [&](db::transaction& tx) {
+    const auto all = co_await g.db.snapshot([&](db::transaction& tx) {
         c = require_course(tx, id, "course");
         actions = site::audience_actions(tx, who, "former", id);
         undoable = undoable_batches_in_course(tx, id);
         return list_former_students(tx, id);
-    };
-    const auto all = co_await g.db.snapshot(body);
+    });
     const page_translator tr(g.pages, who);
     const bool may_change = rights_of(who).can_edit(id);
     auto data = course_header_json(g, c, "left", who);
@@ -107,14 +106,13 @@ async::task<http::response> revoke_former_students_form(
     auto by = actor_with_reason(who, request, f);
     by.message_to_student = note_for_student(f);
     f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, g.keys, call, [&] {
             if (const auto what = unlocked_lessons_of(list_former_students(tx, id), people); !what.empty())
                 create_access_batch(tx, by, false, id, what);
             return stored_response{200, "{}"};
         });
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect(unenrolled_page_path(id) + "?done=closed");
 }
 
@@ -122,11 +120,10 @@ async::task<http::response> former_students_route(gateway& g, api_call& c)
 {
     const auto id = path_id(c.request, "course_id");
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto all = co_await g.db.snapshot([&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         return list_former_students(tx, id);
-    };
-    const auto all = co_await g.db.snapshot(body);
+    });
     nlohmann::json out;
     out["people"] = nlohmann::json::array();
     for (const auto& one : all)
@@ -148,7 +145,7 @@ async::task<http::response> revoke_former_students_route(gateway& g, api_call& c
     c.by.why = body.reason();
     c.by.message_to_student = body.note_for_student();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         const auto what = unlocked_lessons_of(list_former_students(tx, id), people);
         nlohmann::json out;
@@ -159,8 +156,7 @@ async::task<http::response> revoke_former_students_route(gateway& g, api_call& c
                 : nlohmann::json(
                       "/v1/undo/" + base::to_string(create_access_batch(tx, c.by, false, id, what).batch_id));
         return json_response(202, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

@@ -54,11 +54,10 @@ async::task<http::response> confirm_lesson_access_page(
     gateway& g, const visitor& who, const base::uuid& id, const lesson_access_input& params, const actor& by)
 {
     std::string student;
-    auto body = [&](db::transaction& tx) {
+    auto meant = co_await g.db.snapshot([&](db::transaction& tx) {
         student = full_name(require_student(tx, scope_of(staff_member_of(who)), id).user);
         return load_affected_lessons(tx, who, id, params);
-    };
-    auto meant = co_await g.db.snapshot(body);
+    });
     const auto is_open = [](const affected_lesson& l) { return l.state != display_state::locked; };
     const auto open = static_cast<int>(std::count_if(meant.begin(), meant.end(), is_open));
     // Lessons that change come first.

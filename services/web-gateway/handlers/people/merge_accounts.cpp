@@ -119,11 +119,10 @@ async::task<http::response> merge_page(gateway& g, http::request& request, const
     nlohmann::json data;
     data["path"] = student_page_path(id);
     try {
-        auto body = [&](db::transaction& tx) {
+        co_await g.db.transact([&](db::transaction& tx) {
             const auto source = authorize_merge(tx, staff_member_of(who), id, from);
             plan = plan_merge(tx, id, source, authority_of(staff_member_of(who).rights));
-        };
-        co_await g.db.transact(body);
+        });
     }
     catch (const request_error& error) {
         if (error.field() == "id") // about the student whose page this is
@@ -150,14 +149,13 @@ async::task<http::response> merge_form(gateway& g, http::request& request, const
     const auto from = f.text("from");
     const auto by = actor_with_reason(who, request, f);
     f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, g.keys, sent, [&] {
             const auto source = authorize_merge(tx, staff_member_of(who), id, from);
             merge_accounts(tx, by, id, source, authority_of(staff_member_of(who).rights));
             return stored_response{200, "{}"};
         });
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect(student_page_path(id) + "?done=1");
 }
 
@@ -169,7 +167,7 @@ async::task<http::response> merge_route(gateway& g, api_call& c)
     const bool is_dry = body.flag("dry_run");
     c.by.why = body.reason();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         const auto source = authorize_merge(tx, c.staff, id, from);
         const auto authority = authority_of(c.staff.rights);
         const auto plan =
@@ -184,8 +182,7 @@ async::task<http::response> merge_route(gateway& g, api_call& c)
         out["lessons_locked"] = plan.to_lock.size();
         out["sessions_ended"] = plan.sessions;
         return json_response(200, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

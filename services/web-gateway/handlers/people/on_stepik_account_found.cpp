@@ -9,8 +9,8 @@ namespace coursegate::web_gateway {
 async::task<events::verdict> on_stepik_account_found::operator()(
     const events::stepik_account_found& e, events::message_context& context) const
 {
-    auto body = [&e](db::transaction& tx) { return apply_stepik_match(tx, e); };
-    const auto outcome = co_await db_->transact(body);
+    const auto outcome =
+        co_await db_->transact([&e](db::transaction& tx) { return apply_stepik_match(tx, e); });
     if (outcome == "unwritten") {
         metrics::get_counter("coursegate_unrecorded_email_matches_total",
             "Email match events with no corresponding record in stepik-sync")

@@ -24,11 +24,10 @@ async::task<http::response> restore_access_form(gateway& g, http::request& reque
     f.reject_unread_fields();
     const auto token = generate_token();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const auto made = nlohmann::json::parse((co_await g.db.transact([&](db::transaction& tx) {
         authorize_restore_access(tx, staff_member_of(who), id);
         return run_idempotent(tx, g.keys, sent, [&] { return issue_recovery_link(tx, g, by, id, token); });
-    };
-    const auto made = nlohmann::json::parse((co_await g.db.transact(body)).body);
+    })).body);
     nlohmann::json data;
     data["link"] = made.at(made.at("url").is_null() ? "path" : "url");
     data["path"] = student_page_path(id);
@@ -44,11 +43,10 @@ async::task<http::response> sign_out_user_form(gateway& g, http::request& reques
     auto f = submitted_form(request);
     const auto by = actor_with_reason(who, request, f);
     f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         require_student(tx, scope_of(staff_member_of(who)), id);
         return end_all_sessions(tx, by, id);
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect(student_page_path(id) + "?done=1");
 }
 

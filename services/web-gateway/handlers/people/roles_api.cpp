@@ -23,8 +23,7 @@ nlohmann::json roles_json(const base::uuid& user_id, const std::vector<role_assi
 async::task<http::response> list_roles_route(gateway& g, api_call& c)
 {
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_role_assignments(tx); };
-    const auto found = co_await g.db.transact(body);
+    const auto found = co_await g.db.transact([&](db::transaction& tx) { return list_role_assignments(tx); });
     nlohmann::json out;
     out["roles"] = found;
     co_return http::response::json(200, out);
@@ -34,11 +33,10 @@ async::task<http::response> user_roles_route(gateway& g, api_call& c)
 {
     const auto id = path_uuid(c.request, "id");
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.transact([&](db::transaction& tx) {
         require_student(tx, scope_of(c.staff), id);
         return roles_of(tx, id);
-    };
-    const auto found = co_await g.db.transact(body);
+    });
     co_return http::response::json(200, roles_json(id, found));
 }
 
@@ -52,10 +50,9 @@ async::task<http::response> assign_role_route(gateway& g, api_call& c)
     body.reject_unread_fields();
     const auto role = parse_role_assignment(name, course_id);
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         return json_response(200, roles_json(id, assign_role(tx, g.keys, c.by, id, role)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> remove_role_route(gateway& g, api_call& c)
@@ -70,10 +67,9 @@ async::task<http::response> remove_role_route(gateway& g, api_call& c)
     body.reject_unread_fields();
     const auto role = parse_role_assignment(name, course_id);
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         return json_response(200, roles_json(id, remove_role(tx, c.by, id, role)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

@@ -105,13 +105,12 @@ async::task<void> submit_student_expiry(
     const auto day = site::parse_day_range(sent.last_day, reader_of(who));
     if (!removes && !day)
         throw invalid("access_until", input::error_message{std::string(say("Select an end date.")), {}});
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         std::optional<base::time_point> until;
         if (!removes) // the last second of the day in the calendar of `who`, as for a course
             until = texts::within_last_day(day->to);
         set_student_expiry(tx, staff_member_of(who), by, id, sent.course_id, until);
-    };
-    co_await g.db.transact(body);
+    });
 }
 
 async::task<http::response> student_expiry_route(gateway& g, api_call& c)
@@ -119,10 +118,9 @@ async::task<http::response> student_expiry_route(gateway& g, api_call& c)
     const auto id = path_uuid(c.request, "id");
     const auto course_id = path_id(c.request, "course_id");
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         return expiry_api_json(require_student_course(tx, c.staff, id, course_id));
-    };
-    const auto found = co_await g.db.snapshot(body);
+    });
     co_return http::response::json(200, found);
 }
 
@@ -136,11 +134,10 @@ async::task<http::response> update_student_expiry_route(gateway& g, api_call& c)
         until = validate_time(body.text("access_until"), "access_until");
     c.by.why = body.reason();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         return json_response(
             200, expiry_api_json(set_student_expiry(tx, c.staff, c.by, id, course_id, until)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

@@ -49,8 +49,8 @@ void require_import_permission(const staff_member& who)
 
 async::task<http::response> render_upload_page(gateway& g, const visitor& who, std::string error)
 {
-    auto body = [&](db::transaction& tx) { return list_imports(tx, who.user_id, {}, imports_listed); };
-    const auto own = co_await g.db.transact(body);
+    const auto own = co_await g.db.transact(
+        [&](db::transaction& tx) { return list_imports(tx, who.user_id, {}, imports_listed); });
     const import_formatter formatter(g.pages, reader_of(who));
     nlohmann::json data;
     data["error"] = error;
@@ -246,8 +246,8 @@ async::task<http::response> upload_import_form(gateway& g, http::request& reques
         co_return co_await render_upload_page(g, who, error);
     const auto by = who.as_actor(request);
     const auto alone = co_await g.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
-    auto body = [&](db::transaction& tx) { save_import_preview(tx, g.keys, by, params); };
-    error = co_await site::catch_form_error_text(g.pages, who, g.db.transact(body));
+    error = co_await site::catch_form_error_text(g.pages, who,
+        g.db.transact([&](db::transaction& tx) { save_import_preview(tx, g.keys, by, params); }));
     if (!error.empty())
         co_return co_await render_upload_page(g, who, error);
     co_return http::response::redirect(import_page_path(params.import_id));
@@ -260,7 +260,7 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
     import_view i;
     std::vector<import_row> refused_rows, known_rows, filling_rows, new_rows, unlinked_rows;
     invitation_counts counts;
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.snapshot([&](db::transaction& tx) {
         i = require_own_import(tx, who.user_id, id);
         const bool running = i.state == "running";
         const auto some = [&](const char* outcome) {
@@ -273,8 +273,7 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
         new_rows = some("new");
         unlinked_rows = some("not_linked");
         counts = count_import_invitations(tx, id);
-    };
-    co_await g.db.snapshot(body);
+    });
 
     const import_formatter formatter(g.pages, reader_of(who));
     auto data = formatter.summary_json(i);
@@ -343,11 +342,10 @@ async::task<http::response> start_import_form(gateway& g, http::request& request
     auto f = submitted_form(request);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         require_own_import(tx, who.user_id, id);
         start_import(tx, by, who.user_id, id);
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect(import_page_path(id));
 }
 
@@ -362,7 +360,7 @@ async::task<http::response> send_import_invitations_form(
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto alone = co_await g.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         require_own_import(tx, who.user_id, id);
         std::vector<base::uuid> accounts;
         for (const auto& r : list_import_rows(tx, g.keys, id, "", 0, max_student_rows))
@@ -371,8 +369,7 @@ async::task<http::response> send_import_invitations_form(
         invite_imported_students(tx, who.user_id, id, accounts);
         write_audit(tx, by, "invitation.mail",
             audit_user_name(who.user_id) + "/import/" + base::to_string(id), nullptr, nullptr);
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect(import_page_path(id));
 }
 
@@ -381,10 +378,9 @@ async::task<http::response> download_import_results(gateway& g, http::request& r
     require_import_permission(staff_member_of(who));
     const auto id = path_uuid(request, "id");
     const auto by = who.as_actor(request);
-    auto load = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         audit_import_download(tx, by, who.user_id, require_own_import(tx, who.user_id, id));
-    };
-    co_await g.db.transact(load);
+    });
 
     const import_formatter formatter(g.pages, reader_of(who));
     const csv_writer csv(who.language);
@@ -394,10 +390,9 @@ async::task<http::response> download_import_results(gateway& g, http::request& r
         formatter.text(say("Access code (9 digits)"))});
     auto after = std::make_shared<int>(0);
     auto more = [&g, id, csv, formatter, after]() -> async::task<csv_chunk> {
-        auto body = [&](db::transaction& tx) {
+        const auto rows = co_await g.db.transact([&](db::transaction& tx) {
             return list_import_rows(tx, g.keys, id, "", *after, rows_per_chunk);
-        };
-        const auto rows = co_await g.db.transact(body);
+        });
         csv_chunk out;
         for (const auto& r : rows)
             out.rows += csv.format_row({std::to_string(r.line), r.email, r.first_name, r.last_name,
@@ -427,8 +422,8 @@ async::task<http::response> create_import_route(gateway& g, api_call& c)
         throw request_error(
             error_kind::forbidden, slug::forbidden, "This field requires the admin token.", "legacy");
     body.reject_unread_fields();
-    auto load = [&](db::transaction& tx) { return load_profile(tx, params.user_id); };
-    const auto at_home = co_await g.db.transact(load);
+    const auto at_home =
+        co_await g.db.transact([&](db::transaction& tx) { return load_profile(tx, params.user_id); });
     if (!at_home)
         throw invalid("X-Actor", "No user has this ID.");
     auto read = [&] { return parse_import_table(*at_home, text); };
@@ -436,14 +431,13 @@ async::task<http::response> create_import_route(gateway& g, api_call& c)
     if (legacy)
         read_legacy_details(*legacy, *at_home, params);
     const auto alone = co_await g.user_limits.acquire_heavy_slot(caller_limit_key(c));
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         params.import_id = base::new_uuid();
         if (params.course_id)
             require_course(tx, *params.course_id, "legacy.course_id");
         save_import_preview(tx, g.keys, c.by, params);
         return json_response(201, import_json(require_own_import(tx, params.user_id, params.import_id)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> list_imports_route(gateway& g, api_call& c)
@@ -470,8 +464,8 @@ async::task<http::response> get_import_route(gateway& g, api_call& c)
     const auto owner = import_owner_id(c);
     const auto id = path_uuid(c.request, "id");
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return require_own_import(tx, owner, id); };
-    const auto found = co_await g.db.transact(body);
+    const auto found =
+        co_await g.db.transact([&](db::transaction& tx) { return require_own_import(tx, owner, id); });
     co_return http::response::json(200, import_json(found));
 }
 
@@ -486,11 +480,10 @@ async::task<http::response> import_rows_route(gateway& g, api_call& c)
     const auto after = static_cast<int>(query.id("cursor").value_or(0)); // the last line
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         require_own_import(tx, owner, id);
         return list_import_rows(tx, g.keys, id, outcome, after, limit + 1);
-    };
-    const auto found = co_await g.db.snapshot(body);
+    });
     const import_formatter formatter(g.pages, english_reader());
     const auto shape = [&](const import_row& r) {
         nlohmann::json out;
@@ -523,11 +516,10 @@ async::task<http::response> start_import_route(gateway& g, api_call& c)
     const auto owner = import_owner_id(c);
     const auto id = path_uuid(c.request, "id");
     body_reader(c.request).reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         start_import(tx, c.by, owner, id);
         return json_response(202, import_json(require_own_import(tx, owner, id)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> import_codes_route(gateway& g, api_call& c)
@@ -535,7 +527,7 @@ async::task<http::response> import_codes_route(gateway& g, api_call& c)
     const auto owner = import_owner_id(c);
     const auto id = path_uuid(c.request, "id");
     body_reader(c.request).reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         audit_import_download(tx, c.by, owner, require_own_import(tx, owner, id));
         // As in authorize_code_reset: an API key does not get the code of a person with a role.
         const auto hidden = c.staff.is_key ? staff_account_lines(tx, id) : std::set<int>();
@@ -546,8 +538,7 @@ async::task<http::response> import_codes_route(gateway& g, api_call& c)
                 out["codes"].push_back(
                     {{"line", r.line}, {"email", r.email}, {"boom_code", r.generated_code->expose()}});
         return json_response(200, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<void> process_imports(gateway& g)
@@ -555,8 +546,8 @@ async::task<void> process_imports(gateway& g)
     const auto until = std::chrono::steady_clock::now() + tick_time_budget;
     bool any = true;
     while (any && std::chrono::steady_clock::now() < until) {
-        auto body = [&](db::transaction& tx) { return process_import_batch(tx, g.keys, rows_per_batch); };
-        any = co_await g.db.transact(body);
+        any = co_await g.db.transact(
+            [&](db::transaction& tx) { return process_import_batch(tx, g.keys, rows_per_batch); });
     }
 }
 

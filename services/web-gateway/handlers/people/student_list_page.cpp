@@ -232,15 +232,14 @@ async::task<http::response> create_student_form(gateway& g, http::request& reque
         const auto params = parse_new_student(f);
         f.reject_unread_fields();
         const auto by = who.as_actor(request);
-        auto body = [&](db::transaction& tx) {
+        made = co_await g.db.transact([&](db::transaction& tx) {
             return run_idempotent(tx, g.keys, call, [&] {
                 auto created = create_user(tx, g.keys, by, params);
                 if (params.stepik_user_id && g.urls.has_stepik_sign_in)
                     created.generated_code.reset(); // the student signs in with Stepik, and needs no code
                 return access_code_response(created);
             });
-        };
-        made = co_await g.db.transact(body);
+        });
     };
     student_list_params after;
     after.error = co_await catch_form_error_text(g.pages, who, work());
@@ -252,13 +251,10 @@ async::task<http::response> create_student_form(gateway& g, http::request& reque
 async::task<void> refresh_student_segments(gateway& g)
 {
     // In case an enrollment's event got lost, or an author has got one more course.
-    auto catch_up = [](db::transaction& tx) { activate_pending_stepik_ids(tx); };
-    co_await g.db.transact(catch_up);
-    auto list = [](db::transaction& tx) { return list_course_ids(tx); };
-    const auto courses = co_await g.db.transact(list);
+    co_await g.db.transact([](db::transaction& tx) { activate_pending_stepik_ids(tx); });
+    const auto courses = co_await g.db.transact([](db::transaction& tx) { return list_course_ids(tx); });
     for (const auto id : courses) {
-        auto body = [id](db::transaction& tx) { update_student_segments(tx, id); };
-        co_await g.db.transact(body);
+        co_await g.db.transact([id](db::transaction& tx) { update_student_segments(tx, id); });
     }
 }
 

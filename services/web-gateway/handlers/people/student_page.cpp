@@ -234,8 +234,8 @@ struct student_feedback
 async::task<http::response> render_student_page(
     gateway& g, const visitor& who, const base::uuid& id, const student_feedback& feedback)
 {
-    auto body = [&](db::transaction& tx) { return load_student_page_data(tx, who, id, feedback.lesson); };
-    const auto about = co_await g.db.snapshot(body);
+    const auto about = co_await g.db.snapshot(
+        [&](db::transaction& tx) { return load_student_page_data(tx, who, id, feedback.lesson); });
     const auto& u = about.student.user;
     const page_translator tr(g.pages, who);
     auto data = contact_activity_json(tr, about.activity);
@@ -374,8 +374,9 @@ async::task<http::response> add_note_form(gateway& g, http::request& request, co
     const contact_note note{validate_uuid(f.text("once"), "once"), f.id("course"), f.text("text")};
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { add_contact_note(tx, by, staff_member_of(who), id, note); };
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
+        add_contact_note(tx, by, staff_member_of(who), id, note);
+    }));
     if (!error.empty())
         co_return co_await respond_to_student_form(g, who, id, error);
     co_return http::response::redirect(student_page_path(id));
@@ -387,8 +388,8 @@ async::task<http::response> delete_note_form(gateway& g, http::request& request,
     const auto note_id = path_uuid(request, "note_id");
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { delete_contact_note(tx, by, staff_member_of(who), id, note_id); };
-    co_await g.db.transact(body);
+    co_await g.db.transact(
+        [&](db::transaction& tx) { delete_contact_note(tx, by, staff_member_of(who), id, note_id); });
     co_return http::response::redirect(student_page_path(id));
 }
 
@@ -422,7 +423,7 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
             question = co_await confirm_lesson_access_page(g, who, id, params, by);
             co_return;
         }
-        auto body = [&](db::transaction& tx) {
+        co_await g.db.transact([&](db::transaction& tx) {
             require_visible_student(tx, who, id);
             return run_idempotent(tx, g.keys, call, [&] {
                 if (resets)
@@ -432,8 +433,7 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
                     request_lesson_access(tx, by, id, params);
                 return stored_response{200, "{}"};
             });
-        };
-        co_await g.db.transact(body);
+        });
     };
     const auto error = co_await catch_form_error_text(g.pages, who, work());
     if (question)
@@ -456,12 +456,11 @@ async::task<http::response> reset_access_code_form(gateway& g, http::request& re
         const auto call = form_idempotency_key(who, request, f);
         const auto by = actor_with_reason(who, request, f);
         f.reject_unread_fields();
-        auto body = [&](db::transaction& tx) {
+        made = co_await g.db.transact([&](db::transaction& tx) {
             authorize_code_reset(tx, staff_member_of(who), id);
             return run_idempotent(tx, g.keys, call,
                 [&] { return access_code_response(rotate_access_code(tx, g.keys, by, id)); });
-        };
-        made = co_await g.db.transact(body);
+        });
     };
     const auto error = co_await catch_form_error_text(g.pages, who, work());
     if (!error.empty())
@@ -478,11 +477,10 @@ async::task<http::response> student_account_form(gateway& g, http::request& requ
         const auto changes = parse_user_changes(f, who);
         const auto by = actor_with_reason(who, request, f);
         f.reject_unread_fields();
-        auto body = [&](db::transaction& tx) {
+        co_await g.db.transact([&](db::transaction& tx) {
             authorize_account_edit(tx, staff_member_of(who), id, changes);
             apply_user_changes(tx, by, id, changes);
-        };
-        co_await g.db.transact(body);
+        });
     };
     const auto error = co_await catch_form_error_text(g.pages, who, work());
     co_return co_await respond_to_student_form(g, who, id, error);
@@ -512,7 +510,7 @@ async::task<http::response> student_roles_form(gateway& g, http::request& reques
             parse_role_assignment(f.text("role"), parse_optional_id(f.text("course_id"), "course_id"));
         const auto by = actor_with_reason(who, request, f);
         f.reject_unread_fields();
-        auto body = [&](db::transaction& tx) {
+        is_only_one = co_await g.db.transact([&](db::transaction& tx) {
             require_visible_student(tx, who, id);
             if (!gives && role.role == role::admin && is_only_admin(tx, id))
                 return true;
@@ -521,8 +519,7 @@ async::task<http::response> student_roles_form(gateway& g, http::request& reques
             else
                 remove_role(tx, by, id, role);
             return false;
-        };
-        is_only_one = co_await g.db.transact(body);
+        });
     };
     auto error = co_await catch_form_error_text(g.pages, who, work());
     if (is_only_one)
@@ -541,7 +538,7 @@ async::task<http::response> find_on_stepik_form(gateway& g, http::request& reque
     require_can_edit(who, course_id);
     std::string email;
     stepik::application app;
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.snapshot([&](db::transaction& tx) {
         const auto student = require_visible_student(tx, who, id);
         if (!may_edit_sign_in_methods(who, student))
             throw request_error(error_kind::not_found, slug::user_not_found, "User not found.", "id");
@@ -550,8 +547,7 @@ async::task<http::response> find_on_stepik_form(gateway& g, http::request& reque
         app.client_id = require_course(tx, course_id, "course").stepik_client_id;
         app.client_secret =
             load_course_keys(tx, g.keys, course_id).stepik_client_secret.value_or(base::secret());
-    };
-    co_await g.db.snapshot(body);
+    });
     auto search_result = co_await g.checks.stepik.find_students_by_email(app, email);
     student_feedback feedback;
     feedback.found = std::move(search_result.people);

@@ -122,7 +122,7 @@ async::task<http::response> stream_students_csv(
     auto may = rights_of(who, right::students);
     may.own.insert(people.courses().begin(), people.courses().end());
     download->scope = {may.sees_all, {may.own.begin(), may.own.end()}, download->staff.name};
-    auto note = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         nlohmann::json table{{"table", "progress"}};
         if (!download->filter.audience.terms.empty())
             table["audience"] = site::to_string(download->filter.audience.terms);
@@ -133,8 +133,7 @@ async::task<http::response> stream_students_csv(
             audit_download(tx, by, "course.download", "course/" + std::to_string(id), table);
         if (people.courses().empty())
             audit_download(tx, by, "course.download", "students", table);
-    };
-    co_await g.db.transact(note);
+    });
     const auto head = csv_writer(download->seen_by.language)
                           .format_row(students_csv_header(page_translator(g.pages, download->seen_by)));
     co_return csv_stream("students.csv", head, [&g, download] { return next_students_chunk(g, download); });

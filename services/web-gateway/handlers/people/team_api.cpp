@@ -53,11 +53,10 @@ async::task<http::response> run_team_removal(
     body_reader body(c.request);
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         take(tx, c.by, course_id, id);
         return json_response(200, team_json(tx, course_id));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace
@@ -66,8 +65,7 @@ async::task<http::response> team_route(gateway& g, api_call& c)
 {
     const auto course_id = path_id(c.request, "course_id");
     query_reader(c.request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return team_json(tx, course_id); };
-    const auto out = co_await g.db.snapshot(body);
+    const auto out = co_await g.db.snapshot([&](db::transaction& tx) { return team_json(tx, course_id); });
     co_return http::response::json(200, out);
 }
 
@@ -76,13 +74,12 @@ async::task<http::response> team_invite_route(gateway& g, api_call& c)
     const auto course_id = path_id(c.request, "course_id");
     const auto rights = parse_body_permissions(c);
     const auto token = generate_token();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         auto out =
             team_invitation_json(invite_to_team(tx, c.by, c.user_id, course_id, rights, base::sha256(token)));
         out["link"] = g.urls.site + team_invitation_path(token);
         return json_response(201, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> revoke_team_invitation_route(gateway& g, api_call& c)
@@ -95,11 +92,10 @@ async::task<http::response> put_member_route(gateway& g, api_call& c)
     const auto course_id = path_id(c.request, "course_id");
     const auto id = path_uuid(c.request, "id");
     const auto rights = parse_body_permissions(c);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         set_member_permissions(tx, c.by, std::nullopt, course_id, id, rights, non_member_policy::add);
         return json_response(200, team_json(tx, course_id));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> remove_member_route(gateway& g, api_call& c)

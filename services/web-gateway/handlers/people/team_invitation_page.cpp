@@ -21,22 +21,21 @@ async::task<http::response> team_invitation_page(gateway& g, http::request& requ
 {
     const auto token_hash = base::sha256(request.path_parameters.at("secret_code"));
     const page_translator tr(g.pages, who);
-    auto body = [&](db::transaction& tx) {
-        nlohmann::json data;
+    auto data = co_await g.db.snapshot([&](db::transaction& tx) {
+        nlohmann::json out;
         const auto found = find_team_invitation(tx, token_hash);
         const bool is_in = found && is_course_staff(tx, found->course_id, who.user_id);
         const bool is_open = found && !found->accepted_by;
         const bool waits =
             found && !is_open && found->accepted_by->user_id == who.user_id && !found->is_approved_by_owner;
-        data["has_ended"] = !is_in && !is_open && !waits;
-        if (data["has_ended"] == true)
-            return data;
-        data["course_title"] = require_course(tx, found->course_id, "course").name();
-        data["explained"] = permission_descriptions(tr, found->permissions);
-        data[is_in ? "is_in" : waits ? "waits" : "is_open"] = true;
-        return data;
-    };
-    auto data = co_await g.db.snapshot(body);
+        out["has_ended"] = !is_in && !is_open && !waits;
+        if (out["has_ended"] == true)
+            return out;
+        out["course_title"] = require_course(tx, found->course_id, "course").name();
+        out["explained"] = permission_descriptions(tr, found->permissions);
+        out[is_in ? "is_in" : waits ? "waits" : "is_open"] = true;
+        return out;
+    });
     data["here"] = request.path;
     data["account"] = *tr.seen_by.name;
     co_return g.pages.render("team_invitation", data, tr.seen_by, data["has_ended"] == true ? 404 : 200);
@@ -54,12 +53,11 @@ async::task<http::response> accept_team_invitation_form(
         co_return std::move(*elsewhere);
     const auto token_hash = base::sha256(token);
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         const auto found = find_team_invitation(tx, token_hash);
         if (found && !is_course_staff(tx, found->course_id, who.user_id))
             accept_team_invitation(tx, by, token_hash, who.user_id);
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect(here);
 }
 

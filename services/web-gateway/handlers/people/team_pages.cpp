@@ -84,13 +84,12 @@ void add_members_and_invitations(
 async::task<http::response> render_team_page(
     gateway& g, const visitor& who, std::int64_t id, team_feedback feedback)
 {
-    auto body = [&](db::transaction& tx) {
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) {
         const auto seller = find_team_seller(tx, id, who.user_id);
         return team_view{require_course(tx, id, "course"), seller.has_value(),
             list_team_members(tx, id, seller), list_pending_team_invitations(tx, id),
             load_course_summary(tx, id), list_author_names(tx, id)};
-    };
-    const auto v = co_await g.db.snapshot(body);
+    });
     const page_translator tr(g.pages, who);
     auto data = course_header_json(g, v.course, v.summary, "team", who);
     data["done"] = feedback.done;
@@ -246,8 +245,7 @@ async::task<http::response> leave_team_form(gateway& g, http::request& request, 
     require_can_view(who, id);
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { remove_team_member(tx, by, id, who.user_id); };
-    co_await g.db.transact(body);
+    co_await g.db.transact([&](db::transaction& tx) { remove_team_member(tx, by, id, who.user_id); });
     const page_translator tr(g.pages, who);
     const auto farewell = g.pages.message_page(tr.text(say("You have left the team")),
         tr.text(say("To rejoin, ask the author for a new invitation.")), "/dashboard", tr.seen_by);

@@ -55,7 +55,7 @@ async::task<http::response> erase_user_route(gateway& g, api_call& c)
     const bool is_dry = body.optional_flag("dry_run").value_or(false);
     c.by.why = body.reason();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_student(tx, scope_of(c.staff), id);
         if (is_only_admin(tx, id))
             throw request_error(error_kind::conflict, slug::forbidden,
@@ -70,8 +70,7 @@ async::task<http::response> erase_user_route(gateway& g, api_call& c)
             delete_account(tx, c.by, id);
         }
         return json_response(200, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

@@ -111,10 +111,9 @@ async::task<http::response> create_user_route(gateway& g, api_call& c)
         throw request_error(
             error_kind::forbidden, slug::forbidden, "You do not have permission to create users.");
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         return json_response(201, created_user_json(create_user(tx, g.keys, c.by, params)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> list_users_route(gateway& g, api_call& c)
@@ -140,8 +139,8 @@ async::task<http::response> list_users_route(gateway& g, api_call& c)
 async::task<http::response> get_user_route(gateway& g, api_call& c)
 {
     const auto id = path_uuid(c.request, "id");
-    auto body = [&](db::transaction& tx) { return require_student(tx, scope_of(c.staff), id); };
-    const auto found = co_await g.db.transact(body);
+    const auto found = co_await g.db.transact(
+        [&](db::transaction& tx) { return require_student(tx, scope_of(c.staff), id); });
     co_return http::response::json(200, student_json(found));
 }
 
@@ -153,13 +152,12 @@ async::task<http::response> user_lessons_route(gateway& g, api_call& c)
     query.reject_unread_fields();
     student_record student;
     site::reader student_reads;
-    auto body = [&](db::transaction& tx) {
+    const auto view = co_await g.db.snapshot([&](db::transaction& tx) {
         student = require_student(tx, scope_of(c.staff), id);
         if (const auto profile = load_profile(tx, id))
             student_reads.time_zone = profile->time_zone;
         return load_scoped_student_view(tx, c.staff.rights, id);
-    };
-    const auto view = co_await g.db.snapshot(body);
+    });
     const texts::localizer tr(
         g.pages.translations(), {response_language(c.request, requested_language, student.user.locale)});
     nlohmann::json out;
@@ -189,7 +187,7 @@ async::task<http::response> request_lesson_access_route(gateway& g, api_call& c)
         throw request_error(
             error_kind::invalid, slug::missing_field, "Provide lessons, or set all to true.", "lessons");
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_can_edit(c.staff.rights, params.course_id);
         require_student(tx, scope_of(c.staff), id);
         const auto made = request_lesson_access(tx, c.by, id, params);
@@ -203,20 +201,18 @@ async::task<http::response> request_lesson_access_route(gateway& g, api_call& c)
             out["requests"].push_back(std::move(one));
         }
         return json_response(202, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> undo_route(gateway& g, api_call& c)
 {
     const auto id = path_uuid(c.request, "id");
     body_reader(c.request).reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         nlohmann::json out;
         out["lessons"] = undo_access_batch(tx, c.by, c.staff.rights, id);
         return json_response(202, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> user_timeline_route(gateway& g, api_call& c)
@@ -226,11 +222,10 @@ async::task<http::response> user_timeline_route(gateway& g, api_call& c)
     const auto before = parse_timeline_cursor(query.text("cursor"));
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         const auto scope = scope_of(c.staff);
         return load_student_timeline(tx, scope, require_student(tx, scope, id), before, limit + 1);
-    };
-    const auto found = co_await g.db.snapshot(body);
+    });
     co_return http::response::json(
         200, list_response("timeline", found, limit, timeline_entry_json, encode_timeline_cursor));
 }
@@ -263,11 +258,10 @@ async::task<http::response> update_user_route(gateway& g, api_call& c)
             "locale.",
             "email");
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         authorize_account_edit(tx, c.staff, id, changes);
         return json_response(200, json_of(apply_user_changes(tx, c.by, id, changes)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 async::task<http::response> rotate_access_code_route(gateway& g, api_call& c)
@@ -277,11 +271,10 @@ async::task<http::response> rotate_access_code_route(gateway& g, api_call& c)
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
 
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         authorize_code_reset(tx, c.staff, id);
         return json_response(200, created_user_json(rotate_access_code(tx, g.keys, c.by, id)));
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

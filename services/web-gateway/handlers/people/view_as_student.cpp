@@ -27,12 +27,11 @@ async::task<http::response> view_as_student_page(gateway& g, http::request& requ
     const auto course_id = f.text_if_sent("course") ? std::optional(f.id("course")) : std::nullopt;
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        auto found = require_student(tx, scope_of(staff_member_of(who)), id);
+    const auto found = co_await g.db.transact([&](db::transaction& tx) {
+        auto out = require_student(tx, scope_of(staff_member_of(who)), id);
         write_audit(tx, by, "user.impersonate", audit_user_name(id), nullptr, nullptr);
-        return found;
-    };
-    const auto found = co_await g.db.transact(body);
+        return out;
+    });
     auto seen_by = reader_of(who);
     seen_by.language = found.user.locale;
     auto course_views = co_await load_dashboard(g, id, seen_by);

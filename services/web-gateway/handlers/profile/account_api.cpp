@@ -128,8 +128,8 @@ stored_response success_or_not_found(bool done)
 async::task<http::response> my_account_route(gateway& g, http::request& request, const visitor& who)
 {
     query_reader(request).reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return load_account_json(tx, who.user_id); };
-    const auto out = co_await g.db.snapshot(body);
+    const auto out =
+        co_await g.db.snapshot([&](db::transaction& tx) { return load_account_json(tx, who.user_id); });
     co_return http::response::json(200, out);
 }
 
@@ -139,7 +139,7 @@ async::task<http::response> update_my_account_route(gateway& g, http::request& r
 {
     const auto changes = parse_account_changes(request);
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, request, by, [&](db::transaction& tx) {
         lock_user_row(tx, who.user_id);
         const auto now = load_profile(tx, who.user_id);
         if (!now)
@@ -162,8 +162,7 @@ async::task<http::response> update_my_account_route(gateway& g, http::request& r
         save_profile(tx, by, who.user_id, validate_settings(std::move(profile), now->time_zone));
         save_notification_settings(tx, by, who.user_id, validate_settings(std::move(notifications)));
         return json_response(200, load_account_json(tx, who.user_id));
-    };
-    co_return co_await write_idempotently(g, request, by, work);
+    });
 }
 
 async::task<http::response> my_sessions_route(gateway& g, http::request& request, const visitor& who)
@@ -172,8 +171,8 @@ async::task<http::response> my_sessions_route(gateway& g, http::request& request
     const auto before = query.cursor();
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    auto body = [&](db::transaction& tx) { return list_sessions(tx, who.user_id, before, limit + 1); };
-    const auto found = co_await g.db.transact(body);
+    const auto found = co_await g.db.transact(
+        [&](db::transaction& tx) { return list_sessions(tx, who.user_id, before, limit + 1); });
     const auto shape = [&](const listed_session& s) {
         auto out = session_json(s);
         out["is_current"] = s.session_id == who.session_id;
@@ -187,10 +186,9 @@ async::task<http::response> end_my_sessions_route(gateway& g, http::request& req
 {
     body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, request, by, [&](db::transaction& tx) {
         return json_response(200, {{"ended", end_all_sessions(tx, by, who.user_id)}});
-    };
-    co_return co_await write_idempotently(g, request, by, work);
+    });
 }
 
 async::task<http::response> end_my_session_route(gateway& g, http::request& request, const visitor& who)
@@ -198,10 +196,8 @@ async::task<http::response> end_my_session_route(gateway& g, http::request& requ
     const auto id = path_uuid(request, "id");
     body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
-        return success_or_not_found(end_session(tx, by, who.user_id, id));
-    };
-    co_return co_await write_idempotently(g, request, by, work);
+    co_return co_await write_idempotently(g, request, by,
+        [&](db::transaction& tx) { return success_or_not_found(end_session(tx, by, who.user_id, id)); });
 }
 
 async::task<http::response> revoke_my_api_key_route(gateway& g, http::request& request, const visitor& who)
@@ -209,10 +205,8 @@ async::task<http::response> revoke_my_api_key_route(gateway& g, http::request& r
     const auto id = path_uuid(request, "id");
     body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
-        return success_or_not_found(revoke_api_key(tx, by, who.user_id, id));
-    };
-    co_return co_await write_idempotently(g, request, by, work);
+    co_return co_await write_idempotently(g, request, by,
+        [&](db::transaction& tx) { return success_or_not_found(revoke_api_key(tx, by, who.user_id, id)); });
 }
 
 } // namespace coursegate::web_gateway

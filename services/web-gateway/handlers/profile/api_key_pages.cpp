@@ -70,8 +70,8 @@ nlohmann::json key_form_options(const page_translator& tr, const visitor& who)
 
 async::task<http::response> render_api_keys_page(gateway& g, const visitor& who, api_key_feedback feedback)
 {
-    auto body = [&](db::transaction& tx) { return list_api_keys(tx, who.user_id); };
-    const auto keys = co_await g.db.transact(body);
+    const auto keys =
+        co_await g.db.transact([&](db::transaction& tx) { return list_api_keys(tx, who.user_id); });
     const page_translator tr(g.pages, who);
     auto data = key_form_options(tr, who);
     data["keys"] = nlohmann::json::array();
@@ -132,13 +132,12 @@ async::task<http::response> create_api_key_form(gateway& g, http::request& reque
         params.hint = api_key_hint(key);
         params.key_hash = base::sha256(key);
         const auto by = who.as_actor(request);
-        auto body = [&](db::transaction& tx) {
+        made = co_await g.db.transact([&](db::transaction& tx) {
             return run_idempotent(tx, g.keys, call, [&] {
                 create_api_key(tx, by, params);
                 return json_response(201, {{"key", key}, {"purpose", params.name}});
             });
-        };
-        made = co_await g.db.transact(body);
+        });
     };
     api_key_feedback feedback;
     feedback.error = co_await catch_form_error_text(g.pages, who, work());
@@ -154,8 +153,7 @@ async::task<http::response> revoke_api_key_form(gateway& g, http::request& reque
     const auto key_id = validate_uuid(f.text("key"), "key");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { revoke_api_key(tx, by, who.user_id, key_id); };
-    co_await g.db.transact(body);
+    co_await g.db.transact([&](db::transaction& tx) { revoke_api_key(tx, by, who.user_id, key_id); });
     co_return http::response::redirect(std::string(api_keys_path) + "?revoked=1");
 }
 

@@ -13,12 +13,11 @@ namespace {
 async::task<http::response> handle_block_request(
     gateway& g, http::request& request, base::uuid token, bool refuses)
 {
-    auto body = [&](db::transaction& tx) {
+    const auto sender = co_await g.db.transact([&](db::transaction& tx) {
         if (refuses)
             block_senders(tx, token);
         return find_sender_by_token(tx, token);
-    };
-    const auto sender = co_await g.db.transact(body);
+    });
     if (!sender)
         co_return g.pages.error_page(404, reader_of(request));
     nlohmann::json data;
@@ -62,8 +61,8 @@ async::task<http::response> block_sender_form(gateway& g, http::request& request
 
 async::task<http::response> blocked_senders_page(gateway& g, http::request&, const visitor& who)
 {
-    auto body = [&](db::transaction& tx) { return list_blocked_courses(tx, who.user_id); };
-    const auto all = co_await g.db.read_once(body);
+    const auto all =
+        co_await g.db.read_once([&](db::transaction& tx) { return list_blocked_courses(tx, who.user_id); });
     nlohmann::json data;
     data["none"] = all.empty();
     data["senders"] = nlohmann::json::array();
@@ -78,12 +77,11 @@ async::task<http::response> unblock_sender_form(gateway& g, http::request& reque
     auto f = submitted_form(request);
     const auto sender = f.text("sender");
     f.reject_unread_fields();
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         for (const auto& c : list_blocked_courses(tx, who.user_id))
             if (c.sender == sender)
                 unblock_sender(tx, who.user_id, c.sender);
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect("/profile/blocked-senders");
 }
 

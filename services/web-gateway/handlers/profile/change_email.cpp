@@ -43,8 +43,8 @@ struct email_feedback
 
 async::task<email_recipient> load_email_status(gateway& g, const visitor& who)
 {
-    auto body = [&](db::transaction& tx) { return find_email_recipient(tx, who.email, who.user_id); };
-    co_return co_await g.db.transact(body);
+    co_return co_await g.db.transact(
+        [&](db::transaction& tx) { return find_email_recipient(tx, who.email, who.user_id); });
 }
 
 http::response render_email_page(const gateway& g, const visitor& who, const email_recipient& own,
@@ -164,10 +164,9 @@ async::task<http::response> change_email_form(gateway& g, http::request& request
     auto mine = co_await begin_throttled_attempt(g, request, mailbox, attempt_kind::email);
     auto wait = mine.wait;
     if (!wait) {
-        auto body = [&](db::transaction& tx) {
+        wait = co_await g.db.transact([&](db::transaction& tx) {
             return queue_verification_email(tx, g, who, asker, mailbox, email, token);
-        };
-        wait = co_await g.db.transact(body);
+        });
         mine.record_failure();
     }
     if (wait) {
@@ -190,8 +189,8 @@ async::task<http::response> confirm_email_page(gateway& g, http::request& reques
         co_return g.pages.error_page(404, reader_of(who));
     const auto token = request.query.get("token").value_or("");
     const auto hash = base::sha256(token);
-    auto body = [&](db::transaction& tx) { return find_email_to_verify(tx, who.user_id, hash); };
-    const auto email = co_await g.db.transact(body);
+    const auto email = co_await g.db.transact(
+        [&](db::transaction& tx) { return find_email_to_verify(tx, who.user_id, hash); });
     if (!email)
         co_return co_await email_change_expired_page(g, who);
     nlohmann::json data;

@@ -31,11 +31,10 @@ async::task<http::response> render_password_settings(
     gateway& g, const visitor& who, std::string error, std::string done, int status = 200)
 {
     std::vector<sign_in_method> methods;
-    auto body = [&](db::transaction& tx) {
+    const bool has_one = co_await g.db.transact([&](db::transaction& tx) {
         methods = list_sign_in_methods(tx, who.user_id);
         return password_hash_of(tx, who.user_id).has_value();
-    };
-    const bool has_one = co_await g.db.transact(body);
+    });
     std::erase_if(
         methods, [](const sign_in_method& w) { return w.name == "password"; }); // about to be replaced
     nlohmann::json data;
@@ -111,12 +110,11 @@ async::task<http::response> change_password_form(gateway& g, http::request& requ
         co_return co_await complain(error);
     const auto keys = attempt_keys_of(g, request, base::to_string(who.user_id), "own_password");
     password_state now;
-    auto load = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         now.hash = password_hash_of(tx, who.user_id).value_or("");
         const auto s = load_sign_in_state(tx, keys, "");
         now.wait = lockout_remaining(s.failures, s.now);
-    };
-    co_await g.db.transact(load);
+    });
     if (now.wait)
         co_return co_await render_password_settings(
             g, who, too_many_attempts_message(g, request, *now.wait), "", 429);
@@ -124,8 +122,7 @@ async::task<http::response> change_password_form(gateway& g, http::request& requ
         const bool fits =
             co_await verify_password(g.passwords, params.current, now.hash, base::to_string(who.user_id));
         if (!fits) {
-            auto count = [&](db::transaction& tx) { record_sign_in_failure(tx, keys); };
-            co_await g.db.transact(count);
+            co_await g.db.transact([&](db::transaction& tx) { record_sign_in_failure(tx, keys); });
             log_failed_sign_in(g, request, "password", "wrong", who.email);
             co_return co_await complain(say("Your current password is incorrect."));
         }
@@ -140,13 +137,12 @@ async::task<http::response> change_password_form(gateway& g, http::request& requ
     ownership_proof alone;
     alone.method = password_method;
     alone.session_id = who.session_id;
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         apply_ownership_proof(tx, by, who.user_id, alone);
         set_password(tx, by, who.user_id, hash);
         remove_methods_except(tx, by, who.user_id, params.kept_methods);
         start_session(tx, by, session);
-    };
-    co_await g.db.transact(body);
+    });
     co_return signed_in_response(token, std::string(change_password_path) + "?saved=1");
 }
 
@@ -162,11 +158,10 @@ async::task<http::response> email_password_link_form(gateway& g, http::request& 
     const auto keys = email_request_keys(g, request, who.email, "password_email");
     const auto token = generate_token();
     bool opens = false;
-    auto body = [&](db::transaction& tx) {
+    const auto wait = co_await g.db.transact([&](db::transaction& tx) {
         opens = find_email_recipient(tx, who.email, who.user_id).can_sign_in;
         return opens ? request_password_reset(tx, g, keys, who.email, token, who.user_id) : std::nullopt;
-    };
-    const auto wait = co_await g.db.transact(body);
+    });
     if (!opens) // that page says that the address has to be confirmed first
         co_return http::response::redirect("/profile/email");
     if (wait) {
@@ -187,11 +182,10 @@ async::task<http::response> remove_password_form(gateway& g, http::request& requ
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     const enabled_sign_in_methods on{enabled_providers(g), false, is_sign_in_method_enabled(g, "email")};
-    auto body = [&](db::transaction& tx) {
+    const auto done = co_await g.db.transact([&](db::transaction& tx) {
         const auto others = [&] { return has_passwordless_method(tx, who.user_id, on); };
         return remove_password(tx, by, who.user_id, others);
-    };
-    const auto done = co_await g.db.transact(body);
+    });
     if (done == remove_password_result::last_method) {
         auto why = g.pages.text(
             who.language, say("Your password is your only sign-in method. Link an account first."));

@@ -18,8 +18,7 @@ struct on_name_entered
     {
         actor by;
         by.who = audit_user_name(e.user_id);
-        auto body = [&](db::transaction& tx) { set_missing_name(tx, by, e.user_id, e.name); };
-        co_await db.transact(body);
+        co_await db.transact([&](db::transaction& tx) { set_missing_name(tx, by, e.user_id, e.name); });
         co_return events::verdict::ack();
     }
 };

@@ -127,7 +127,7 @@ nlohmann::json profile_json(
 
 async::task<nlohmann::json> load_profile_page_data(gateway& g, const visitor& who, const form_feedback& last)
 {
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.transact([&](db::transaction& tx) {
         profile_details out;
         out.notifications =
             last.notifications ? *last.notifications : load_notification_settings(tx, who.user_id);
@@ -141,8 +141,7 @@ async::task<nlohmann::json> load_profile_page_data(gateway& g, const visitor& wh
         if (g.passwords.can_send_email_to(who.email))
             out.email_can_sign_in = find_email_recipient(tx, who.email, who.user_id).can_sign_in;
         return out;
-    };
-    const auto found = co_await g.db.transact(body);
+    });
     const page_translator tr(g.pages, who);
     auto data = profile_json(g, who, tr, found);
     data["no_password"] = !is_sign_in_method_enabled(g, "password");
@@ -238,13 +237,12 @@ async::task<form_feedback> save_notification_form(gateway& g, http::request& req
         const auto params = validate_settings(*out.notifications);
         const auto by = who.as_actor(request);
         const auto zone = browser_time_zone(request); // the zone in which the person means these hours
-        auto body = [&](db::transaction& tx) {
+        co_await g.db.transact([&](db::transaction& tx) {
             set_time_zone_if_missing(tx, who.session_id, zone);
             save_notification_settings(tx, by, who.user_id, params,
                 g.pages.text(who.language,
                     say("I agree to receive offers and discounts by email from the authors of my courses")));
-        };
-        co_await g.db.transact(body);
+        });
     };
     const auto error = co_await catch_form_error_text(g.pages, who, work());
     if (error.empty())
@@ -308,8 +306,7 @@ async::task<http::response> profile_form(gateway& g, http::request& request, con
         last.me = parse_profile_form(request);
         const auto params = validate_settings(*last.me, who.time_zone);
         const auto by = who.as_actor(request);
-        auto body = [&](db::transaction& tx) { save_profile(tx, by, who.user_id, params); };
-        co_await g.db.transact(body);
+        co_await g.db.transact([&](db::transaction& tx) { save_profile(tx, by, who.user_id, params); });
     };
     const auto error = co_await site::catch_form_error(g.pages, who, work());
     if (error.empty())
@@ -343,13 +340,13 @@ async::task<http::response> export_my_data_route(gateway& g, http::request& requ
 {
     query_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
-        auto out = export_personal_data(tx, who.user_id, who.session_id);
+    auto out = http::response::text(200, co_await g.db.transact([&](db::transaction& tx) {
+        auto result = export_personal_data(tx, who.user_id, who.session_id);
         audit_download(
             tx, by, "user.download", audit_user_name(who.user_id), {{"file", "coursegate-about-me.json"}});
-        return out;
-    };
-    auto out = http::response::text(200, co_await g.db.transact(body), "application/json; charset=utf-8");
+        return result;
+    }),
+        "application/json; charset=utf-8");
     out.headers.set("Content-Disposition", "attachment; filename=\"coursegate-about-me.json\"");
     co_return out;
 }
@@ -364,14 +361,13 @@ async::task<http::response> delete_account_form(gateway& g, http::request& reque
         co_return co_await render_deletion_error(
             g, who, say("Your account was not deleted: the email address does not match."));
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const bool done = co_await g.db.transact([&](db::transaction& tx) {
         if (is_only_admin(tx, who.user_id))
             return false;
         queue_security_alert(tx, who.user_id, security_change::changed, say("Your account was deleted"));
         delete_account(tx, by, who.user_id);
         return true;
-    };
-    const bool done = co_await g.db.transact(body);
+    });
     if (!done)
         co_return co_await render_deletion_error(
             g, who, say("Your account was not deleted: you are the only admin. Add another admin first."));

@@ -70,11 +70,10 @@ async::task<http::response> self_merge_page(gateway& g, http::request& request, 
     std::optional<merge_plan> plan;
     std::string_view error;
     try {
-        auto body = [&](db::transaction& tx) {
+        co_await g.db.transact([&](db::transaction& tx) {
             error = is_owners_session(tx, who) ? std::string_view() : staff_session_text;
             plan = plan_self_merge(tx, who, other);
-        };
-        co_await g.db.transact(body);
+        });
     }
     catch (const request_error& rejection) {
         error = rejection.field() == "stepik_user_id" ? both_have_stepik : both_have_roles;
@@ -102,13 +101,12 @@ async::task<http::response> begin_self_merge_form(gateway& g, http::request& req
     const auto next = submitted_form(request).text_or("next", ""); // set if we have suggested the merge
     const auto path = with_next_param(std::string(self_merge_path), next);
     require_fresh_sign_in(who, path);
-    auto body = [&](db::transaction& tx) {
+    const bool counts = co_await g.db.transact([&](db::transaction& tx) {
         const bool is_own = is_owners_session(tx, who);
         if (is_own && !is_sign_in_still_valid(tx, who.user_id, to_microseconds(who.auth.signed_in_at)))
             throw reauth_required(auth_challenge::sign_in, path);
         return is_own;
-    };
-    const bool counts = co_await g.db.transact(body);
+    });
     if (!counts)
         co_return http::response::redirect(path);
     auto out = http::response::redirect(with_next_param("/login?again=1", path));
@@ -136,7 +134,7 @@ async::task<http::response> self_merge_form(gateway& g, http::request& request, 
     auto session = prepare_session(request, token, who.auth.signed_in_by);
     auto by = who.as_actor(request);
     by.why = "The owner has signed in to both accounts.";
-    auto body = [&](db::transaction& tx) {
+    const bool is_done = co_await g.db.transact([&](db::transaction& tx) {
         const auto plan = plan_self_merge(tx, who, other);
         if (!plan || base::to_string(plan->source.id) != shown_to_leave)
             return false;
@@ -147,8 +145,7 @@ async::task<http::response> self_merge_form(gateway& g, http::request& request, 
             staying.user_id == who.user_id ? who.auth.second_factor_verified_at : std::nullopt;
         start_session(tx, staying.as_actor(request), session);
         return true;
-    };
-    const bool is_done = co_await g.db.transact(body);
+    });
     if (!is_done)
         co_return http::response::redirect(with_next_param(path, next));
     auto out = signed_in_response(token, next.empty() ? path + "?done=1" : next);

@@ -145,10 +145,9 @@ async::task<void> send_security_alerts(gateway& g)
 {
     bool goes_on = true;
     while (goes_on) {
-        auto body = [&](db::transaction& tx) {
+        goes_on = co_await g.db.transact([&](db::transaction& tx) {
             return dispatch_next_security_alert(tx, g.keys, g.passwords.can_send_email());
-        };
-        goes_on = co_await g.db.transact(body);
+        });
     }
 }
 

@@ -30,8 +30,8 @@ std::string permanent_method_path(const std::string& next)
 async::task<std::optional<http::response>> redirect_if_delegated_session(
     gateway& g, const visitor& who, std::string next)
 {
-    auto body = [&](db::transaction& tx) { return find_session_issuer(tx, who.session_id).has_value(); };
-    const bool is_lent = co_await g.db.transact(body);
+    const bool is_lent = co_await g.db.transact(
+        [&](db::transaction& tx) { return find_session_issuer(tx, who.session_id).has_value(); });
     if (!is_lent)
         co_return std::nullopt;
     co_return http::response::redirect(
@@ -41,10 +41,9 @@ async::task<std::optional<http::response>> redirect_if_delegated_session(
 async::task<http::response> permanent_method_page(gateway& g, http::request& request, const visitor& who)
 {
     const auto next = safe_redirect_path(request.query.get("next").value_or(""));
-    auto body = [&](db::transaction& tx) {
+    const bool has_one = co_await g.db.transact([&](db::transaction& tx) {
         return has_permanent_sign_in_method(tx, who.user_id) && !find_session_issuer(tx, who.session_id);
-    };
-    const bool has_one = co_await g.db.transact(body);
+    });
     if (has_one)
         co_return http::response::redirect(next);
     nlohmann::json data;

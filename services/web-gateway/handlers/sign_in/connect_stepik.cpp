@@ -17,8 +17,8 @@ async::task<http::response> connect_stepik_page(gateway& g, http::request& reque
     const auto view = co_await courses::load_student_snapshot(g.db, who.user_id);
     if (view.student.stepik_user_id && view.student.courses_to_connect.empty())
         co_return http::response::redirect(next);
-    auto body = [&](db::transaction& tx) { return list_verified_identities(tx, who.user_id); };
-    const auto linked = co_await g.db.transact(body);
+    const auto linked = co_await g.db.transact(
+        [&](db::transaction& tx) { return list_verified_identities(tx, who.user_id); });
 
     nlohmann::json data;
     data["next"] = next;

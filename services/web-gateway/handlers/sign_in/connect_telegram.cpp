@@ -60,11 +60,10 @@ async::task<http::response> connect_telegram_page(gateway& g, http::request& req
         .lesson_id = query_reader(request).id("lesson")};
     const auto token = base::to_hex(
         g.keys.hmac("telegram_return", base::to_string(who.session_id) + state).substr(0, short_hmac_bytes));
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         link.allows_merge = can_offer_merge(tx, who);
         save_return_link(tx, base::sha256(token), link, who.auth.signed_in_at + fresh_sign_in_window);
-    };
-    co_await g.db.transact(body);
+    });
 
     const auto bot = id_and_bot.substr(id_and_bot.find('.') + 1);
     nlohmann::json data;

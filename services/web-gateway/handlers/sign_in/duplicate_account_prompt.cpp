@@ -100,8 +100,8 @@ async::task<http::response> add_sign_in_method_page(gateway& g, http::request& r
 {
     const auto next = safe_redirect_path(request.query.get("next").value_or(""));
     const auto w = parse_provider(request.query.get("method").value_or(""));
-    auto body = [&](db::transaction& tx) { return list_verified_identities(tx, who.user_id); };
-    const auto linked = co_await g.db.transact(body);
+    const auto linked = co_await g.db.transact(
+        [&](db::transaction& tx) { return list_verified_identities(tx, who.user_id); });
     if (!w || !enabled_providers(g).contains(*w) || linked.contains(*w))
         co_return http::response::redirect(next);
     nlohmann::json data;

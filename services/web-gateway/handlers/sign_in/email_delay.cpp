@@ -12,10 +12,9 @@ async::task<bool> is_email_delayed(gateway& g, const http::request& request)
         co_return false;
     const auto source = email_request_keys(g, request, "", "").source;
     // Only sign-in codes are queued for every address. A count of other kinds would reveal accounts.
-    auto body = [&](db::transaction& tx) {
+    co_return co_await g.db.transact([&](db::transaction& tx) {
         return mail::may_be_delayed(tx, source, sign_in_email_kind, g.passwords.mail->daily_budget);
-    };
-    co_return co_await g.db.transact(body);
+    });
 }
 
 } // namespace coursegate::web_gateway

@@ -123,8 +123,8 @@ async::task<http::response> request_email_code(gateway& g, http::request& reques
     auto wait = mine.wait;
     if (!wait) {
         const auto turn = co_await g.user_limits.email_codes.acquire(caller_network(request));
-        auto body = [&](db::transaction& tx) { return queue_code_email(tx, g, request, keys, pending); };
-        wait = co_await g.db.transact(body);
+        wait = co_await g.db.transact(
+            [&](db::transaction& tx) { return queue_code_email(tx, g, request, keys, pending); });
         mine.record_failure();
     }
     if (!wait)
@@ -192,8 +192,8 @@ async::task<std::optional<email_sign_in>> find_pending_sign_in(
     if (!sign_in_id.has_value())
         co_return std::nullopt;
     const auto browser = derive_email_secrets(g, request, "").browser_hash;
-    auto body = [&](db::transaction& tx) { return find_email_sign_in_by_browser(tx, *sign_in_id, browser); };
-    co_return co_await g.db.transact(body);
+    co_return co_await g.db.transact(
+        [&](db::transaction& tx) { return find_email_sign_in_by_browser(tx, *sign_in_id, browser); });
 }
 
 async::task<http::response> render_code_page(gateway& g, const http::request& request,
@@ -251,11 +251,10 @@ async::task<http::response> verify_submitted_code(gateway& g, http::request& req
         co_return co_await render_code_page(g, request, *pending, code_length_text, 422);
     const auto entered = derive_email_secrets(g, request, digits);
     email_code_result tried;
-    auto body = [&](db::transaction& tx) {
+    const bool is_in = co_await g.db.transact([&](db::transaction& tx) {
         tried = verify_email_code(tx, pending->email, entered);
         return tried.matching && complete_email_sign_in(tx, g, request, *tried.matching, false);
-    };
-    const bool is_in = co_await g.db.transact(body);
+    });
     if (tried.matching)
         co_return co_await redirect_after_verification(g, request, *tried.matching, is_in);
     const auto still_open = co_await find_pending_sign_in(g, request, f.id);
@@ -271,8 +270,8 @@ async::task<http::response> verify_submitted_code(gateway& g, http::request& req
 // A signed-in user is redirected; nobody is signed in by a used or expired link.
 async::task<http::response> handle_expired_link(gateway& g, http::request& request, const std::string& token)
 {
-    auto body = [&](db::transaction& tx) { return email_link_return_path(tx, base::sha256(token)); };
-    const auto next = co_await g.db.transact(body);
+    const auto next = co_await g.db.transact(
+        [&](db::transaction& tx) { return email_link_return_path(tx, base::sha256(token)); });
     const auto here = co_await find_visitor(g, request);
     if (here)
         co_return uncached_redirect(safe_redirect_path(next));
@@ -283,13 +282,12 @@ async::task<http::response> handle_expired_link(gateway& g, http::request& reque
 async::task<http::response> handle_link_page(gateway& g, http::request& request, const email_form& f)
 {
     auto how = email_match_status::is_new;
-    auto body = [&](db::transaction& tx) {
+    const auto pending = co_await g.db.transact([&](db::transaction& tx) {
         auto found = find_email_sign_in_by_link(tx, base::sha256(f.token));
         if (found)
             how = match_account_by_email(tx, found->email).status;
         return found;
-    };
-    const auto pending = co_await g.db.transact(body);
+    });
     if (!pending)
         co_return co_await handle_expired_link(g, request, f.token);
     const bool asks = needs_account_prompt(request, how);
@@ -321,12 +319,11 @@ async::task<http::response> redeem_email_link(gateway& g, http::request& request
         co_return uncached_redirect("/login/email/link?token=" + f.token);
     std::optional<email_sign_in> pending;
     std::string next;
-    auto body = [&](db::transaction& tx) {
+    const bool is_in = co_await g.db.transact([&](db::transaction& tx) {
         pending = find_email_sign_in_by_link(tx, base::sha256(f.token));
         next = email_link_return_path(tx, base::sha256(f.token));
         return pending && complete_email_sign_in(tx, g, request, *pending, f.creates_new_account);
-    };
-    const bool is_in = co_await g.db.transact(body);
+    });
     if (pending)
         co_return co_await redirect_after_verification(g, request, *pending, is_in);
     const auto session_token = derive_session_token(g, request, f.token);

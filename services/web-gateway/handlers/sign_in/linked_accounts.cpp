@@ -29,15 +29,14 @@ async::task<http::response> linked_accounts_page(gateway& g, http::request& requ
 {
     bool is_unlisted = false; // the Stepik account that is linked is in no course here
     bool email_signs_in = false;
-    auto body = [&](db::transaction& tx) {
+    const auto linked = co_await g.db.transact([&](db::transaction& tx) {
         auto out = list_identities(tx, who.user_id);
         const auto stepik = out.find(identity_provider::stepik);
         is_unlisted = stepik != out.end() && !is_enrolled_in_any_course(tx, std::stoll(stepik->second));
         email_signs_in = g.passwords.can_send_email_to(who.email) &&
                          find_email_recipient(tx, who.email, who.user_id).can_sign_in;
         return out;
-    };
-    const auto linked = co_await g.db.transact(body);
+    });
     const auto on = enabled_providers(g);
     nlohmann::json data;
     data["methods"] = nlohmann::json::array();
@@ -82,10 +81,8 @@ async::task<http::response> unlink_identity_form(gateway& g, http::request& requ
     const auto by = who.as_actor(request);
     const enabled_sign_in_methods on{enabled_providers(g), is_sign_in_method_enabled(g, "password"),
         is_sign_in_method_enabled(g, "email")};
-    auto body = [&](db::transaction& tx) {
-        return unlink_identity(tx, by, who.user_id, *w, on, who.session_id);
-    };
-    const auto done = co_await g.db.transact(body);
+    const auto done = co_await g.db.transact(
+        [&](db::transaction& tx) { return unlink_identity(tx, by, who.user_id, *w, on, who.session_id); });
     if (done == unlink_result::last_method)
         co_return render_message_page(g, reader_of(who), 409, unlink_failed_text, only_method_text,
             "/profile/identities", title_of(*w));

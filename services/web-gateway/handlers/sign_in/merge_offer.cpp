@@ -61,17 +61,15 @@ bool can_offer_merge(db::transaction& tx, const visitor& who)
 async::task<std::optional<http::response>> offer_merge(gateway& g, const http::request& request,
     const visitor& who, const identity& proved, const std::string& next)
 {
-    auto body = [&](db::transaction& tx) -> std::optional<base::uuid> {
-        const auto owner = find_identity_owner(tx, proved);
-        if (!owner || needs_fresh_sign_in(who) || !can_offer_merge(tx, who) ||
-            !can_merge_while_linking(tx, who.user_id, *owner))
+    const auto owner = co_await g.db.transact([&](db::transaction& tx) -> std::optional<base::uuid> {
+        const auto out = find_identity_owner(tx, proved);
+        if (!out || needs_fresh_sign_in(who) || !can_offer_merge(tx, who) ||
+            !can_merge_while_linking(tx, who.user_id, *out))
             return std::nullopt;
-        link_identity(
-            tx, who.as_actor(request), *owner, proved); // as at a sign-in, authors lose their access
-        request_enrollment_syncs(tx, who.as_actor(request), proved, *owner);
-        return owner;
-    };
-    const auto owner = co_await g.db.transact(body);
+        link_identity(tx, who.as_actor(request), *out, proved); // as at a sign-in, authors lose their access
+        request_enrollment_syncs(tx, who.as_actor(request), proved, *out);
+        return out;
+    });
     if (!owner)
         co_return std::nullopt;
     auto out = http::response::redirect(with_next_param(std::string(self_merge_path), next));

@@ -158,8 +158,8 @@ async::task<http::response> redirect_to_provider(
             "could not start sign-in", {{"method", name_of(provider)}, {"detail", address.error().detail}});
         co_return failed_attempt_response(g, request, a, 502, provider_down_text);
     }
-    auto body = [&](db::transaction& tx) { return save_sign_in_attempt(tx, a); };
-    const bool remembered = co_await g.db.transact(body);
+    const bool remembered =
+        co_await g.db.transact([&](db::transaction& tx) { return save_sign_in_attempt(tx, a); });
     if (!remembered)
         co_return render_message_page(
             g, reader_of(request), 403, link_failed_text, session_ended_text, "/login");
@@ -277,8 +277,8 @@ async::task<http::response> complete_provider_sign_in(
 {
     const auto token = generate_token(); // never reuse a token that the browser brought
     const auto session = prepare_session(request, token, name_of(who.provider));
-    auto body = [&](db::transaction& tx) { return sign_in_with_identity(tx, g, request, who, a, session); };
-    const auto done = co_await g.db.transact(body);
+    const auto done = co_await g.db.transact(
+        [&](db::transaction& tx) { return sign_in_with_identity(tx, g, request, who, a, session); });
     if (done == sign_in_result::signed_in) {
         count_sign_in("signed_in");
         const auto first = co_await landing_path(g, token, a.next);
@@ -322,7 +322,7 @@ async::task<http::response> complete_identity_link(
     shown.session_id = here->session_id;
     bool suggests_merge = false;
     bool warns_of_email = false;
-    auto body = [&](db::transaction& tx) {
+    const auto done = co_await g.db.transact([&](db::transaction& tx) {
         const auto outcome = link_identity(tx, by, here->user_id, who, shown, a.replaces);
         if (outcome == link_result::linked || outcome == link_result::already_linked)
             request_enrollment_syncs(tx, by, who, here->user_id);
@@ -331,8 +331,7 @@ async::task<http::response> complete_identity_link(
         warns_of_email = outcome == link_result::linked && a.replaces &&
                          g.passwords.can_send_email_to(here->email) && has_unrelated_email(tx, *here, who);
         return outcome;
-    };
-    const auto done = co_await g.db.transact(body);
+    });
     if (done == link_result::linked || done == link_result::already_linked) {
         auto next = a.next.empty() ? identities_path : a.next;
         if (warns_of_email)
@@ -359,8 +358,8 @@ async::task<http::response> handle_provider_callback(
     if (!cookie)
         co_return co_await handle_expired_attempt(g, request, provider);
     const auto hash = base::sha256(*cookie);
-    auto body = [&](db::transaction& tx) { return consume_sign_in_attempt(tx, hash, provider); };
-    const auto attempt = co_await g.db.transact(body);
+    const auto attempt = co_await g.db.transact(
+        [&](db::transaction& tx) { return consume_sign_in_attempt(tx, hash, provider); });
     if (!attempt || (attempt->is_late && !attempt->session_id))
         co_return co_await handle_expired_attempt(g, request, provider);
     if (attempt->is_late)

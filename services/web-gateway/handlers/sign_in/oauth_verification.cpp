@@ -85,8 +85,8 @@ async::task<base::result<identity>> verify_widget_callback(const gateway& g, con
         co_return base::fail(oidc_errc::refused, error.message());
     }
     const auto proof = base::sha256(login.signature);
-    auto body = [&](db::transaction& tx) { return consume_telegram_consent(tx, proof); };
-    const bool is_first = co_await g.db.transact(body);
+    const bool is_first =
+        co_await g.db.transact([&](db::transaction& tx) { return consume_telegram_consent(tx, proof); });
     if (!is_first)
         co_return base::fail(oidc_errc::refused, "this authorization has already been used");
     identity out;
@@ -169,10 +169,8 @@ async::task<base::result<stepik_visitor>> verify_stepik_callback(
     if (!session.has_value())
         co_return session;
     // The tokens are stored before the account is linked, so a crash can't leave a new link without them.
-    auto save = [&](db::transaction& tx) {
-        save_stepik_connection(tx, g.keys, session->who.id, session->tokens);
-    };
-    co_await g.db.transact(save);
+    co_await g.db.transact(
+        [&](db::transaction& tx) { save_stepik_connection(tx, g.keys, session->who.id, session->tokens); });
     co_return session;
 }
 
@@ -185,8 +183,8 @@ async::task<base::result<identity>> verify_provider_callback(
         auto session = co_await verify_stepik_callback(g, request, cookie);
         if (!session.has_value())
             co_return session.error();
-        auto list = [](db::transaction& tx) { return courses_using_student_tokens(tx); };
-        const auto course_ids = co_await g.db.transact(list);
+        const auto course_ids =
+            co_await g.db.transact([](db::transaction& tx) { return courses_using_student_tokens(tx); });
         const auto with_emails =
             co_await g.providers.stepik->load_account_details(std::move(*session), course_ids);
         co_return identity_of(with_emails);

@@ -181,8 +181,8 @@ async::task<void> rehash_password_if_needed(
         co_return;
     try {
         const auto renewed = co_await hash_password(g.passwords, std::move(password));
-        auto body = [&](db::transaction& tx) { update_password_hash(tx, user_id, hash, renewed); };
-        co_await g.db.transact(body);
+        co_await g.db.transact(
+            [&](db::transaction& tx) { update_password_hash(tx, user_id, hash, renewed); });
     }
     catch (const base::dependency_down&) {
     }
@@ -199,10 +199,8 @@ async::task<http::response> sign_in_with_password(gateway& g, http::request& req
     who.wait = mine.wait;
     if (!who.wait) {
         const auto trusted_keys = trusted_browser_attempt_keys(g, request, s.email);
-        auto ask = [&](db::transaction& tx) {
-            return load_password_candidates(tx, keys, email, trusted_keys);
-        };
-        who = co_await g.db.transact(ask);
+        who = co_await g.db.transact(
+            [&](db::transaction& tx) { return load_password_candidates(tx, keys, email, trusted_keys); });
     }
     if (who.wait) {
         log_failed_sign_in(g, request, "password", "must_wait", s.email);
@@ -223,10 +221,8 @@ async::task<http::response> sign_in_with_password(gateway& g, http::request& req
     }
     const auto token = generate_token();
     const auto session = prepare_session(request, token, "password");
-    auto decide = [&](db::transaction& tx) {
-        return finish_password_attempt(tx, request, email, who, session);
-    };
-    const auto done = co_await g.db.transact(decide);
+    const auto done = co_await g.db.transact(
+        [&](db::transaction& tx) { return finish_password_attempt(tx, request, email, who, session); });
     if (done.wait) {
         log_failed_sign_in(g, request, "password", "must_wait", s.email);
         co_return rate_limited_page(g, request, sign_in_purpose, "password", s, *done.wait);
@@ -307,8 +303,7 @@ async::task<password_input> with_sign_in_methods(
 {
     const auto here = co_await find_visitor(g, request);
     std::vector<sign_in_method> methods;
-    auto load = [&](db::transaction& tx) { methods = list_sign_in_methods(tx, owner); };
-    co_await g.db.transact(load);
+    co_await g.db.transact([&](db::transaction& tx) { methods = list_sign_in_methods(tx, owner); });
     std::erase_if(
         methods, [](const sign_in_method& w) { return w.name == "password"; }); // about to be replaced
     const page_translator tr(g.pages, reader_of(request));
@@ -321,13 +316,12 @@ async::task<http::response> set_password_by_link(gateway& g, http::request& requ
 {
     const auto token_hash = base::sha256(s.token);
     std::vector<std::string> about;
-    auto load = [&](db::transaction& tx) {
+    const auto owner = co_await g.db.transact([&](db::transaction& tx) {
         const auto found = find_password_link_owner(tx, token_hash);
         if (const auto who = found ? find_authenticated_user(tx, *found) : std::nullopt)
             about = {who->email, who->first_name, who->last_name};
         return found;
-    };
-    const auto owner = co_await g.db.transact(load);
+    });
     const auto session_token = derive_session_token(g, request, s.token);
     if (!owner) // before anything is hashed
         co_return co_await handle_repeated_reset(g, request, session_token, s.next);
@@ -339,8 +333,8 @@ async::task<http::response> set_password_by_link(gateway& g, http::request& requ
     const base::secret password(s.password);
     const auto hash = co_await hash_password(g.passwords, password);
     const auto session = prepare_session(request, session_token, "password");
-    auto body = [&](db::transaction& tx) { return redeem_reset_link(tx, request, s, hash, session); };
-    const auto done = co_await g.db.transact(body);
+    const auto done = co_await g.db.transact(
+        [&](db::transaction& tx) { return redeem_reset_link(tx, request, s, hash, session); });
     if (!done)
         co_return co_await handle_repeated_reset(g, request, session_token, s.next);
     count_sign_in("signed_in");
@@ -373,10 +367,9 @@ async::task<http::response> handle_reset_request(gateway& g, http::request& requ
     auto mine = co_await begin_throttled_attempt(g, request, keys, attempt_kind::email);
     auto wait = mine.wait;
     if (!wait) {
-        auto body = [&](db::transaction& tx) {
+        wait = co_await g.db.transact([&](db::transaction& tx) {
             return request_password_reset(tx, g, keys, email, token, std::nullopt, s.next);
-        };
-        wait = co_await g.db.transact(body);
+        });
         mine.record_failure();
     }
     if (wait)
@@ -393,8 +386,8 @@ async::task<http::response> render_set_password_page(
     gateway& g, http::request& request, const password_input& s)
 {
     const auto hash = base::sha256(s.token);
-    auto body = [&](db::transaction& tx) { return find_password_link_owner(tx, hash); };
-    const auto owner = co_await g.db.transact(body);
+    const auto owner =
+        co_await g.db.transact([&](db::transaction& tx) { return find_password_link_owner(tx, hash); });
     if (!owner)
         co_return co_await expired_reset_link_page(g, request, s.next);
     const auto listed = co_await with_sign_in_methods(g, request, s, *owner);

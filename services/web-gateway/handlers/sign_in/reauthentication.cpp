@@ -69,7 +69,7 @@ bool telegram_suffices_for_reauth(const visitor& who)
 async::task<http::response> render_reauth_page(
     gateway& g, const visitor& who, std::string error, bool is_mailed, int status = 200)
 {
-    auto body = [&](db::transaction& tx) {
+    const auto own = co_await g.db.transact([&](db::transaction& tx) {
         available_methods out;
         out.has_password = password_hash_of(tx, who.user_id).has_value();
         out.linked = list_verified_identities(tx, who.user_id);
@@ -78,8 +78,7 @@ async::task<http::response> render_reauth_page(
             out.contacts = access_contacts_json(tx, {});
         out.by_email = find_email_recipient(tx, who.email, who.user_id).can_sign_in;
         return out;
-    };
-    const auto own = co_await g.db.transact(body);
+    });
     nlohmann::json data;
     data["methods"] = nlohmann::json::array();
     for (const auto provider : enabled_providers(g)) {
@@ -141,14 +140,13 @@ async::task<http::response> complete_provider_reauth(
     const auto token = generate_token();
     auto session = prepare_session(request, token, method);
     session.user_id = who.user_id;
-    auto body = [&](db::transaction& tx) {
+    const bool is_in = co_await g.db.transact([&](db::transaction& tx) {
         const bool is_own = find_identity_owner(tx, proved) == who.user_id &&
                             list_verified_identities(tx, who.user_id).contains(proved.provider);
         if (is_own)
             start_session(tx, who.as_actor(request), session);
         return is_own;
-    };
-    const bool is_in = co_await g.db.transact(body);
+    });
     if (!is_in) {
         log_failed_sign_in(g, request, method, "unknown", std::string(method) + "/" + proved.subject);
         co_return reauth_failed_redirect(proved.provider, reauth_failure::other_account);
@@ -167,12 +165,11 @@ async::task<http::response> reauth_password_form(gateway& g, http::request& requ
     const auto keys = attempt_keys_of(g, request, base::to_string(who.user_id), "own_password");
     std::string hash;
     std::optional<std::chrono::seconds> wait;
-    auto load = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         const auto s = load_sign_in_state(tx, keys, "");
         wait = lockout_remaining(s.failures, s.now);
         hash = password_hash_of(tx, who.user_id).value_or("");
-    };
-    co_await g.db.transact(load);
+    });
     if (wait)
         co_return with_retry_after(*wait,
             co_await render_reauth_page(g, who, too_many_attempts_message(g, request, *wait), false, 429));
@@ -181,15 +178,14 @@ async::task<http::response> reauth_password_form(gateway& g, http::request& requ
     auto session = prepare_session(request, token, "password");
     session.user_id = who.user_id;
     const auto by = who.as_actor(request);
-    auto settle = [&](db::transaction& tx) {
+    const bool is_in = co_await g.db.transact([&](db::transaction& tx) {
         const bool is_correct = fits && lock_password_if_current(tx, who.user_id, hash);
         if (is_correct)
             start_session(tx, by, session);
         else
             record_sign_in_failure(tx, keys);
         return is_correct;
-    };
-    const bool is_in = co_await g.db.transact(settle);
+    });
     if (is_in) {
         count_sign_in("signed_in");
         co_return signed_in_response(token, resume_path);
@@ -207,10 +203,9 @@ async::task<http::response> reauth_email_form(gateway& g, http::request& request
         co_return g.pages.error_page(404, reader_of(who));
     const auto keys = email_request_keys(g, request, who.email, "password_email");
     const auto token = generate_token();
-    auto body = [&](db::transaction& tx) {
+    const auto wait = co_await g.db.transact([&](db::transaction& tx) {
         return queue_sign_in_link_email(tx, g, keys, who.email, token, who.user_id);
-    };
-    const auto wait = co_await g.db.transact(body);
+    });
     if (wait)
         co_return with_retry_after(*wait,
             co_await render_reauth_page(g, who, too_many_attempts_message(g, request, *wait), false, 429));

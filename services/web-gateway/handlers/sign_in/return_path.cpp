@@ -162,8 +162,7 @@ async::task<std::string> sign_in_prompt_for(gateway& g, const http::request& req
         co_return std::string();
     std::optional<offer_on_sale> offer;
     try {
-        auto body = [&](db::transaction& tx) { return find_offer(tx, *product_id); };
-        offer = co_await g.db.transact(body);
+        offer = co_await g.db.transact([&](db::transaction& tx) { return find_offer(tx, *product_id); });
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");

@@ -28,13 +28,12 @@ async::task<http::response> render_two_factor_settings(
 {
     const bool is_enabled = who.auth.has_factor;
     second_factor now;
-    auto load = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         if (!is_enabled)
             now.secret = pending_totp_secret(tx, g.keys, who.user_id, generate_totp_secret());
         else if (auto found = load_second_factor(tx, g.keys, who.user_id))
             now = std::move(*found);
-    };
-    co_await g.db.transact(load);
+    });
     const page_translator tr(g.pages, who);
     nlohmann::json data;
     data["error"] = std::move(error);
@@ -116,7 +115,7 @@ async::task<http::response> enable_two_factor_form(gateway& g, http::request& re
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     bool fits = true;
-    auto body = [&](db::transaction& tx) {
+    const auto made = co_await g.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, g.keys, call, [&] {
             const auto offered = load_second_factor(tx, g.keys, who.user_id);
             const auto step = offered && !offered->since
@@ -131,8 +130,7 @@ async::task<http::response> enable_two_factor_form(gateway& g, http::request& re
             record_second_factor_passed(tx, who.session_id);
             return issue_recovery_codes(tx, g, by, who.user_id);
         });
-    };
-    const auto made = co_await g.db.transact(body);
+    });
     if (fits)
         co_return render_recovery_codes(g, request, who, made);
     if (who.auth.has_factor)
@@ -153,13 +151,12 @@ async::task<http::response> regenerate_recovery_codes_form(
     if (!who.auth.has_factor)
         co_return http::response::redirect(second_factor_settings_path);
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const auto made = co_await g.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, g.keys, call, [&] {
             queue_security_alert(tx, who.user_id, security_change::changed, say("Recovery codes generated"));
             return issue_recovery_codes(tx, g, by, who.user_id);
         });
-    };
-    const auto made = co_await g.db.transact(body);
+    });
     co_return render_recovery_codes(g, request, who, made);
 }
 
@@ -170,12 +167,11 @@ async::task<http::response> disable_two_factor_form(gateway& g, http::request& r
     auto f = submitted_form(request);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         if (remove_second_factor(tx, by, who.user_id, "second_factor.disable"))
             queue_security_alert(
                 tx, who.user_id, security_change::changed, say("Two-factor authentication disabled"));
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect("/profile?saved=1");
 }
 
@@ -187,7 +183,7 @@ async::task<http::response> reset_two_factor_route(gateway& g, api_call& c)
     body_reader body(c.request);
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_user_by_id_or_email(tx, base::to_string(id), "id");
         if (!remove_second_factor(tx, c.by, id, "second_factor.reset"))
             throw request_error(error_kind::not_found, slug::not_found,
@@ -197,8 +193,7 @@ async::task<http::response> reset_two_factor_route(gateway& g, api_call& c)
         stored_response out;
         out.status = 204;
         return out;
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

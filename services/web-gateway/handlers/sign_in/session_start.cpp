@@ -48,8 +48,7 @@ std::string derive_session_token(const gateway& g, const http::request& request,
 async::task<bool> is_session_active(gateway& g, const std::string& token)
 {
     const auto hash = base::sha256(token);
-    auto body = [&](db::transaction& tx) { return find_session(tx, hash).has_value(); };
-    co_return co_await g.db.transact(body);
+    co_return co_await g.db.transact([&](db::transaction& tx) { return find_session(tx, hash).has_value(); });
 }
 
 async::task<std::string> landing_path(gateway& g, const std::string& token, std::string next)

@@ -338,8 +338,8 @@ async::task<http::response> login_form(gateway& g, http::request& request)
             done.wait = *mine.wait;
         }
         else {
-            auto body = [&](db::transaction& tx) { return sign_in_with_access_code(tx, g, request, a); };
-            done = co_await g.db.transact(body);
+            done = co_await g.db.transact(
+                [&](db::transaction& tx) { return sign_in_with_access_code(tx, g, request, a); });
         }
         if (done.result == attempt_outcome::signed_in) {
             count_sign_in("signed_in");
@@ -377,8 +377,8 @@ async::task<http::response> login_form(gateway& g, http::request& request)
 async::task<http::response> logout_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { return end_session(tx, by, who.user_id, who.session_id); };
-    co_await g.db.transact(body);
+    co_await g.db.transact(
+        [&](db::transaction& tx) { return end_session(tx, by, who.user_id, who.session_id); });
     co_return signed_out_response();
 }
 
@@ -390,8 +390,7 @@ async::task<http::response> end_session_form(gateway& g, http::request& request,
     const auto id = validate_uuid(f.text("session"), "session");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { return end_session(tx, by, who.user_id, id); };
-    co_await g.db.transact(body);
+    co_await g.db.transact([&](db::transaction& tx) { return end_session(tx, by, who.user_id, id); });
     co_return id == who.session_id ? signed_out_response() : http::response::redirect("/profile");
 }
 

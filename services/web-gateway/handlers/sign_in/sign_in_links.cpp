@@ -135,10 +135,9 @@ async::task<http::response> create_sign_in_link_route(gateway& g, api_call& c)
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
     const auto token = generate_token();
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         return make(tx, g, c.by, require_user_by_id_or_email(tx, who, "user").id, token);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 // Refuses API keys: a stolen key must not be exchanged for a session.
@@ -151,8 +150,8 @@ async::task<http::response> create_my_sign_in_link_route(
             "This endpoint only accepts service requests on behalf of a user.");
     const auto token = generate_token();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) { return issue_bot_sign_in_link(tx, g, by, who.user_id, token); };
-    co_return co_await write_idempotently(g, request, by, work);
+    co_return co_await write_idempotently(g, request, by,
+        [&](db::transaction& tx) { return issue_bot_sign_in_link(tx, g, by, who.user_id, token); });
 }
 
 async::task<http::response> sign_in_link_page(gateway& g, http::request& request)
@@ -205,8 +204,8 @@ async::task<http::response> sign_in_link_form(gateway& g, http::request& request
         const auto session_token = derive_session_token(g, request, token);
         const auto session = prepare_session(request, session_token, "");
         const auto hash = base::sha256(token);
-        auto body = [&](db::transaction& tx) { return redeem_sign_in_link(tx, request, hash, session); };
-        const auto used = co_await g.db.transact(body);
+        const auto used = co_await g.db.transact(
+            [&](db::transaction& tx) { return redeem_sign_in_link(tx, request, hash, session); });
         if (used)
             count_sign_in("signed_in");
         const bool is_in = used || co_await is_session_active(g, session_token);
@@ -242,7 +241,7 @@ async::task<http::response> handle_widget_callback(gateway& g, http::request& re
     const auto browser = identify_browser(request);
     const auto token = base::to_hex(g.keys.hmac("widget_link", browser.id + "/" + login.signature));
     std::optional<base::uuid> user;
-    auto body = [&](db::transaction& tx) {
+    const bool made = co_await g.db.transact([&](db::transaction& tx) {
         user = find_user_by_telegram_id(tx, login.telegram_id);
         if (!user)
             return false;
@@ -255,8 +254,7 @@ async::task<http::response> handle_widget_callback(gateway& g, http::request& re
         link.user_id = *user;
         link.signed_in_by = "telegram";
         return save_sign_in_link(tx, who.as_actor(request), link).has_value();
-    };
-    const bool made = co_await g.db.transact(body);
+    });
     if (made) {
         auto out = http::response::redirect(sign_in_link_path(token));
         set_browser_cookie(out, browser);

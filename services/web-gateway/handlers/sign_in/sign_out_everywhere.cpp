@@ -28,11 +28,10 @@ async::task<http::response> render_sign_out_page(
 {
     std::vector<sign_in_method> methods;
     std::size_t sessions = 0;
-    auto load = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         methods = list_sign_in_methods(tx, who.user_id);
         sessions = list_sessions(tx, who.user_id).size();
-    };
-    co_await g.db.transact(load);
+    });
     const page_translator tr(g.pages, who);
     nlohmann::json data;
     data["held"] = sign_in_method_checkboxes(tr, methods, who.auth.signed_in_by);
@@ -106,7 +105,7 @@ async::task<http::response> end_all_sessions_form(gateway& g, http::request& req
     const auto params = parse_kept_methods(f);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    const bool done = co_await g.db.transact([&](db::transaction& tx) {
         auto kept = params;
         const bool mails =
             g.passwords.can_send_email() && find_email_recipient(tx, who.email, who.user_id).can_sign_in;
@@ -115,8 +114,7 @@ async::task<http::response> end_all_sessions_form(gateway& g, http::request& req
         remove_methods_except(tx, by, who.user_id, kept);
         end_all_sessions(tx, by, who.user_id);
         return true;
-    };
-    const bool done = co_await g.db.transact(body);
+    });
     if (!done) {
         auto why = g.pages.text(
             who.language, say("Keep at least one sign-in method so you can still access your account."));

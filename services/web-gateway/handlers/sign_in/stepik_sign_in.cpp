@@ -47,7 +47,7 @@ async::task<http::response> complete_stepik_sign_in(gateway& g, http::request& r
     n.creates_new_account = creates_new_account;
     n.needs_no_course = creates_new_account || allows_self_sign_up(next);
     n.confirm_first = !is_new && is_returning_browser(request);
-    auto body = [&](db::transaction& tx) {
+    const auto how = co_await g.db.transact([&](db::transaction& tx) {
         visitor signing;
         actor by = signing.as_actor(request);
         by.who = "sign-in/stepik";
@@ -62,8 +62,7 @@ async::task<http::response> complete_stepik_sign_in(gateway& g, http::request& r
         begun.user_id = arrived.user_id;
         start_session(tx, signing.as_actor(request), begun);
         return arrived.status;
-    };
-    const auto how = co_await g.db.transact(body);
+    });
     if (how == stepik_match_status::would_be_new)
         co_return existing_account_prompt(g, request, identity_provider::stepik, next);
     if (how == stepik_match_status::can_sign_in) {
@@ -88,7 +87,7 @@ async::task<http::response> handle_stepik_sign_in(
 {
     bool is_known = false;
     std::vector<std::int64_t> courses;
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         is_known = is_verified_stepik_account(tx, v.who.id);
         if (is_known) {
             courses = courses_using_student_tokens(tx); // sweeps find the enrollments in all others
@@ -97,8 +96,7 @@ async::task<http::response> handle_stepik_sign_in(
         courses.clear();
         for (const auto& c : list_courses(tx))
             courses.push_back(c.id);
-    };
-    co_await g.db.transact(body);
+    });
     auto who = v.who;
     if (!is_known || !courses.empty())
         who = co_await g.providers.stepik->load_account_details(std::move(v), std::move(courses));
@@ -115,7 +113,7 @@ async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& g, const http::
     bool may_begin = false;
     std::map<identity_provider, std::string> methods;
     try {
-        auto body = [&](db::transaction& tx) {
+        co_await g.db.transact([&](db::transaction& tx) {
             proof = find_stepik_proof(tx, *hash);
             if (!proof)
                 return;
@@ -123,8 +121,7 @@ async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& g, const http::
             may_begin = !proof->who.courses.empty() || is_enrolled_in_any_course(tx, proof->who.id);
             if (now.status == stepik_match_status::has_account && now.is_owner)
                 methods = list_verified_identities(tx, now.user_id);
-        };
-        co_await g.db.transact(body);
+        });
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
@@ -169,8 +166,8 @@ async::task<http::response> create_stepik_account_form(gateway& g, http::request
     if (!login_csrf_error(g, request, login_purpose, csrf).empty() || !hash)
         co_return http::response::redirect(with_next_param("/login", saved_return_path(request)));
     try {
-        auto body = [&](db::transaction& tx) { return find_stepik_proof(tx, *hash); };
-        auto proof = co_await g.db.transact(body);
+        auto proof =
+            co_await g.db.transact([&](db::transaction& tx) { return find_stepik_proof(tx, *hash); });
         if (!proof) // too old: the button leads to Stepik again
             co_return http::response::redirect(with_next_param("/login", saved_return_path(request)));
         if (wants_to_buy)

@@ -378,10 +378,9 @@ async::task<http::response> email_telegram_code_route(gateway& g, api_call& c)
     if (!g.passwords.can_send_email())
         throw request_error(error_kind::not_found, slug::not_found, "Email is not configured. Set SMTP_URL.");
     std::optional<std::chrono::seconds> wait;
-    auto work = [&](db::transaction& tx) {
+    auto out = co_await write_idempotently(g, c, [&](db::transaction& tx) {
         return send_verification_email(tx, g, telegram_id, email, language, wait);
-    };
-    auto out = co_await write_idempotently(g, c, work);
+    });
     if (out.status == 429 && wait)
         out.headers.set("Retry-After", std::to_string(wait->count()));
     co_return out;
@@ -400,7 +399,7 @@ async::task<http::response> create_telegram_page_route(gateway& g, api_call& c)
 
     const auto path = connect_telegram_path(g, telegram_id, bot, lesson_id);
     const auto by_stepik = stepik_sign_in_url(g, path);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         nlohmann::json out;
         out["path"] = path;
         out["url"] = g.urls.site.empty() ? nlohmann::json() : nlohmann::json(g.urls.site + path);
@@ -409,8 +408,7 @@ async::task<http::response> create_telegram_page_route(gateway& g, api_call& c)
         out["can_link_by_email"] = g.passwords.can_send_email();
         out["can_link_by_phone"] = any_user_has_phone(tx);
         return json_response(201, out);
-    };
-    co_return co_await write_idempotently(g, c, work);
+    });
 }
 
 // A crash before COMMIT leaves no link, and a crash after COMMIT a link that nobody has seen. Either way the
@@ -429,11 +427,10 @@ async::task<http::response> create_bot_link_form(gateway& g, http::request& requ
     link.user_id = who.user_id;
     link.token_hash = base::sha256(token);
     link.ttl = own_link_ttl;
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         link.issued_by = find_session_issuer(tx, who.session_id);
         invite_to_telegram(tx, by, link);
-    };
-    co_await g.db.transact(body);
+    });
     nlohmann::json data;
     data["link"] = bot_deep_link(g, token);
     data["bot"] = g.urls.telegram_bot;

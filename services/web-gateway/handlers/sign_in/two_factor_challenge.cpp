@@ -106,8 +106,8 @@ async::task<http::response> two_factor_challenge_form(gateway& g, http::request&
     f.reject_unread_fields();
     const auto keys = attempt_keys_of(g, request, base::to_string(who.user_id), "second_factor");
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { return attempt_second_factor(tx, g, who, by, keys, entered); };
-    const auto done = co_await g.db.transact(body);
+    const auto done = co_await g.db.transact(
+        [&](db::transaction& tx) { return attempt_second_factor(tx, g, who, by, keys, entered); });
     if (done.is_valid)
         co_return http::response::redirect(resume_path);
     if (done.is_secret_lost)
@@ -139,8 +139,7 @@ async::task<http::response> unlock_bot_commands_form(gateway& g, http::request& 
     auto f = submitted_form(request);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { unlock_bot_staff_commands(tx, by, who.user_id); };
-    co_await g.db.transact(body);
+    co_await g.db.transact([&](db::transaction& tx) { unlock_bot_staff_commands(tx, by, who.user_id); });
     nlohmann::json data;
     data["done"] = true;
     data["bot"] = g.urls.telegram_bot.empty() ? std::string() : g.urls.bot_link();

@@ -85,12 +85,13 @@ nlohmann::json completion_json(const gateway& g, const visitor& who, const finis
 async::task<nlohmann::json> load_completion_data(gateway& g, http::request& request, const visitor& who)
 {
     const auto course_id = path_id(request, "course_id");
-    auto body = [&](db::transaction& tx) {
+    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         finished_course out;
         out.view = read_student_snapshot(tx, who.user_id);
         const auto& all = out.view.courses;
-        const auto found = std::ranges::find_if(all, [&](const auto& c) { return c.course.id == course_id; });
-        if (found == all.end())
+        const auto stored =
+            std::ranges::find_if(all, [&](const auto& c) { return c.course.id == course_id; });
+        if (stored == all.end())
             throw request_error(error_kind::not_found, slug::course_not_found,
                 "You do not have access to this course.", "course_id");
         out.course_id = course_id;
@@ -98,8 +99,7 @@ async::task<nlohmann::json> load_completion_data(gateway& g, http::request& requ
         if (out.view.student.stepik_user_id)
             out.last = last_pass_of(tx, course_id, *out.view.student.stepik_user_id);
         return out;
-    };
-    const auto found = co_await g.db.snapshot(body);
+    });
     co_return completion_json(g, who, found);
 }
 

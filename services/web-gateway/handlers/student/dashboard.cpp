@@ -179,11 +179,10 @@ async::task<http::response> refresh_progress_form(gateway& g, http::request& req
     f.reject_unread_fields();
 
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         refresh_progress(tx, by, who, course_id);
         return true;
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect(
         course_id ? "/dashboard?course=" + std::to_string(*course_id) : "/dashboard");
 }

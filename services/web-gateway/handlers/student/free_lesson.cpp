@@ -47,8 +47,8 @@ async::task<http::response> free_lesson_page(gateway& g, http::request& request)
 {
     const auto who = co_await find_visitor(g, request);
     const auto seen_by = who ? reader_of(*who) : reader_of(request);
-    auto body = [&](db::transaction& tx) { return requested_free_videos(tx, request); };
-    const auto videos = co_await g.db.read_once(body);
+    const auto videos =
+        co_await g.db.read_once([&](db::transaction& tx) { return requested_free_videos(tx, request); });
     if (videos.empty())
         co_return g.pages.error_page(404, seen_by);
     const page_translator tr(g.pages, seen_by);
@@ -75,13 +75,12 @@ async::task<http::response> free_lesson_page(gateway& g, http::request& request)
 
 async::task<http::response> free_poster_route(gateway& g, http::request& request)
 {
-    auto body = [&](db::transaction& tx) -> std::optional<stored_image> {
+    auto found = co_await g.db.snapshot([&](db::transaction& tx) -> std::optional<stored_image> {
         const auto videos = requested_free_videos(tx, request);
         if (videos.empty() || !videos.front().poster_id)
             return std::nullopt;
         return find_poster(tx, *videos.front().poster_id);
-    };
-    auto found = co_await g.db.snapshot(body);
+    });
     auto out = found ? http::response::text(200, std::move(found->jpeg), "image/jpeg")
                      : http::response::text(404, "");
     out.headers.set("Cache-Control", found ? "public, max-age=3600" : "no-store");

@@ -336,7 +336,7 @@ async::task<requested_lesson> load_requested_lesson(gateway& g, http::request& r
 {
     const auto lesson_id = lesson_id_of(request);
     const auto course_id = course_id_of(request);
-    auto body = [&](db::transaction& tx) {
+    auto seen = co_await g.db.snapshot([&](db::transaction& tx) {
         requested_lesson out;
         out.view = read_student_snapshot(tx, who.user_id);
         out.in_courses = require_lesson_matches(out.view, lesson_id, course_id);
@@ -351,15 +351,13 @@ async::task<requested_lesson> load_requested_lesson(gateway& g, http::request& r
             out.homework = homework_of(tx, who.user_id, found.t.course.id, lesson_id);
         }
         return out;
-    };
-    auto seen = co_await g.db.snapshot(body);
+    });
     const auto& here = seen.in_courses.front();
     if (may_be_queued(here)) {
         const auto by = who.as_actor(request);
-        auto hurry = [&](db::transaction& tx) {
+        co_await g.db.transact([&](db::transaction& tx) {
             prioritize_lesson(tx, by, who.user_id, here.t.course.id, lesson_id);
-        };
-        co_await g.db.transact(hurry);
+        });
     }
     co_return seen;
 }
@@ -409,7 +407,7 @@ async::task<http::response> own_lesson_page(gateway& g, http::request& request, 
 async::task<http::response> unknown_lesson_page(gateway& g, const http::request& request, const visitor& who)
 {
     const auto lesson_id = lesson_id_of(request);
-    auto body = [&](db::transaction& tx) -> std::string {
+    co_return http::response::redirect(co_await g.db.snapshot([&](db::transaction& tx) -> std::string {
         const auto view = read_student_snapshot(tx, who.user_id);
         for (const auto course_id : courses_with_lesson(tx, lesson_id))
             if (view.student.is_unchecked(course_id) &&
@@ -418,8 +416,7 @@ async::task<http::response> unknown_lesson_page(gateway& g, const http::request&
                 return lesson_link_path(course_id, lesson_id);
         throw request_error(
             error_kind::not_found, slug::lesson_not_found, "You do not have access to this lesson.", "id");
-    };
-    co_return http::response::redirect(co_await g.db.snapshot(body));
+    }));
 }
 
 } // namespace
@@ -430,8 +427,8 @@ async::task<http::response> lesson_page(gateway& g, http::request& request, cons
     if (rights_of(who, right::member).is_staff()) {
         const auto lesson_id = lesson_id_of(request);
         const auto course_id = course_id_of(request);
-        auto load = [&](db::transaction& tx) { return staff_fallback_json(tx, who, lesson_id, course_id); };
-        const auto staff_page = co_await g.db.snapshot(load);
+        const auto staff_page = co_await g.db.snapshot(
+            [&](db::transaction& tx) { return staff_fallback_json(tx, who, lesson_id, course_id); });
         if (staff_page)
             co_return g.pages.render("lesson_for_staff", *staff_page, seen_by);
     }
@@ -455,18 +452,17 @@ async::task<http::response> lesson_as_student_page(gateway& g, http::request& re
     const auto by = who.as_actor(request);
     const auto target = audit_user_name(id);
     student_record found;
-    auto body = [&](db::transaction& tx) {
+    const auto lessons = co_await g.db.transact([&](db::transaction& tx) {
         found = require_student(tx, scope_of(staff_member_of(who)), id);
-        requested_lesson lessons;
-        lessons.view = load_scoped_student_view(tx, rights_of(who), id);
-        lessons.in_courses = require_lesson_matches(lessons.view, lesson_id, course_id);
-        lessons.description = visible_description(tx, lessons.in_courses.front());
+        requested_lesson out;
+        out.view = load_scoped_student_view(tx, rights_of(who), id);
+        out.in_courses = require_lesson_matches(out.view, lesson_id, course_id);
+        out.description = visible_description(tx, out.in_courses.front());
         write_audit(tx, by, "user.impersonate",
             target + "/course/" + std::to_string(course_id) + "/lesson/" + std::to_string(lesson_id), nullptr,
             nullptr);
-        return lessons;
-    };
-    const auto lessons = co_await g.db.transact(body);
+        return out;
+    });
     auto seen_by = reader_of(who);
     seen_by.language = found.user.locale;
     const viewed_student student{student_page_path(id), name_or_email("", found.user.email)};
@@ -490,15 +486,14 @@ async::task<http::response> own_lesson_route(gateway& g, http::request& request,
     const auto course_id = query.id("course");
     query.reject_unread_fields();
     std::string description;
-    auto body = [&](db::transaction& tx) {
-        auto found = require_lesson_matches(read_student_snapshot(tx, who.user_id), lesson_id, course_id);
-        auto& t = found.front().t;
-        if (found.size() == 1 && t.enrollment && t.student.stepik_user_id) // with every step that is missing
+    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+        auto out = require_lesson_matches(read_student_snapshot(tx, who.user_id), lesson_id, course_id);
+        auto& t = out.front().t;
+        if (out.size() == 1 && t.enrollment && t.student.stepik_user_id) // with every step that is missing
             t.progress = progress_of(tx, t.course.id, *t.student.stepik_user_id, lesson_id);
-        description = visible_description(tx, found.front());
-        return found;
-    };
-    const auto found = co_await g.db.snapshot(body);
+        description = visible_description(tx, out.front());
+        return out;
+    });
     if (found.size() > 1) {
         std::vector<std::int64_t> courses;
         for (const auto& p : found)

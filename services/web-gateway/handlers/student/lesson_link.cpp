@@ -97,7 +97,7 @@ async::task<http::response> lesson_link_page(gateway& g, http::request& request,
     const bool is_click = request.method == "GET" && !request.query.get("update");
     const bool is_staff = rights_of(who, right::member).can_view(linked.course_id);
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) -> link_target {
+    const auto target = co_await g.db.transact([&](db::transaction& tx) -> link_target {
         const auto view = read_student_snapshot(tx, who.user_id);
         auto course_id = linked.course_id;
         auto lesson_id = linked.lesson_id;
@@ -129,8 +129,7 @@ async::task<http::response> lesson_link_page(gateway& g, http::request& request,
         if (must_connect)
             return {with_return_to_lesson(std::string(courses::connect_stepik_path), course_id, lesson_id)};
         return {"", join_course_data(tx, g, view, course_id, lesson_id)};
-    };
-    const auto target = co_await g.db.transact(body);
+    });
     if (!target.redirect.empty())
         co_return http::response::redirect(target.redirect);
     co_return g.pages.render("join_course", target.how_to_join, reader_of(who));

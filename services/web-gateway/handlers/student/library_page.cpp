@@ -44,8 +44,8 @@ async::task<http::response> library_page(gateway& g, http::request& request, con
 {
     const auto seen_by = reader_of(who);
     const auto dashboard = co_await load_dashboard(g, who.user_id, seen_by);
-    auto read = [&](db::transaction& tx) { return load_library_items(tx, who.user_id); };
-    auto items = co_await g.db.read_once(read);
+    auto items =
+        co_await g.db.read_once([&](db::transaction& tx) { return load_library_items(tx, who.user_id); });
     const auto data = library_data(localizer(g.pages.translations(), seen_by), dashboard, std::move(items));
     if (request.path.starts_with("/app/"))
         co_return http::response::html(200, g.pages.render_content("library", data, seen_by).body);

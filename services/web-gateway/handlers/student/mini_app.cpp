@@ -225,8 +225,8 @@ http::response session_response(const gateway& g, const telegram_user& user, con
 async::task<std::optional<app_device>> find_resumable_device(
     gateway& g, const http::request& request, const std::string& token_hash)
 {
-    auto body = [&](db::transaction& tx) { return find_session_device(tx, token_hash); };
-    auto began = co_await g.db.transact(body);
+    auto began =
+        co_await g.db.transact([&](db::transaction& tx) { return find_session_device(tx, token_hash); });
     const auto agent = truncate_user_agent(request.headers.get("User-Agent").value_or(""));
     if (began &&
         (began->user_agent != agent || network_of(began->address) != network_of(request.remote_address)))
@@ -368,10 +368,8 @@ async::task<http::response> app_session_route(gateway& g, http::request& request
             log_failed_sign_in(g, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
             co_return render_app_message(g, 403, over, seen_by);
         }
-        auto body = [&](db::transaction& tx) {
-            return begin_app_sign_in(tx, g, request, user, launch, session);
-        };
-        const auto done = co_await g.db.transact(body);
+        const auto done = co_await g.db.transact(
+            [&](db::transaction& tx) { return begin_app_sign_in(tx, g, request, user, launch, session); });
         if (done.outcome == app_session_outcome::ended) {
             log_failed_sign_in(g, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
             co_return render_app_message(g, 403, over, seen_by);
@@ -428,19 +426,18 @@ async::task<http::response> app_language_form(gateway& g, http::request& request
     const auto language = validate_locale(f.text("language"), "language");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         save_language(tx, by, who.user_id, language);
         return true;
-    };
-    co_await g.db.transact(body);
+    });
     co_return no_content_response();
 }
 
 async::task<http::response> app_sign_out_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { return end_session(tx, by, who.user_id, who.session_id); };
-    co_await g.db.transact(body);
+    co_await g.db.transact(
+        [&](db::transaction& tx) { return end_session(tx, by, who.user_id, who.session_id); });
     const app_message over{say("You are signed out"), say("To sign in again:"), sign_in_links(g)};
     co_return render_app_message(g, 200, over, reader_of(who));
 }

@@ -33,8 +33,7 @@ async::task<http::response> handle_app_request(gateway& g, http::request& reques
         seen_by = reader_of(came->who);
         add_caller_to_log(request, audit_user_name(came->who.user_id));
         if (came->needs_touch) {
-            auto body = [&](db::transaction& tx) { touch_session(tx, came->who.session_id); };
-            co_await g.db.transact(body);
+            co_await g.db.transact([&](db::transaction& tx) { touch_session(tx, came->who.session_id); });
         }
         const user_limits::work part = [&] { return u(g, request, came->who); };
         co_return co_await g.user_limits.run_for_user(
@@ -84,8 +83,8 @@ guarded_handler with_mini_app_auth(gateway& g, page_handler u)
 
 async::task<std::optional<visitor>> find_app_visitor_of_link(gateway& g, std::string link_hash)
 {
-    auto body = [&](db::transaction& tx) { return find_session_by_play_link(tx, link_hash); };
-    auto found = co_await g.db.transact(body);
+    auto found =
+        co_await g.db.transact([&](db::transaction& tx) { return find_session_by_play_link(tx, link_hash); });
     if (!found)
         co_return std::nullopt;
     co_return to_request_session(g, std::move(*found), "").who;

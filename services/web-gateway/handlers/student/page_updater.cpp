@@ -55,8 +55,7 @@ async::task<void> page_updater::run()
 
 async::task<void> page_updater::dispatch_while_pages_open()
 {
-    auto end = [](db::transaction& tx) { return feed_end_cursor(tx); };
-    const auto from = co_await db_.transact(end);
+    const auto from = co_await db_.transact([](db::transaction& tx) { return feed_end_cursor(tx); });
     const auto executor = co_await async::this_executor();
     const auto me = std::make_shared<feed_reader::follower>(executor, feed_filter{});
     const feed_reader::scoped_follower seat(feed_, me, from.after);
@@ -84,8 +83,7 @@ async::task<void> page_updater::close_expired_streams(time_point now)
         co_return;
     sessions_due_ = now + session_check_interval;
     const auto all = pages_.open_session_ids();
-    auto load = [&all](db::transaction& tx) { return ended_sessions(tx, all); };
-    const auto over = co_await db_.read_once(load);
+    const auto over = co_await db_.read_once([&all](db::transaction& tx) { return ended_sessions(tx, all); });
     pages_.close_sessions(over);
 }
 
@@ -97,8 +95,7 @@ async::task<void> page_updater::publish_online_students(time_point now)
     const auto who = pages_.online_stepik_user_ids();
     if (who.empty())
         co_return;
-    auto write = [&](db::transaction& tx) { record_online_students(tx, gateway_, who); };
-    co_await db_.transact(write);
+    co_await db_.transact([&](db::transaction& tx) { record_online_students(tx, gateway_, who); });
 }
 
 } // namespace coursegate::web_gateway

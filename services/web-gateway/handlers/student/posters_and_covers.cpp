@@ -46,8 +46,7 @@ async::task<http::response> serve_poster(
     const auto id = base::parse_uuid(request.path_parameters.at("poster_id"));
     if (!id)
         co_return image_not_found();
-    auto body = [&](db::transaction& tx) { return find_poster(tx, *id); };
-    auto found = co_await g.db.read_once(body);
+    auto found = co_await g.db.read_once([&](db::transaction& tx) { return find_poster(tx, *id); });
     if (!found)
         co_return image_not_found();
     if (!may.can_view(found->course_id)) {
@@ -101,8 +100,7 @@ async::task<http::response> cover_route(gateway& g, http::request& request)
     const auto id = base::parse_uuid(request.path_parameters.at("cover_id"));
     if (!id)
         co_return image_not_found();
-    auto body = [&](db::transaction& tx) { return find_cover(tx, *id); };
-    auto found = co_await g.db.snapshot(body);
+    auto found = co_await g.db.snapshot([&](db::transaction& tx) { return find_cover(tx, *id); });
     co_return found ? jpeg_response(std::move(found->jpeg), "public") : image_not_found();
 }
 

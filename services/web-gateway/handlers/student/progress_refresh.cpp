@@ -51,7 +51,7 @@ async::task<http::response> refresh_progress_route(gateway& g, http::request& re
         course_id = validate_id(*course_id, "course");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto work = [&](db::transaction& tx) {
+    co_return co_await write_idempotently(g, request, by, [&](db::transaction& tx) {
         const auto asked = refresh_progress(tx, by, who, course_id);
         if (!asked)
             throw request_error(error_kind::not_found, slug::course_not_found,
@@ -64,8 +64,7 @@ async::task<http::response> refresh_progress_route(gateway& g, http::request& re
         out["request_id"] = base::to_string(asked->request_id);
         out["poll_path"] = "/v1/me/dashboard";
         return json_response(202, out);
-    };
-    co_return co_await write_idempotently(g, request, by, work);
+    });
 }
 
 } // namespace coursegate::web_gateway

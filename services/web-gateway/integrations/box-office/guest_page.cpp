@@ -17,8 +17,8 @@ async::task<http::response> render_guest_page(
     gateway& g, http::request& request, const visitor& who, std::string error)
 {
     const auto show_id = path_uuid(request, "id");
-    auto read = [&](db::transaction& tx) { return list_guest_ticket_types(tx, who, show_id); };
-    const auto types = co_await g.db.snapshot(read);
+    const auto types = co_await g.db.snapshot(
+        [&](db::transaction& tx) { return list_guest_ticket_types(tx, who, show_id); });
     const auto may = [&](right needed) { return rights_of(who, needed).can_view(types.front().course_id); };
     const auto event = "/admin/events/" + base::to_string(show_id);
     nlohmann::json data{{"event", types.front().show_title}, {"event_path", may(right::sales) ? event : ""},
@@ -39,15 +39,14 @@ async::task<http::response> event_guest_page(gateway& g, http::request& request,
 async::task<http::response> add_event_guest_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto show_id = path_uuid(request, "id");
-    auto body = [&](db::transaction& tx) {
+    auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
         auto f = submitted_form(request);
         const event_guest guest{show_id, validate_uuid(f.text("ticket_type_id"), "ticket_type_id"),
             validate_uuid(f.text("once"), "once"), validate_line(f.text("name"), "name", 100, 1),
             validate_email(f.text("email"), "email")};
         f.reject_unread_fields();
         add_event_guest(tx, g.keys, who, who.as_actor(request), guest);
-    };
-    auto error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    }));
     if (!error.empty())
         co_return co_await render_guest_page(g, request, who, std::move(error));
     co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/guests?added=1");

@@ -22,11 +22,10 @@ async::task<http::response> email_guest_form(gateway& g, http::request& request,
         co_return g.pages.error_page(404, reader_of(who));
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         const auto course = "course/" + std::to_string(request_guest_invitation_email(tx, who, id));
         write_audit(tx, by, "invitation.mail", course + "/guest/" + base::to_string(id), nullptr, nullptr);
-    };
-    co_await g.db.transact(body);
+    });
     co_return http::response::redirect("/admin/guests/addresses/" + base::to_string(id));
 }
 

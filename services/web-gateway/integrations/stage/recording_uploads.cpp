@@ -47,11 +47,10 @@ async::task<void> begin_upload(
     gateway& g, const actor& by, std::int64_t course_id, base::uuid show_id, std::int64_t lesson_id)
 {
     media_view v;
-    auto load = [&](db::transaction& tx) {
+    const auto params = co_await g.db.snapshot([&](db::transaction& tx) {
         v = read_media_view(tx, g, course_id);
         return recording_to_upload(tx, course_id, show_id, lesson_id);
-    };
-    const auto params = co_await g.db.snapshot(load);
+    });
     if (!params)
         throw upload_error("show_id", say("No recording is ready for this event."));
     if (params->is_asked)
@@ -67,8 +66,8 @@ async::task<void> begin_upload(
         upload_target = co_await g.checks.boomstream.create_upload_url(*v.api_key, params->file_title);
     if (upload_target.error)
         throw upload_error("course_id", problem_message(*upload_target.error));
-    auto ask = [&](db::transaction& tx) { request_upload(tx, by, *params, upload_target.upload_url); };
-    co_await g.db.transact(ask);
+    co_await g.db.transact(
+        [&](db::transaction& tx) { request_upload(tx, by, *params, upload_target.upload_url); });
 }
 
 void attach_upload(
@@ -124,13 +123,12 @@ async::task<http::response> recording_upload_route(gateway& g, api_call& c)
 async::task<void> poll_uploads(gateway& g)
 {
     media_view v;
-    auto take = [&](db::transaction& tx) {
+    const auto u = co_await g.db.transact([&](db::transaction& tx) {
         auto due = claim_sent_upload(tx);
         if (due)
             v = read_media_view(tx, g, due->course_id);
         return due;
-    };
-    const auto u = co_await g.db.transact(take);
+    });
     if (!u)
         co_return;
     const auto key = v.api_key.value_or(base::secret());
@@ -139,14 +137,13 @@ async::task<void> poll_uploads(gateway& g)
     if (file.is_processed && v.media.default_subscription)
         not_subscribed =
             co_await g.checks.boomstream.add_video(key, *v.media.default_subscription, file.code);
-    auto settle = [&](db::transaction& tx) {
+    co_await g.db.transact([&](db::transaction& tx) {
         if (file.is_processed &&
             (not_subscribed != credential_problem::boomstream_unavailable || u->is_given_up))
             attach_upload(tx, *u, file.code, !not_subscribed);
         else if (u->is_given_up || (u->is_overdue && !file.error && file.code.empty()))
             finish_upload(tx, *u, file.code.empty() ? "not_arrived" : "not_processed", std::nullopt);
-    };
-    co_await g.db.transact(settle);
+    });
 }
 
 } // namespace

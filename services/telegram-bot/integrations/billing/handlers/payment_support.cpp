@@ -73,11 +73,10 @@ async::task<response> show_payment_support(bot_context& ctx, const update_contex
 {
     if (t.update.is_group)
         co_return private_chat_only_reply(t);
-    const auto query = [&](db::transaction& tx) {
+    auto out = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto orders = orders_of_payer(tx, t.update.from.id);
         return orders.empty() ? sellers_message(t, read_star_products(tx)) : orders_message(ctx, t, orders);
-    };
-    auto out = co_await ctx.db.snapshot(query);
+    });
     out.rows.push_back({contact_support_button(t.tr)});
     co_return response(std::move(out));
 }

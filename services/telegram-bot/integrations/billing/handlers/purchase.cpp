@@ -113,8 +113,8 @@ async::task<void> add_buy_with_stars_button(
     if (!is_unlinked && (!t.account || !c.leads_to_shop()))
         co_return;
     const lesson_ref wanted{c.course_id, c.module_id, c.lesson.id};
-    const auto query = [&](db::transaction& tx) { return find_star_offer(tx, wanted); };
-    const auto offer = co_await ctx.db.read_once(query);
+    const auto offer =
+        co_await ctx.db.read_once([&](db::transaction& tx) { return find_star_offer(tx, wanted); });
     if (!offer)
         co_return;
     const auto stars = std::to_string(offer->stars);

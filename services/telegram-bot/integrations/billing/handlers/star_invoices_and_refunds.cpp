@@ -78,8 +78,8 @@ std::optional<listed_transaction> parse_transaction(const std::string& bot, cons
 // False: there are no more pages, or another instance is reading them.
 async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& telegram, std::string bot)
 {
-    const auto position = [&](db::transaction& tx) { return load_payments_cursor(tx, bot); };
-    const auto from = co_await ctx.db.read_once(position);
+    const auto from =
+        co_await ctx.db.read_once([&](db::transaction& tx) { return load_payments_cursor(tx, bot); });
     if (!from)
         co_return false;
     const auto requested_at = base::now();
@@ -94,7 +94,7 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
         if (auto l = parse_transaction(bot, one))
             found.push_back(std::move(*l));
     const auto count = static_cast<int>(all.size());
-    const auto body = [&](db::transaction& tx) {
+    co_return co_await ctx.db.transact([&](db::transaction& tx) {
         if (count > 0 && !advance_payments_cursor(tx, bot, *from, *from + count))
             return false;
         if (count < transactions_per_page)
@@ -105,8 +105,7 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
             else
                 add_star_payment(tx, l.payment);
         return count == transactions_per_page;
-    };
-    co_return co_await ctx.db.transact(body);
+    });
 }
 
 } // namespace
@@ -114,16 +113,16 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
 async::task<events::verdict> on_stars_invoice_requested::operator()(
     const events::stars_invoice_requested& e, events::message_context&) const
 {
-    const auto query = [&](db::transaction& tx) { return has_invoice(tx, e.payment_id); };
-    const bool is_there = co_await ctx.db.read_once(query);
+    const bool is_there =
+        co_await ctx.db.read_once([&](db::transaction& tx) { return has_invoice(tx, e.payment_id); });
     if (is_there)
         co_return events::verdict::ack();
     star_invoice out{e.payment_id, e.bot, "", ""};
     if (!has_bot(ctx, e.bot))
         out.refusal = "bot '" + e.bot + "' is no longer configured";
     else {
-        const auto find = [&](db::transaction& tx) { return order_of_payment(tx, e.payment_id); };
-        const auto order = co_await ctx.db.read_once(find);
+        const auto order = co_await ctx.db.read_once(
+            [&](db::transaction& tx) { return order_of_payment(tx, e.payment_id); });
         json price{{"label", truncate_text(e.title, max_invoice_title)}, {"amount", e.stars}};
         json parameters{{"title", truncate_text(e.title, max_invoice_title)},
             {"description", invoice_description(ctx, e.title, order)},
@@ -139,16 +138,15 @@ async::task<events::verdict> on_stars_invoice_requested::operator()(
         else
             out.refusal = api_result->description;
     }
-    const auto write = [&](db::transaction& tx) { add_invoice(tx, out); };
-    co_await ctx.db.transact(write);
+    co_await ctx.db.transact([&](db::transaction& tx) { add_invoice(tx, out); });
     co_return events::verdict::ack();
 }
 
 async::task<events::verdict> on_stars_refund_requested::operator()(
     const events::stars_refund_requested& e, events::message_context&) const
 {
-    const auto query = [&](db::transaction& tx) { return find_refundable_payment(tx, e.charge_id); };
-    const auto known = co_await ctx.db.read_once(query);
+    const auto known = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return find_refundable_payment(tx, e.charge_id); });
     if (!known)
         co_return events::verdict::dead_letter("charge_id: no configured bot received this payment");
     if (known->is_returned || known->answered_request == e.request_id)
@@ -164,13 +162,12 @@ async::task<events::verdict> on_stars_refund_requested::operator()(
         if (!api_result->ok && api_result->description.find("CHARGE_ALREADY_REFUNDED") == std::string::npos)
             refusal = api_result->description;
     }
-    const auto write = [&](db::transaction& tx) {
+    co_await ctx.db.transact([&](db::transaction& tx) {
         if (refusal.empty())
             record_star_refund(tx, e.charge_id);
         else
             record_refund_rejected(tx, e.charge_id, e.request_id, refusal);
-    };
-    co_await ctx.db.transact(write);
+    });
     co_return events::verdict::ack();
 }
 
@@ -178,8 +175,8 @@ async::task<events::verdict> on_stars_refund_requested::operator()(
 async::task<events::verdict> on_stars_cancellation_requested::operator()(
     const events::stars_cancellation_requested& e, events::message_context&) const
 {
-    const auto query = [&](db::transaction& tx) { return find_refundable_payment(tx, e.charge_id); };
-    const auto known = co_await ctx.db.read_once(query);
+    const auto known = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return find_refundable_payment(tx, e.charge_id); });
     if (!known)
         co_return events::verdict::dead_letter("charge_id: no configured bot received this payment");
     if (known->is_renewal_stopped ||
@@ -193,8 +190,7 @@ async::task<events::verdict> on_stars_cancellation_requested::operator()(
     if (!api_result->ok)
         log::warning("Telegram did not cancel a subscription",
             {{"bot", known->bot}, {"error", api_result->description}});
-    const auto write = [&](db::transaction& tx) { record_renewal_stopped(tx, e.charge_id); };
-    co_await ctx.db.transact(write);
+    co_await ctx.db.transact([&](db::transaction& tx) { record_renewal_stopped(tx, e.charge_id); });
     co_return events::verdict::ack();
 }
 

@@ -84,8 +84,8 @@ async::task<response> show_subscriptions(bot_context& ctx, const update_context&
         co_return private_chat_only_reply(t);
     if (!t.account)
         co_return co_await show_link_options(ctx, t);
-    const auto query = [&](db::transaction& tx) { return read_buyer_subscriptions(tx, t.account->user_id); };
-    const auto all = co_await ctx.db.read_once(query);
+    const auto all = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return read_buyer_subscriptions(tx, t.account->user_id); });
     const callback_args pressed(t.update.data);
     const auto chosen = std::ranges::find(
         all, pressed.uuid_at(1).value_or(base::uuid{}), &buyer_subscription::subscription_id);

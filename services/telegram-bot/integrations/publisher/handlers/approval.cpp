@@ -190,8 +190,7 @@ std::optional<base::uuid> parse_pending_post_id(std::string_view deduplication_k
 async::task<std::vector<pending_post>> load_pending_posts(bot_context& ctx, const update_context& t)
 {
     const auto courses = staff_permissions(t, site::right::sales).editable_courses();
-    auto read = [&](db::transaction& tx) { return list_pending_posts(tx, courses); };
-    co_return co_await ctx.db.read_once(read);
+    co_return co_await ctx.db.read_once([&](db::transaction& tx) { return list_pending_posts(tx, courses); });
 }
 
 } // namespace

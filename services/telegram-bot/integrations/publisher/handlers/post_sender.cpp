@@ -54,8 +54,7 @@ struct on_post_requested
 
     async::task<events::verdict> operator()(const events::post_requested& e, events::message_context&) const
     {
-        const auto store = [&](db::transaction& tx) { save_post_request(tx, e); };
-        co_await database.transact(store);
+        co_await database.transact([&](db::transaction& tx) { save_post_request(tx, e); });
         co_return events::verdict::ack();
     }
 };
@@ -86,15 +85,15 @@ async::task<void> post_sender::stop()
 
 async::task<std::chrono::microseconds> post_sender::process_due_calls()
 {
-    const auto query = [this](db::transaction& tx) { return time_until_next_post_call(tx, bots_, limits_); };
-    const auto wait = co_await database_.read_once(query);
+    const auto wait = co_await database_.read_once(
+        [this](db::transaction& tx) { return time_until_next_post_call(tx, bots_, limits_); });
     if (!wait || wait->count() > 0)
         co_return std::min<std::chrono::microseconds>(
             wait.value_or(max_post_poll_delay), max_post_poll_delay);
     for (const auto& name : bots_) {
         const auto claimed_at = std::chrono::steady_clock::now();
-        const auto take = [&](db::transaction& tx) { return claim_post_calls(tx, name, limits_); };
-        const auto taken = co_await database_.transact(take);
+        const auto taken = co_await database_.transact(
+            [&](db::transaction& tx) { return claim_post_calls(tx, name, limits_); });
         for (const auto& call : taken)
             calls_.spawn(
                 "send post", [this, call, claimed_at] { return execute_post_call(call, claimed_at); });

@@ -38,8 +38,7 @@ async::task<bool> fetch_sticker(
     }
     if (!file)
         log::warning("gift sticker rejected", {{"gift", s.gift_id}, {"kind", s.kind}});
-    const auto keep = [&](db::transaction& tx) { save_sticker(tx, s.gift_id, s.kind, file); };
-    co_await ctx.db.transact(keep);
+    co_await ctx.db.transact([&](db::transaction& tx) { save_sticker(tx, s.gift_id, s.kind, file); });
     co_return true;
 }
 
@@ -52,8 +51,7 @@ async::task<void> fetch_stickers(
         all.push_back({g.id, "thumbnail", g.thumbnail_file});
     for (const auto& g : gifts)
         all.push_back({g.id, "animation", g.animation_file});
-    const auto query = [](db::transaction& tx) { return known_stickers(tx); };
-    const auto known = co_await ctx.db.read_once(query);
+    const auto known = co_await ctx.db.read_once([](db::transaction& tx) { return known_stickers(tx); });
     const auto end = std::chrono::steady_clock::now() + sticker_time_budget;
     for (const auto& s : all) {
         if (s.file_id.empty() || known.contains({s.gift_id, s.kind}) ||
@@ -80,8 +78,7 @@ async::task<void> refresh_gift_catalog(bot_context& ctx, telegram_client& telegr
         read.balance = *balance;
     else
         log::warning("could not fetch bot balance", {{"bot", bot}, {"error", balance.error().reason}});
-    const auto keep = [&](db::transaction& tx) { save_gift_catalog(tx, bot, read); };
-    co_await ctx.db.transact(keep);
+    co_await ctx.db.transact([&](db::transaction& tx) { save_gift_catalog(tx, bot, read); });
     if (read.gifts)
         co_await fetch_stickers(ctx, telegram, bot, *read.gifts);
 }

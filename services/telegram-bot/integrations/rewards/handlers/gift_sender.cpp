@@ -60,13 +60,12 @@ async::task<std::optional<fetch_error>> reconcile_gifts(const gift_context& ctx,
             if (auto p = parse_paid_gift(transaction))
                 paid.push_back(std::move(*p));
         const auto count = static_cast<int>(page->size());
-        const auto store = [&](db::transaction& tx) {
+        const bool is_at_end = co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) {
             if (!match_gift_transactions(tx, *from, count, paid) || count == transactions_per_page)
                 return false;
             mark_missing_gifts_unpaid(tx, from->bot_id, began);
             return true;
-        };
-        const bool is_at_end = co_await ctx.bot_ctx.db.transact(store);
+        });
         if (is_at_end)
             co_return std::nullopt;
     }
@@ -74,8 +73,8 @@ async::task<std::optional<fetch_error>> reconcile_gifts(const gift_context& ctx,
 
 async::task<void> reconcile_unconfirmed_gifts(const gift_context& ctx, std::chrono::seconds within)
 {
-    const auto query = [&](db::transaction& tx) { return bots_with_unconfirmed_gifts(tx, within); };
-    const auto awaiting = co_await ctx.bot_ctx.db.read_once(query);
+    const auto awaiting = co_await ctx.bot_ctx.db.read_once(
+        [&](db::transaction& tx) { return bots_with_unconfirmed_gifts(tx, within); });
     for (const auto& bot : bot_names(ctx.bot_ctx)) {
         if (std::ranges::find(awaiting, bot) == awaiting.end())
             continue;
@@ -120,29 +119,25 @@ async::task<std::variant<std::int64_t, gift_outcome>> check_gift_and_resolve_cha
 async::task<bool> send_next_gift(const gift_context& ctx, std::vector<std::string> bots)
 {
     auto& pool = ctx.bot_ctx.db;
-    const auto query = [&](db::transaction& tx) { return next_pending_gift(tx, bots); };
-    const auto g = co_await pool.read_once(query);
+    const auto g = co_await pool.read_once([&](db::transaction& tx) { return next_pending_gift(tx, bots); });
     if (!g)
         co_return false;
     const auto prepared = co_await check_gift_and_resolve_chat(ctx, *g);
     gift_outcome outcome;
     if (const auto* const chat_id = std::get_if<std::int64_t>(&prepared)) {
-        const auto begin = [&](db::transaction& tx) {
+        const bool may_call = co_await pool.transact([&](db::transaction& tx) {
             return begin_gift_call(tx, *g, ctx.telegram.bot_id(g->bot), *chat_id, ctx.max_stars_per_day);
-        };
-        const bool may_call = co_await pool.transact(begin);
+        });
         if (!may_call)
             co_return true;
         outcome = co_await send_gift(ctx.telegram, g->bot, *chat_id, g->gift_id, g->message);
-        const auto end = [&](db::transaction& tx) { record_gift_call_result(tx, g->purchase_id, outcome); };
-        co_await pool.transact(end);
+        co_await pool.transact(
+            [&](db::transaction& tx) { record_gift_call_result(tx, g->purchase_id, outcome); });
     }
     else {
         outcome = std::get<gift_outcome>(prepared);
-        const auto hold = [&](db::transaction& tx) {
-            return defer_or_reject_gift(tx, g->purchase_id, outcome);
-        };
-        const bool is_held_back = co_await pool.transact(hold);
+        const bool is_held_back = co_await pool.transact(
+            [&](db::transaction& tx) { return defer_or_reject_gift(tx, g->purchase_id, outcome); });
         if (!is_held_back) // another instance was first, and may have bought the last unit
             co_return true;
     }
@@ -161,8 +156,7 @@ async::task<bool> send_next_gift(const gift_context& ctx, std::vector<std::strin
 async::task<events::verdict> on_gift_requested::operator()(
     const events::gift_requested& e, events::message_context&) const
 {
-    const auto add = [&](db::transaction& tx) { enqueue_gift(tx, e); };
-    co_await ctx.bot_ctx.db.transact(add);
+    co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) { enqueue_gift(tx, e); });
     auto bots = bot_names(ctx.bot_ctx); // another instance may have the bot that this one lacks
     std::erase_if(bots, [&](const std::string& name) { return name != e.bot; });
     co_await send_next_gift(ctx, bots);
@@ -174,8 +168,8 @@ async::task<void> process_pending_gifts(const gift_context& ctx)
     static auto& unknown =
         metrics::get_gauge("coursegate_gifts_unknown", "Gifts with unknown payment status");
     const auto end = std::chrono::steady_clock::now() + gift_time_budget;
-    const auto expire = [](db::transaction& tx) { return expire_gift_calls(tx, max_gift_call_duration); };
-    const auto count = co_await ctx.bot_ctx.db.transact(expire);
+    const auto count = co_await ctx.bot_ctx.db.transact(
+        [](db::transaction& tx) { return expire_gift_calls(tx, max_gift_call_duration); });
     unknown.set(static_cast<double>(count));
     co_await reconcile_unconfirmed_gifts(ctx, std::chrono::minutes(1));
     const auto bots = bot_names(ctx.bot_ctx);
