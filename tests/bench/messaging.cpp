@@ -241,7 +241,7 @@ constexpr db::statement count_checkpoints{
 constexpr db::statement count_checkpoints_before_17{"bench.count_checkpoints_before_17",
     "select checkpoints_timed + checkpoints_req as n from pg_stat_bgwriter"};
 constexpr db::statement select_major_version{
-    "bench.major_version", "select current_setting('server_version_num')::bigint / 10000 as n"};
+    "bench.select_major_version", "select current_setting('server_version_num')::bigint / 10000 as n"};
 
 std::pair<std::int64_t, std::int64_t> db_maintenance_counts(db::transaction& tx)
 {

@@ -22,7 +22,7 @@ constexpr db::statement hold_slots{"budget.hold_slots", R"(
 
 // Calls that were in flight together are refused together, so a pause within a pause does not halve the rate
 // again.
-constexpr db::statement pause_all{"budget.pause", R"(
+constexpr db::statement pause_all{"budget.pause_all", R"(
     insert into call_budgets as b (provider, paused_until, rate_share_after_pause, ramp_up_duration)
     values ($1, clock_timestamp() + $2::bigint * interval '1 millisecond', 0.5, $3::bigint * interval '1 second')
     on conflict (provider) do update set paused_until = greatest(b.paused_until, excluded.paused_until),

@@ -5,7 +5,7 @@
 namespace coursegate::courses {
 namespace {
 
-constexpr db::statement select_reservation{"access.reservation_of", R"(
+constexpr db::statement select_reservation{"access.select_reservation", R"(
     select least(greatest(since, 'epoch'), '9999-12-31') as reserved_since, coalesce(path, '') as reserved_path,
       array_remove(coalesce(free_lessons, '{}'), null) as reserved_not
     from access.v_reserved_courses where course_id = $1 order by since limit 1)"};

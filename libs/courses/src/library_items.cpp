@@ -7,7 +7,7 @@
 namespace coursegate::courses {
 namespace {
 
-constexpr db::statement select_library{"student.library", R"(
+constexpr db::statement select_library{"student.select_library", R"(
     select coalesce(json_strip_nulls(json_agg(i)), '[]') as items from (
       select * from accounts.v_home_items where user_id = $1
       union select * from accounts.v_library_items where user_id = $1) i)"};

@@ -20,7 +20,7 @@ namespace {
 //
 // Planning takes ten times as long as running. By default PostgreSQL would plan six times on each new connection,
 // and the pool opens those just when the site gets busy.
-constexpr db::statement select_students{"student.courses", R"(
+constexpr db::statement select_students{"student.select_students", R"(
     with heads as materialized (
       select c.course_id, c.title, c.state, c.default_subscription, c.contact, c.archived_at, ends.access_until, reserved_since,
         reserved_path, reserved_not, h.ok as reading_ok,
@@ -101,10 +101,11 @@ const std::string students_at_home_sql = R"(
       ) as home_items
     from ()" + std::string(select_students.sql) +
                                          ") s order by user_id, course_id";
-const db::statement select_students_at_home{"student.home", students_at_home_sql, db::keep_plan()};
+const db::statement select_students_at_home{
+    "student.select_students_at_home", students_at_home_sql, db::keep_plan()};
 
 // message_to_student: what the student may read about the last request that unlocked or closed the lesson manually.
-constexpr db::statement select_manual{"student.manual", R"(
+constexpr db::statement select_manual{"student.select_manual", R"(
     select d.lesson_id, d.open, d.reason, (select r.message_to_student from access.v_requests r
         where r.user_id = d.user_id and r.course_id = d.course_id and r.lesson_id = d.lesson_id
           and r.kind = case d.reason when 'locked_manually' then 'revoke' when 'granted_manually' then 'grant' end
@@ -112,14 +113,14 @@ constexpr db::statement select_manual{"student.manual", R"(
     from access.v_lesson_decision d
     where d.user_id = $1 and d.course_id = $2 and d.reason in ('locked_manually', 'granted_manually'))"};
 
-constexpr db::statement select_provider{"student.provider",
+constexpr db::statement select_provider{"student.select_provider",
     "select ok, exists (select from accounts.v_boomstream_pause) as is_paused"
     " from access.v_provider_health where course_id = $1"};
 
-constexpr db::statement select_used_up{"student.used_up",
+constexpr db::statement select_used_up{"student.select_used_up",
     "select subscription_code, boom_media from access.v_exhausted_activations where user_id = $1 and course_id = $2"};
 
-constexpr db::statement select_may_open{"student.may_open_own",
+constexpr db::statement select_may_open{"student.select_may_open",
     "select exists (select from accounts.v_staff_permissions where user_id = $1"
     " and (course_id is null or course_id = $2) and can_edit @> '{owner}') as may"};
 

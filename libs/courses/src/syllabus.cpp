@@ -11,31 +11,31 @@ BOOST_DESCRIBE_STRUCT(access_rule, (), (scope, scope_id, days))
 
 namespace {
 
-constexpr db::statement select_structure{"learning.structure", R"(
+constexpr db::statement select_structure{"learning.select_structure", R"(
     select module_id, module_position, module_title, lesson_id, lesson_position, lesson_title, gradable_steps,
       is_removed
     from learning.v_structure where course_id = $1
     order by module_position, module_id, lesson_position, lesson_id)"};
 
-constexpr db::statement select_media{"catalog.media", R"(
+constexpr db::statement select_media{"catalog.select_media", R"(
     select m.lesson_id, m.part, m.boom_media, m.subscription_code, m.title, v.seconds, v.poster_id,
       coalesce(s.status, '') as status, coalesce(s.was_ready, false) as was_ready, m.previous_videos, m.former_lesson_ids
     from catalog.v_lesson_media m left join access.v_media v using (course_id, boom_media)
     left join access.v_video_statuses s using (course_id, boom_media)
     where m.course_id = $1 order by m.lesson_id, m.part)"};
 
-constexpr db::statement select_rules{"catalog.rules",
+constexpr db::statement select_rules{"catalog.select_rules",
     "select scope, scope_id, rule, days from catalog.v_access_rules where course_id = $1 "
     "order by scope, scope_id"};
 
-constexpr db::statement select_steps{"student.steps",
+constexpr db::statement select_steps{"student.select_steps",
     "select lesson_id, step_id, position, gradable from learning.v_steps where course_id = "
     "$1 order by position"};
 
 constexpr db::statement select_cover{
-    "learning.cover", "select cover_id from learning.v_covers where course_id = $1"};
+    "learning.select_cover", "select cover_id from learning.v_covers where course_id = $1"};
 
-constexpr db::statement select_version{"student.syllabus_version", R"(
+constexpr db::statement select_version{"student.select_version", R"(
     select concat_ws(' ', c.media_version, h.structure_synced_at,
         (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as version
     from catalog.v_course_titles c left join learning.v_course_health h on h.course_id = c.course_id

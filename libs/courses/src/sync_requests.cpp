@@ -8,18 +8,18 @@ BOOST_DESCRIBE_STRUCT(sync_state, (), (finished_at, outcome, detail))
 
 namespace {
 
-constexpr db::statement select_sync_request{"checks.sync_request",
+constexpr db::statement select_sync_request{"checks.select_sync_request",
     "select finished_at, outcome, detail from learning.v_sync_requests where request_id = $1"};
 
 // Counts our unanswered requests of the last ten minutes. Older requests were lost or never read, and would
 // distort every estimate.
-constexpr db::statement count_waiting{"checks.waiting_syncs", R"(
+constexpr db::statement count_waiting{"checks.count_waiting", R"(
     select count(*) as waiting from accounts.v_requests r
     left join learning.v_sync_requests s on s.request_id = r.request_id
     where r.kind = 'sync' and r.requested_at > now() - interval '10 minutes' and r.request_id <> $1
       and s.finished_at is null)"};
 
-constexpr db::statement select_recent_syncs{"checks.recent_syncs", R"(
+constexpr db::statement select_recent_syncs{"checks.select_recent_syncs", R"(
     with last as (select r.requested_at, s.finished_at from accounts.v_requests r
       join learning.v_sync_requests s on s.request_id = r.request_id
       where r.kind = 'sync' and r.requested_at > now() - interval '1 hour' and s.finished_at is not null
@@ -31,7 +31,7 @@ constexpr db::statement select_recent_syncs{"checks.recent_syncs", R"(
       then extract(epoch from finished_at - lag(finished_at) over by_time)::double precision end as gap
     from last window by_time as (order by finished_at))"};
 
-constexpr db::statement select_reading{"checks.reading",
+constexpr db::statement select_reading{"checks.select_reading",
     "select ok, coalesce(problems[1], last_error) as problem from learning.v_course_health "
     "where course_id = $1"};
 

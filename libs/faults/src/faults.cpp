@@ -14,7 +14,7 @@ namespace {
 
 // $1: all kinds, in their order; $2: the kinds read in every course; $3: those read in the courses $4 (null: all); $5:
 // the kinds that are reported for each student. In other kinds the rows of several students are one fault.
-constexpr db::statement select_faults{"faults.read", R"(
+constexpr db::statement select_faults{"faults.select_faults", R"(
     select array_position($1::text[], kind) as ordinal, course_id, course_title,
       case when kind = any ($5::text[]) then user_id end as user_id, min(since) as since, sum(n)::bigint as n,
       sum(people)::bigint as people, detail, reasons, 1 as rows
@@ -24,7 +24,7 @@ constexpr db::statement select_faults{"faults.read", R"(
     order by 1, since, course_id, 4, detail limit $6)",
     db::keep_plan({1, 2, 3, 5, 6})};
 
-constexpr db::statement select_by_course{"faults.read_by_course", R"(
+constexpr db::statement select_by_course{"faults.select_by_course", R"(
     select array_position($1::text[], kind) as ordinal, course_id, course_title, null::uuid as user_id, min(since) as since,
       sum(n)::bigint as n,
       count(distinct user_id) + coalesce(sum(people) filter (where user_id is null), 0)::bigint as people,

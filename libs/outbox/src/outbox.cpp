@@ -10,7 +10,7 @@ namespace {
 
 // Ids follow the order of the list: unnest keeps the order, and the sort guarantees it. $7: the relay that
 // claims the rows from the start, or NULL.
-constexpr db::statement add_rows{"outbox.add", R"(
+constexpr db::statement add_rows{"outbox.add_rows", R"(
     insert into outbox (message_id, type, routing_key, correlation_id, traceparent, body, claimed_by,
         claimed_until)
     select message_id, type, routing_key, correlation_id, traceparent, body, $7::text,
@@ -19,8 +19,8 @@ constexpr db::statement add_rows{"outbox.add", R"(
       as t (message_id, type, routing_key, correlation_id, traceparent, body, position)
     order by position returning id, message_id)"};
 
-constexpr db::statement insert_inbox_row{
-    "inbox.first_time", "insert into inbox (handler, message_id) values ($1, $2) on conflict do nothing"};
+constexpr db::statement insert_inbox_row{"inbox.insert_inbox_row",
+    "insert into inbox (handler, message_id) values ($1, $2) on conflict do nothing"};
 
 constexpr db::statement insert_inbox_rows{"inbox.insert_inbox_rows",
     "insert into inbox (handler, message_id) select * from unnest($1::text[], $2::text[]) on conflict do nothing"};

@@ -33,7 +33,7 @@ using steady = std::chrono::steady_clock;
 // The claim commits asynchronously and sets that mode itself, which saves a round trip for every event. If
 // the server loses the claim in a crash, the rows are free again and the inbox drops the duplicates. The same
 // holds for the deletion, which commits with the next claim.
-constexpr db::statement claim_rows{"outbox.claim", R"(
+constexpr db::statement claim_rows{"outbox.claim_rows", R"(
     with free as materialized (
       select ctid from outbox where claimed_until is null or claimed_until < now()
       order by id limit $3 for update skip locked)
@@ -42,7 +42,7 @@ constexpr db::statement claim_rows{"outbox.claim", R"(
     returning o.id, o.message_id, o.type, o.routing_key, o.correlation_id, o.traceparent, o.body,
       (select set_config('synchronous_commit', 'off', true)) as commit_mode)",
     db::plan_each_call};
-constexpr db::statement delete_sent{"outbox.delete",
+constexpr db::statement delete_sent{"outbox.delete_sent",
     "delete from outbox where id = any($1::bigint[])"
     " and (select set_config('synchronous_commit', 'off', true)) = 'off'",
     db::plan_each_call};

@@ -27,7 +27,7 @@ events::envelope some_event(const std::string& subject)
     return e;
 }
 
-constexpr db::statement rows{"test.outbox",
+constexpr db::statement rows{"test.rows",
     "select id, message_id, type, routing_key, correlation_id, traceparent, body,"
     " claimed_until is null as free from outbox order by id"};
 

@@ -46,7 +46,7 @@ std::vector<events::envelope> make_events(int count)
     return out;
 }
 
-constexpr db::statement count_rows{"test.count", "select count(*) as n from outbox"};
+constexpr db::statement count_rows{"test.count_rows", "select count(*) as n from outbox"};
 
 struct fixture
 {

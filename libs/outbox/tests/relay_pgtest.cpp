@@ -57,7 +57,7 @@ public:
     std::vector<events::outgoing> arrived;
 };
 
-constexpr db::statement count_rows{"test.count", "select count(*) as n from outbox"};
+constexpr db::statement count_rows{"test.count_rows", "select count(*) as n from outbox"};
 
 struct relay_fixture
 {
@@ -116,7 +116,7 @@ struct relay_fixture
     std::vector<std::string> claimers()
     {
         constexpr db::statement names{
-            "test.claimers", "select distinct coalesce(claimed_by, '-') as name from outbox order by 1"};
+            "test.names", "select distinct coalesce(claimed_by, '-') as name from outbox order by 1"};
         return me.transact([&](db::transaction& tx) {
             std::vector<std::string> out;
             for (const auto& row : tx.exec(names))
@@ -128,7 +128,7 @@ struct relay_fixture
     int claimed_rows()
     {
         constexpr db::statement count{
-            "test.count_claimed", "select count(*) as n from outbox where claimed_by is not null"};
+            "test.count", "select count(*) as n from outbox where claimed_by is not null"};
         return me.transact([&](db::transaction& tx) { return db::get<int>(tx.exec(count)[0], "n"); });
     }
 

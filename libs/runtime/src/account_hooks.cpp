@@ -11,10 +11,10 @@ namespace coursegate::runtime {
 namespace {
 
 constexpr db::statement select_ended_account{
-    "runtime.ended_account", "select merged_into from accounts.v_closed_accounts where user_id = $1"};
+    "runtime.select_ended_account", "select merged_into from accounts.v_closed_accounts where user_id = $1"};
 
 constexpr db::statement select_ended_since{
-    "runtime.accounts_ended_since", "select user_id from accounts.v_closed_accounts where ended_at > $1"};
+    "runtime.select_ended_since", "select user_id from accounts.v_closed_accounts where ended_at > $1"};
 
 struct account_follower
 {

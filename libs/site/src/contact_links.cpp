@@ -9,7 +9,7 @@ namespace coursegate::site {
 namespace {
 
 constexpr db::statement select_contacts_among{
-    "site.contacts_among", "select * from accounts.contacts_among($1, $2, $3, $4)"};
+    "site.select_contacts_among", "select * from accounts.contacts_among($1, $2, $3, $4)"};
 
 } // namespace
 

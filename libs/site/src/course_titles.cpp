@@ -7,7 +7,7 @@
 namespace coursegate::site {
 namespace {
 
-constexpr db::statement select_course_titles{"site.course_titles",
+constexpr db::statement select_course_titles{"site.select_course_titles",
     "select course_id, coalesce(nullif(title, ''), course_id::text) as title from catalog.v_course_titles"
     " where ($1::bigint[] is null or course_id = any ($1)) and ($2 or archived_at is null) order by title, course_id"};
 

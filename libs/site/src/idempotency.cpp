@@ -15,7 +15,7 @@ namespace {
 constexpr db::statement delete_expired_key{"site.delete_expired_key",
     "delete from idempotency_keys where caller = $1 and key = $2 and created_at < now() - interval '24 hours'"};
 
-constexpr db::statement claim_key{"site.claim_idempotency_key", R"(
+constexpr db::statement claim_key{"site.claim_key", R"(
     insert into idempotency_keys (caller, key, route, body_hash) values ($1, $2, $3, $4)
     on conflict (caller, key) do nothing returning current_schema() as slice)"};
 

@@ -7,7 +7,7 @@ namespace coursegate::site {
 namespace {
 
 constexpr db::statement take_item_id_lock{
-    "site.lock_item_id", "select pg_advisory_xact_lock(hashtextextended('item/' || $1::uuid, 0))"};
+    "site.take_item_id_lock", "select pg_advisory_xact_lock(hashtextextended('item/' || $1::uuid, 0))"};
 
 constexpr db::statement select_item_id{
     "site.select_item_id", "select from catalog.v_item_ids where item_id = $1 limit 1"};

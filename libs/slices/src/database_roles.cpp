@@ -22,8 +22,8 @@ using db::transaction;
 // Roles and rights are catalogue rows: two runs at once would fail with "tuple concurrently updated". The
 // lock is per database but roles are per cluster, so runs in two databases can still collide; see
 // is_concurrent_update().
-constexpr db::statement take_advisory_lock{
-    "slices.roles_lock", "select pg_advisory_xact_lock(7162819555241587456)"}; // "cgroles" as a number
+constexpr db::statement take_advisory_lock{"slices.take_advisory_lock",
+    "select pg_advisory_xact_lock(7162819555241587456)"}; // "cgroles" as a number
 constexpr db::statement find_role{"slices.find_role", R"(
     select rolsuper or rolcreaterole or rolcreatedb or rolreplication or rolbypassrls as powerful,
       rolcanlogin, rolname = current_user as self,
@@ -38,7 +38,7 @@ constexpr db::statement find_memberships{"slices.find_memberships", R"(
       on u.oid = m.member
     where u.rolname = $1)"};
 // Lists for REVOKE, such as "table a.b, a.c". A hosting provider may keep objects of its own in the database.
-constexpr db::statement find_owned_objects{"slices.owned_objects", R"(
+constexpr db::statement find_owned_objects{"slices.find_owned_objects", R"(
     select o.kind || ' ' || string_agg(o.name, ', ') as objects
     from (select case relkind when 'S' then 'sequence' else 'table' end, oid::regclass::text, relnamespace, relowner
           from pg_class where relkind in ('r', 'p', 'v', 'm', 'f', 'S')
@@ -54,7 +54,7 @@ constexpr db::statement find_relations{"slices.find_relations",
 constexpr db::statement find_view{"slices.find_view",
     "select exists (select from pg_class c join pg_namespace n on n.oid = c.relnamespace"
     " where n.nspname = $1 and c.relname = $2 and c.relkind in ('v', 'm')) as there"};
-constexpr db::statement find_daemon_roles{"slices.daemon_roles", R"(
+constexpr db::statement find_daemon_roles{"slices.find_daemon_roles", R"(
     select r.rolname from pg_class c cross join aclexplode(c.relacl) a join pg_roles r on r.oid = a.grantee
     where c.relname = 'outbox' and a.privilege_type = 'INSERT' and a.grantee <> c.relowner)"};
 

@@ -15,17 +15,17 @@ namespace coursegate::slices {
 
 namespace {
 
-constexpr db::statement select_migrated{"slices.migrated_schemas",
+constexpr db::statement select_migrated{"slices.select_migrated",
     "select schemaname::text as name from pg_tables where tablename = 'schema_migrations'"};
-constexpr db::statement select_data_tables{"slices.data_tables", R"(
+constexpr db::statement select_data_tables{"slices.select_data_tables", R"(
     select array(select format('%I.%I', schemaname, tablename) from pg_tables
       where schemaname = any ($1::text[]) and tablename <> 'schema_migrations'
         and schemaname || '.' || tablename <> all ($2::text[])
       union all select v from unnest($3::text[]) v where to_regclass(v) is not null order by 1) as names)"};
-constexpr db::statement select_relation{"slices.relation", "select where to_regclass($1) is not null"};
+constexpr db::statement select_relation{"slices.select_relation", "select where to_regclass($1) is not null"};
 // Only replace_union_view() gives a point a comment.
 constexpr db::statement select_filled_point{
-    "slices.filled_point", "select where obj_description(to_regclass($1), 'pg_class') is not null"};
+    "slices.select_filled_point", "select where obj_description(to_regclass($1), 'pg_class') is not null"};
 
 std::vector<std::string> data_tables(db::transaction& tx, const slice& s)
 {

@@ -22,7 +22,7 @@ constexpr db::statement count_pages{"slices.count_pages",
     "select pg_relation_size($1::regclass) / current_setting('block_size')::bigint as pages"};
 
 // Builds "select … union all select …" over every column whose name ends in _ciphertext.
-constexpr db::statement select_box_columns{"slices.box_columns", R"(
+constexpr db::statement select_box_columns{"slices.select_box_columns", R"(
     select coalesce(string_agg(format('select %I as box from %s', attname, attrelid::regclass), ' union all '),
       'select null::bytea as box') as boxes
     from pg_attribute join pg_class c on c.oid = attrelid

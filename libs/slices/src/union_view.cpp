@@ -15,8 +15,8 @@ namespace {
 
 // The view's comment stores the query that the view was built from.
 constexpr db::statement find_joined{
-    "slices.joined_of", "select coalesce(obj_description($1::regclass, 'pg_class'), '') as joined"};
-constexpr db::statement find_missing{"slices.missing_columns", R"(
+    "slices.find_joined", "select coalesce(obj_description($1::regclass, 'pg_class'), '') as joined"};
+constexpr db::statement find_missing{"slices.find_missing", R"(
     select array(select name from unnest($2::text[]) with ordinality n (name, place)
       where not exists (select from pg_attribute where attrelid = to_regclass($1) and attname = name and not attisdropped)
       order by place) as missing)"};

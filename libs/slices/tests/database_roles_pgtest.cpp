@@ -22,7 +22,7 @@ struct relation
 
 std::vector<relation> relations(db::session& owner)
 {
-    constexpr db::statement all{"test.relations", R"(
+    constexpr db::statement all{"test.all", R"(
     select n.nspname as schema, c.relname as name, c.relkind as kind from pg_class c join pg_namespace n
       on n.oid = c.relnamespace
     where n.nspname !~ '^pg_' and n.nspname <> 'information_schema' and c.relkind in ('r', 'p', 'v', 'm', 'S')
@@ -202,7 +202,7 @@ TEST_CASE("append-only tables are declared, and only the data of deleted account
     });
     const auto why = [&] {
         constexpr db::statement s{
-            "test.reason", "select coalesce(reason, 'forgotten') as reason from accounts.audit_log"};
+            "test.s", "select coalesce(reason, 'forgotten') as reason from accounts.audit_log"};
         return data.owner().transact(
             [&](db::transaction& tx) { return db::get<std::string>(tx.exec(s)[0], "reason"); });
     };
@@ -238,8 +238,8 @@ TEST_CASE("a role writes its own outbox, inbox and leases by their plain names")
 TEST_CASE("roles carry limits of their own, so that no daemon holds a snapshot for long")
 {
     testkit::database data;
-    constexpr db::statement settings{"test.rolconfig",
-        "select array_to_string(rolconfig, ' ') as config from pg_roles where rolname = $1"};
+    constexpr db::statement settings{
+        "test.settings", "select array_to_string(rolconfig, ' ') as config from pg_roles where rolname = $1"};
     for (const auto& s : slices::all()) {
         const auto config = data.owner().transact([&](db::transaction& tx) {
             return db::get<std::string>(tx.exec(settings, s.role())[0], "config");

@@ -34,11 +34,11 @@ std::vector<encrypted_column> all_encrypted_columns()
     return out;
 }
 
-constexpr db::statement types_of_columns{"test.types", R"(
+constexpr db::statement types_of_columns{"test.types_of_columns", R"(
     select format_type(atttypid, null) as type from unnest($2::text[]) with ordinality n (name, place)
     join pg_attribute on attrelid = $1::regclass and attname = name order by place)"};
 
-constexpr db::statement other_key_columns{"test.key", R"(
+constexpr db::statement other_key_columns{"test.other_key_columns", R"(
     select attname::text as name from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any (conkey)
     where contype = 'p' and conrelid = $1::regclass and attidentity = '' and attname <> all ($2::text[]))"};
 
@@ -80,7 +80,7 @@ std::string add_row(db::transaction& tx, const encrypted_column& c)
 TEST_CASE("every _ciphertext column is declared in its owner's slice.json")
 {
     testkit::database data;
-    constexpr db::statement columns{"test.box_columns", R"(
+    constexpr db::statement columns{"test.columns", R"(
         select table_schema || '.' || table_name || '.' || column_name as box from information_schema.columns
         join information_schema.tables using (table_schema, table_name)
         where column_name ~ '_ciphertext$' and data_type = 'bytea' and table_type = 'BASE TABLE' order by 1)"};

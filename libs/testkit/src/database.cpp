@@ -26,12 +26,13 @@ constexpr std::size_t templates_kept = 32; // each set of modules and each test_
 constexpr std::size_t max_spare_databases = 3;
 
 // "cgtestkt" as a number: one program at a time makes templates on a server.
-constexpr db::statement take_advisory_lock{"testkit.lock", "select pg_advisory_lock(7162821711433591668)"};
+constexpr db::statement take_advisory_lock{
+    "testkit.take_advisory_lock", "select pg_advisory_lock(7162821711433591668)"};
 constexpr db::statement release_advisory_lock{
-    "testkit.unlock", "select pg_advisory_unlock(7162821711433591668)"};
+    "testkit.release_advisory_lock", "select pg_advisory_unlock(7162821711433591668)"};
 constexpr db::statement find_database{
     "testkit.find_database", "select exists (select from pg_database where datname = $1) as there"};
-constexpr db::statement list_templates{"testkit.templates",
+constexpr db::statement list_templates{"testkit.list_templates",
     "select datname from pg_database where datname like 'coursegate\\_template\\_%' order by oid desc"};
 
 // Returns `url` with another database and, if given, another user.

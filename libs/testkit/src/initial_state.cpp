@@ -12,16 +12,16 @@ namespace {
 constexpr std::int64_t max_table_bytes =
     256 * 1024; // VACUUM does not shrink indexes, which would change plans
 
-constexpr db::statement select_used_tables{"testkit.used_tables", R"(
+constexpr db::statement select_used_tables{"testkit.select_used_tables", R"(
     select oid::regclass::text as name, pg_relation_size(oid) as bytes from pg_class
     where relkind = 'r' and relnamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)
       and pg_relation_size(oid) > 0)"};
 
-constexpr db::statement select_sequence_resets{"testkit.sequence_resets", R"(
+constexpr db::statement select_sequence_resets{"testkit.select_sequence_resets", R"(
     select coalesce(string_agg(format('select setval(%L, %s, %L);', format('%I.%I', schemaname, sequencename),
       coalesce(last_value, start_value), last_value is not null), ''), '') from pg_sequences)"};
 
-constexpr db::statement select_catalog_union{"testkit.catalog_union", R"(
+constexpr db::statement select_catalog_union{"testkit.select_catalog_union", R"(
     select string_agg('select xmin from ' || relname, ' union all ') from pg_class
     where relkind = 'r' and relnamespace = 'pg_catalog'::regnamespace and not relisshared)"};
 
@@ -46,7 +46,8 @@ constexpr auto end_other_sessions_sql = R"(
 constexpr db::statement forget_vacuum{"testkit.forget_vacuum",
     "update pg_class set reltuples = -1 where oid = any ($1::text[]::regclass[]) and relpages = 0"};
 
-constexpr db::statement select_transaction_id{"testkit.transaction_id", "select pg_current_xact_id()::xid"};
+constexpr db::statement select_transaction_id{
+    "testkit.select_transaction_id", "select pg_current_xact_id()::xid"};
 
 std::string first_value(const pqxx::result& rows)
 {

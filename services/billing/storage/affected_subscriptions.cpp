@@ -17,16 +17,16 @@ BOOST_DESCRIBE_STRUCT(subscriber_card, (), (user_id, email, title, token, provid
 
 namespace {
 
-constexpr db::statement select_subscribed_products{"billing.subscribed_products", R"(
+constexpr db::statement select_subscribed_products{"billing.select_subscribed_products", R"(
     select p.product_id, p.title, count(*) as subscriptions
     from billing.subscriptions s join billing.orders o on o.order_id = s.subscription_id join billing.products p using (product_id)
     where o.seller_id = $1 and s.state <> 'cancelled' and s.pending_cancel_reason is null group by 1, 2 order by 2, 1)"};
 
-constexpr db::statement update_ending{"billing.end_product_subscriptions", R"(
+constexpr db::statement update_ending{"billing.update_ending", R"(
     update billing.subscriptions s set pending_cancel_reason = 'seller', due_at = now() from billing.orders o
     where o.order_id = s.subscription_id and o.product_id = $1 and s.state <> 'cancelled' and s.pending_cancel_reason is null)"};
 
-constexpr db::statement select_subscriber_cards{"billing.subscriber_cards", R"(
+constexpr db::statement select_subscriber_cards{"billing.select_subscriber_cards", R"(
     select o.user_id, billing.receipt_email(o) as email, o.title, m.token, p.provider_object_id
     from billing.subscriptions s join billing.saved_methods m using (payment_id) join billing.payments p using (payment_id)
     join billing.orders o using (order_id)

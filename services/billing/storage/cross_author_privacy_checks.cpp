@@ -15,7 +15,7 @@
 namespace coursegate::billing {
 namespace {
 
-constexpr db::statement select_seen{"billing.is_address_of_own", R"(
+constexpr db::statement select_seen{"billing.select_seen", R"(
     select from accounts.v_emails p where lower(p.email) = lower($1) and (p.written_by is null or p.written_by = $2)
       and ($2 in (p.made_by, 'user/' || p.user_id)
       or exists (select from billing.orders o where o.user_id = p.user_id and o.seller_id = $3)

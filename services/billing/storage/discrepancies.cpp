@@ -29,28 +29,28 @@ constexpr base::enum_names<discrepancy_kind, 5> discrepancy_kinds{
 constexpr base::enum_names<resolution, 3> resolution_names{
     {{{resolution::credit, "credit"}, {resolution::refund, "refund"}, {resolution::fine, "fine"}}}};
 
-constexpr db::statement insert_discrepancy{"billing.add_difference", R"(
+constexpr db::statement insert_discrepancy{"billing.insert_discrepancy", R"(
     insert into billing.discrepancies (discrepancy_id, kind, account_id, provider_object_id, payment_id, order_id,
       our_amount, our_currency, provider_amount, provider_currency)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) on conflict (account_id, provider_object_id, kind) do nothing)"};
 
-constexpr db::statement select_discrepancies{"billing.differences_of", R"(
+constexpr db::statement select_discrepancies{"billing.select_discrepancies", R"(
     select d.*, a.seller_id, a.provider, o.number from billing.discrepancies d
     join billing.provider_accounts a using (account_id) left join billing.orders o using (order_id)
     where a.seller_id = $1 and d.settled_at is null order by d.found_at, d.discrepancy_id)"};
 
-constexpr db::statement lock_discrepancy{"billing.lock_difference", R"(
+constexpr db::statement lock_discrepancy{"billing.lock_discrepancy", R"(
     select d.*, a.seller_id, a.provider, o.number,
       (select p.provider_object_id from billing.payments p where p.payment_id = d.payment_id) as payment_object_id
     from billing.discrepancies d
     join billing.provider_accounts a using (account_id) left join billing.orders o using (order_id)
     where d.discrepancy_id = $1 and d.settled_at is null for update of d)"};
 
-constexpr db::statement update_settled{"billing.settle_difference",
+constexpr db::statement update_settled{"billing.update_settled",
     "update billing.discrepancies set settled_at = now(), settled_by = $2, remedy = $3 where discrepancy_id = $1"};
 
 // Marks the payment as succeeded, with the provider's amount and currency.
-constexpr db::statement update_corrected{"billing.correct_payment",
+constexpr db::statement update_corrected{"billing.update_corrected",
     "update billing.payments set state = $6, amount = $2, currency = $3, provider_object_id = $4, detail = '',"
     " succeeded_at = now(), next_check_at = null where payment_id = $1 and state = any ($5) returning payment_id"};
 

@@ -18,31 +18,31 @@ BOOST_DESCRIBE_STRUCT(dispute, (), (dispute_id, payment_id, note, opened_at, clo
 
 namespace {
 
-constexpr db::statement select_disputes{"billing.disputes_of", R"(
+constexpr db::statement select_disputes{"billing.select_disputes", R"(
     select d.*, p.currency, p.order_id, a.provider from billing.disputes d
     join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
     where p.order_id = $1 order by d.opened_at desc, d.dispute_id desc)"};
 
-constexpr db::statement select_dispute{"billing.dispute", R"(
+constexpr db::statement select_dispute{"billing.select_dispute", R"(
     select d.*, p.currency, p.order_id, a.provider from billing.disputes d
     join billing.payments p using (payment_id) join billing.provider_accounts a using (account_id)
     where d.dispute_id = $1)"};
 
-constexpr db::statement select_disputed{"billing.disputed_payment", R"(
+constexpr db::statement select_disputed{"billing.select_disputed", R"(
     select order_id, currency, amount
       - coalesce((select sum(r.amount) from billing.refunds r where r.payment_id = $1), 0)::bigint
       - coalesce((select sum(d.amount) from billing.disputes d where d.payment_id = $1 and d.state <> 'won'), 0)::bigint
       as left_of_it
     from billing.payments where payment_id = $1 and state = 'succeeded')"};
 
-constexpr db::statement insert_dispute{"billing.open_dispute",
+constexpr db::statement insert_dispute{"billing.insert_dispute",
     "insert into billing.disputes (dispute_id, payment_id, amount, note) values ($1, $2, $3, $4)"};
 
-constexpr db::statement update_dispute{"billing.close_dispute",
+constexpr db::statement update_dispute{"billing.update_dispute",
     "update billing.disputes set state = $3, closed_at = now() where dispute_id = $1 and state = any ($2)"
     " returning dispute_id"};
 
-constexpr db::statement select_reported{"billing.payment_of_reported_dispute", R"(
+constexpr db::statement select_reported{"billing.select_reported", R"(
     select payment_id, order_id from billing.payments p
     where account_id = $1 and provider_object_id = $2 and state = 'succeeded' and not exists (select from billing.disputes d
       where d.payment_id = p.payment_id and d.provider_object_id = $3 and d.state in ($4, 'won', 'lost')))"};

@@ -9,7 +9,7 @@ BOOST_DESCRIBE_STRUCT(duplicate_purchase, (), (order_id, number, first_number, e
 namespace {
 
 // One play is no sign of use: the payment confirmation page starts a video automatically.
-constexpr db::statement select_duplicate_purchases{"billing.double_purchases", R"(
+constexpr db::statement select_duplicate_purchases{"billing.select_duplicate_purchases", R"(
     select distinct on (b.number) b.order_id, b.number, a.number as first_number, b.email, b.title
     from billing.orders b join billing.orders a on a.user_id = b.user_id and a.number < b.number and a.state = 'paid'
       and a.contents @> b.contents and b.contents @> a.contents

@@ -9,14 +9,14 @@
 namespace coursegate::billing {
 namespace {
 
-constexpr db::statement insert_entitlements{"billing.open_bought", R"(
+constexpr db::statement insert_entitlements{"billing.insert_entitlements", R"(
     insert into billing.entitlements (order_id, user_id, course_id, lesson_id, module_id, since, until, follows_unlock_rules)
     select order_id, user_id, r.course_id, r.lesson_id, r.module_id, begins_at, ends_at,
       r.course_id = any (o.progress_gated_course_ids)
     from billing.orders o cross join billing.entitlements_in(o.contents) r
     where state = 'paid' and order_id = $1 on conflict do nothing)"};
 
-constexpr db::statement insert_new_lessons{"billing.follow_structure", R"(
+constexpr db::statement insert_new_lessons{"billing.insert_new_lessons", R"(
     insert into billing.entitlements (order_id, user_id, course_id, lesson_id, module_id, since, until, follows_unlock_rules)
     select order_id, user_id, r.course_id, r.lesson_id, r.module_id, begins_at, coalesce(grace_until, ends_at),
       r.course_id = any (o.progress_gated_course_ids)

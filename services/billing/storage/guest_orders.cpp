@@ -11,7 +11,7 @@
 namespace coursegate::billing {
 namespace {
 
-constexpr db::statement select_guest_order{"billing.order_of_guest", R"(
+constexpr db::statement select_guest_order{"billing.select_guest_order", R"(
     select from billing.orders where order_id = $1
       or user_id = $2 and product_id = $3 and state = 'paid' and granted_free_by is not null and quantity > returned)"};
 

@@ -24,7 +24,7 @@ using texts::say;
 constexpr std::int64_t max_image_bytes =
     30'000'000; // of a seller: 200 products with both images at their largest
 
-constexpr db::statement select_landing{"billing.story_of", R"(
+constexpr db::statement select_landing{"billing.select_landing", R"(
     with sold as (select distinct course_id from billing.product_contents where product_id = $1 and item_id is null),
       pictures as (select kind, '/shop/' || product_id || '/pictures/' || picture_id as path
         from billing.product_pictures where product_id = $1)
@@ -45,18 +45,18 @@ constexpr db::statement select_landing{"billing.story_of", R"(
       from sold join access.v_free_lessons using (course_id) join learning.v_structure s using (course_id, lesson_id)
       where not s.is_removed order by s.course_id, s.module_position, s.lesson_position limit 1) f on true)"};
 
-constexpr db::statement select_allowances{"billing.allowances_of", R"(
+constexpr db::statement select_allowances{"billing.select_allowances", R"(
     select g.title, a.submissions_per_day::int, ceil(a.turnaround_seconds / 3600.0)::int as due_hours
     from billing.product_contents c join billing.v_goods g using (item_id)
     join billing.v_goods_allowances a using (item_id)
     where c.product_id = $1 order by g.title)"};
 
-constexpr db::statement select_faq{"billing.faq_of", R"(
+constexpr db::statement select_faq{"billing.select_faq", R"(
     select question, answer from (select distinct on (entry_id) * from accounts.v_faq
       where course_id is null or course_id in (select course_id from billing.product_contents where product_id = $1)) shown
     order by breadth, list, position limit 30)"};
 
-constexpr db::statement upsert_texts{"billing.save_page_texts", R"(
+constexpr db::statement upsert_texts{"billing.upsert_texts", R"(
     insert into billing.product_pages (product_id, trailer, teacher, teacher_bio, questions) values ($1, $2, $3, $4, $5)
     on conflict (product_id) do update set trailer = excluded.trailer, teacher = excluded.teacher,
       teacher_bio = excluded.teacher_bio, questions = excluded.questions)"};
@@ -85,7 +85,7 @@ constexpr db::statement update_offers_consent{"billing.update_offers_consent",
     "update billing.orders set marketing_consent_text = $2 where order_id = $1"};
 
 // An order replaces the unpaid one before it, in a second tab for example, and inherits its lesson.
-constexpr db::statement select_first_video{"billing.first_video_of", R"(
+constexpr db::statement select_first_video{"billing.select_first_video", R"(
     select s.course_id, s.lesson_id, coalesce(s.lesson_title, '') as title
     from billing.orders o join billing.entitlements e using (order_id)
     join learning.v_structure s on s.course_id = e.course_id and s.lesson_id = coalesce(e.lesson_id, s.lesson_id)

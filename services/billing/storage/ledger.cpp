@@ -8,7 +8,7 @@
 namespace coursegate::billing {
 namespace {
 
-constexpr db::statement insert_entries{"billing.book", R"(
+constexpr db::statement insert_entries{"billing.insert_entries", R"(
     insert into billing.ledger (transaction_key, account, seller_id, provider, currency, amount, order_id)
     select $1, account, $2, case when account = 'provider' then nullif($3, '') end, $4, amount, $5
     from unnest($6::text[], $7::bigint[]) as entries(account, amount)
@@ -17,11 +17,11 @@ constexpr db::statement insert_entries{"billing.book", R"(
 constexpr db::statement lock_check_cursor{"billing.lock_check_cursor",
     "select last_entry_id, last_order_number from billing.ledger_check_cursor for update skip locked"};
 
-constexpr db::statement select_new_entries{"billing.new_ledger_entries", R"(
+constexpr db::statement select_new_entries{"billing.select_new_entries", R"(
     select max(entry_id) as last, array_agg(distinct order_id)::text[] as orders
     from (select entry_id, order_id from billing.ledger where entry_id > $1 order by entry_id limit $2) e having count(*) > 0)"};
 
-constexpr db::statement select_older{"billing.older_orders_to_check", R"(
+constexpr db::statement select_older{"billing.select_older", R"(
     select max(ordinal) as last, array_agg(order_id)::text[] as orders
     from (select ordinal, order_id from billing.orders where ordinal > $1 order by ordinal limit $2) o having count(*) > 0)"};
 
@@ -29,7 +29,7 @@ constexpr db::statement update_check_cursor{"billing.update_check_cursor",
     "update billing.ledger_check_cursor set last_entry_id = $1, last_order_number = $2, checked_at = now()"};
 
 // For each order, the ledger's sums next to the payments and refunds that they must equal.
-constexpr db::statement compare_orders{"billing.compare_with_ledger", R"(
+constexpr db::statement compare_orders{"billing.compare_orders", R"(
     select o.order_id, o.number, o.currency, o.state = 'open' as waits, o.total,
       case when o.state in ('paid', 'refunded') then o.total else 0 end as due, l.*, p.*, r.*
     from billing.orders o

@@ -13,7 +13,7 @@ namespace {
 constexpr db::statement lock_listings{
     "billing.lock_listings", "select pg_advisory_xact_lock(hashtextextended('billing.listings', 0))"};
 
-constexpr db::statement insert_no_seller{"billing.add_no_seller", R"(
+constexpr db::statement insert_no_seller{"billing.insert_no_seller", R"(
     insert into billing.sellers (seller_id, name) select billing.placeholder_seller_id(), ''
     where exists (select from billing.v_listings l where ($1::bigint = 0 or course_id = $1)
       and not exists (select from billing.v_seller_courses c where c.course_id = l.course_id))
@@ -21,7 +21,7 @@ constexpr db::statement insert_no_seller{"billing.add_no_seller", R"(
 
 // Writes only what differs, so that a sweep locks no row that buyers need. Here and below, a sweep leaves out
 // what has been over for a day: such listings only grow in number.
-constexpr db::statement upsert_listed_products{"billing.follow_listings", R"(
+constexpr db::statement upsert_listed_products{"billing.upsert_listed_products", R"(
     with listed as (select * from billing.judged_listings where missing <> 'id'
         and (course_id = $1::bigint or $1 = 0 and coalesce(sells_until > now() - interval '1 day', true))),
       wanted as (select item_id, seller_id, title, description, term,
@@ -48,7 +48,7 @@ constexpr db::statement upsert_listed_products{"billing.follow_listings", R"(
     where listing_module is not null and state = 'on_sale' and product_id not in (select item_id from listed)
       and ($1 = 0 or exists (select from billing.product_contents c where c.product_id = p.product_id and c.course_id = $1)))"};
 
-constexpr db::statement upsert_listed_parts{"billing.follow_contents_and_prices", R"(
+constexpr db::statement upsert_listed_parts{"billing.upsert_listed_parts", R"(
     with listed as (select l.item_id, l.course_id, l.currency, l.amount from billing.judged_listings l
         join billing.products p on p.product_id = l.item_id and p.listing_module = l.slice
         where l.missing <> 'id'
@@ -73,7 +73,7 @@ constexpr db::statement end_orders_off_sale{"billing.end_orders_off_sale", R"(
       for no key update of o skip locked)))"};
 
 // The orders of an account that was just merged into another are about to move to that account.
-constexpr db::statement select_former_guest{"billing.order_of_former_guest", R"(
+constexpr db::statement select_former_guest{"billing.select_former_guest", R"(
     select o.order_id, o.user_id, p.listing_title, p.listing_path, l.course_id, o.granted_free_by is null as has_asked
     from billing.products p join billing.orders o using (product_id)
     join billing.v_listings l on l.item_id = p.product_id and l.slice = p.listing_module

@@ -10,7 +10,7 @@ namespace {
 constexpr base::enum_names<receipt_status, 3> receipt_statuses{{{{receipt_status::pending, "pending"},
     {receipt_status::canceled, "canceled"}, {receipt_status::not_requested, "not_requested"}}}};
 
-constexpr db::statement insert_missing_receipt{"billing.track_receipt", R"(
+constexpr db::statement insert_missing_receipt{"billing.insert_missing_receipt", R"(
     insert into billing.missing_receipts (receipt_id, payment_id, provider_object_id, amount, status)
     values ($1, $2, $3, $4, $5) on conflict do nothing)"};
 
@@ -30,7 +30,7 @@ constexpr db::statement cancel_missing_receipt{"billing.cancel_missing_receipt",
     update billing.missing_receipts set status = 'canceled', since = now()
     where receipt_id = $1 and status = 'pending' and ($2 or since < now() - interval '3 days'))"};
 
-constexpr db::statement select_missing_receipts{"billing.missing_receipts_of", R"(
+constexpr db::statement select_missing_receipts{"billing.select_missing_receipts", R"(
     select m.*, p.currency from billing.payments p join billing.missing_receipts m using (payment_id)
     where p.order_id = $1 and m.status <> 'pending' order by m.since)"};
 

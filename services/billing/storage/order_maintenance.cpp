@@ -17,16 +17,16 @@ namespace {
 
 using texts::say;
 
-constexpr db::statement expire_due{"billing.expire_orders", R"(
+constexpr db::statement expire_due{"billing.expire_due", R"(
     update billing.orders set state = $3 where state = any ($2) and order_id = any (array(
         select order_id from billing.orders where state = 'open' and expires_at <= now()
         order by expires_at limit $1 for no key update skip locked))
     returning order_id)"};
 
 constexpr db::statement select_partly_paid{
-    "billing.partly_paid_orders", "select distinct order_id from billing.ledger where order_id = any ($1)"};
+    "billing.select_partly_paid", "select distinct order_id from billing.ledger where order_id = any ($1)"};
 
-constexpr db::statement mark_reminded{"billing.orders_to_remind_of", R"(
+constexpr db::statement mark_reminded{"billing.mark_reminded", R"(
     update billing.orders o set is_expiry_reminder_sent = true where order_id = any (array(
         select order_id from billing.orders
         where state = 'paid' and term in ('month', 'year') and not is_expiry_reminder_sent and ends_at < now() + interval '3 days'
@@ -51,11 +51,11 @@ constexpr db::statement cancel_waiting{"billing.cancel_waiting",
 constexpr db::statement delete_user_entitlements{
     "billing.delete_user_entitlements", "delete from billing.entitlements where user_id = $1"};
 
-constexpr db::statement insert_retained_orders{"billing.retain_orders", R"(
+constexpr db::statement insert_retained_orders{"billing.insert_retained_orders", R"(
     insert into billing.retained_orders (order_id, user_id) select order_id, user_id from billing.orders
     where user_id = $1 and (reserves_promo_code or total = 0 or paid_at is null and created_at > now() - interval '1 day'))"};
 
-constexpr db::statement delete_retained_orders{"billing.purge_retained_orders", R"(
+constexpr db::statement delete_retained_orders{"billing.delete_retained_orders", R"(
     delete from billing.retained_orders
     where user_id in (select user_id from accounts.v_closed_accounts where ended_at < now() - interval '1 year'))"};
 
@@ -65,14 +65,14 @@ constexpr db::statement update_pseudonym{"billing.update_pseudonym", R"(
       has_released_seat = has_released_seat or not contents @? '$[*].item_id'
     where order_id = any ($1))"};
 
-constexpr db::statement update_orders_owner{
-    "billing.move_orders", "update billing.orders set user_id = $2 where user_id = $1 returning order_id"};
+constexpr db::statement update_orders_owner{"billing.update_orders_owner",
+    "update billing.orders set user_id = $2 where user_id = $1 returning order_id"};
 
-constexpr db::statement update_entitlements_owner{"billing.move_rights",
+constexpr db::statement update_entitlements_owner{"billing.update_entitlements_owner",
     "update billing.entitlements set user_id = $2 where user_id = $1 returning course_id"};
 
 // One statement, so that the foreign keys are checked only after all rows are deleted.
-constexpr db::statement delete_old{"billing.purge_orders", R"(
+constexpr db::statement delete_old{"billing.delete_old", R"(
     with old as (select order_id from billing.orders o where email = '' and created_at < now() - make_interval(years => $1)
           and not exists (select from accounts.v_emails where user_id = o.user_id)
           and not exists (select from billing.payments join billing.saved_methods using (payment_id) where order_id = o.order_id)

@@ -39,7 +39,7 @@ constexpr db::statement lock_buyer{"billing.lock_buyer", R"(
         'billing.mailbox/' || (select mailbox_id from accounts.v_mailboxes where user_id = $1), 0)),
       pg_advisory_xact_lock(hashtextextended('billing.buyer/' || $1::uuid, 0)))"};
 
-constexpr db::statement expire_older{"billing.expire_older_orders", R"(
+constexpr db::statement expire_older{"billing.expire_older", R"(
     update billing.orders o set state = $4, expires_at = now()
     where user_id = $1 and product_id = $2 and state = any ($3) and period is null
       and not exists (select from billing.ledger l where l.order_id = o.order_id)
@@ -54,7 +54,7 @@ constexpr db::statement lock_codes{"billing.lock_codes", R"(
     order by code_id for no key update)"};
 
 // `terms` is the order's copy of the product's fields, read together with the price.
-constexpr db::statement select_offer{"billing.product_to_order", R"(
+constexpr db::statement select_offer{"billing.select_offer", R"(
     select state = 'on_sale' and not g.is_paused as is_on_sale,
       coalesce(until <= now(), false) or billing.is_off_sale($1, $2, $3) as has_ended,
       contents = '[]' as is_empty, allows_custom_amount, seller_id,
@@ -72,7 +72,7 @@ constexpr db::statement select_offer{"billing.product_to_order", R"(
 
 // A use counts as free if the order that holds it would be replaced by the new order (expire_older), or if the
 // buyer may take it over (end_stale_hold).
-constexpr db::statement select_usable_code{"billing.code_to_use", R"(
+constexpr db::statement select_usable_code{"billing.select_usable_code", R"(
     select c.code_id, coalesce(c.percent, 0) as percent, c.amount, c.currency,
       c.is_enabled and coalesce(c.until > now(), true) as counts, coalesce(c.product_id = $1, true) as is_for_it,
       c.max_redemptions - c.redemption_count + uses.replaced + case when c.redemption_count >= c.max_redemptions then (
@@ -87,7 +87,7 @@ constexpr db::statement select_usable_code{"billing.code_to_use", R"(
             from billing.orders_of_person($2) o where o.code_id = c.code_id and o.reserves_promo_code) held) uses
     where p.product_id = $1 and c.code = $3)"};
 
-constexpr db::statement select_is_full{"billing.is_code_full",
+constexpr db::statement select_is_full{"billing.select_is_full",
     "select from billing.promo_codes where code_id = $1 and redemption_count >= max_redemptions"};
 
 // Ends the payment window of one order that has held a use for too long; expire_orders() closes that order. Only a
@@ -101,7 +101,7 @@ constexpr db::statement end_stale_hold{"billing.end_stale_hold", R"(
       order by h.unpaid_orders desc, h.created_at limit 1 for no key update of o skip locked)
     returning order_id)"};
 
-constexpr db::statement count_unpaid{"billing.unpaid_orders_of_the_hour", R"(
+constexpr db::statement count_unpaid{"billing.count_unpaid", R"(
     select count(*) filter (where paid_at is null) as unpaid, count(*) filter (where total = 0 and granted_free_by is null) as free
     from billing.orders_of_person($1) where created_at > now() - interval '1 hour')"};
 

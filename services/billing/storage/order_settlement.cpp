@@ -33,11 +33,11 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_buyer{
-    "billing.buyer_of_order", "select user_id from billing.orders where order_id = $1"};
+    "billing.select_buyer", "select user_id from billing.orders where order_id = $1"};
 
 // Late money also finds the product owned if the buyer has reached the limit for one person meanwhile, or has
 // bought the time of a subscription's period again.
-constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
+constexpr db::statement select_settlement_input{"billing.select_settlement_input", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id), at_hand,
       code_id is not null and not reserves_promo_code as lacks_use, coalesce(coalesce(until, ends_at) <= now(), false) as has_ended,
       o.subscription_id is null and billing.is_off_sale(o.product_id, o.user_id, o.currency) as is_off_sale,
@@ -49,7 +49,7 @@ constexpr db::statement select_settlement_input{"billing.order_to_settle", R"(
     from billing.orders o, billing.order_balance(o.order_id) where order_id = $1)"};
 
 // Our own charge was judged just before it was made.
-constexpr db::statement select_own_charge{"billing.has_own_charge",
+constexpr db::statement select_own_charge{"billing.select_own_charge",
     "select from billing.payments where order_id = $1 and state = 'succeeded' and charged_method_token is not null"};
 
 constexpr db::statement reclaim_code_use{"billing.reclaim_code_use", R"(
@@ -62,7 +62,7 @@ constexpr db::statement reclaim_code_use{"billing.reclaim_code_use", R"(
 
 // A renewal starts when the buyer's current term ends. Months count from the day on which the first of them began, in
 // the buyer's calendar. The order of a subscription's later period has its dates already.
-constexpr db::statement update_paid{"billing.pay_order", R"(
+constexpr db::statement update_paid{"billing.update_paid", R"(
     update billing.orders o set state = $2, paid_at = now(), begins_at = coalesce(o.begins_at, b.begins_at),
       billing_cycle_anchor = coalesce(o.billing_cycle_anchor, b.billing_cycle_anchor), months = coalesce(o.months, b.months),
       is_test = exists (select from billing.payments p where p.order_id = $1 and p.state = 'succeeded' and p.is_test),
@@ -95,14 +95,14 @@ constexpr db::statement expire_redundant_orders{"billing.expire_redundant_orders
     returning o.order_id)"};
 
 constexpr db::statement update_state{
-    "billing.change_orders_state", "update billing.orders set state = $2 where order_id = $1"};
+    "billing.update_state", "update billing.orders set state = $2 where order_id = $1"};
 
 // Returns the courses in which the buyer loses lessons or goods.
-constexpr db::statement delete_entitlements{"billing.end_rights", R"(
+constexpr db::statement delete_entitlements{"billing.delete_entitlements", R"(
     with ended as (delete from billing.entitlements where order_id = $1 returning course_id)
     select course_id from ended union select course_id from billing.v_bought_goods where order_id = $1)"};
 
-constexpr db::statement select_refund_succeeded{"billing.refund_succeeded", R"(
+constexpr db::statement select_refund_succeeded{"billing.select_refund_succeeded", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id), r.amount, r.decided_by,
       (select min((c ->> 'course_id')::bigint) from jsonb_array_elements(o.contents) c) as course_id
     from billing.refunds r join billing.payments p using (payment_id) join billing.orders o using (order_id) where refund_id = $1)"};

@@ -17,30 +17,30 @@ BOOST_DESCRIBE_STRUCT(order, (),
 
 namespace {
 
-constexpr db::statement prefer_indexes{"billing.plan_by_index",
+constexpr db::statement prefer_indexes{"billing.prefer_indexes",
     "select set_config('enable_seqscan', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true)"};
 
-constexpr db::statement select_order{"billing.order", R"(
+constexpr db::statement select_order{"billing.select_order", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o where order_id = $1)"};
 
-constexpr db::statement select_order_to_change{"billing.order_to_change", R"(
+constexpr db::statement select_order_to_change{"billing.select_order_to_change", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
     where order_id = $1 for no key update of o)"};
 
-constexpr db::statement lock_orders{"billing.lock_orders_of_buyer",
+constexpr db::statement lock_orders{"billing.lock_orders",
     "select from billing.orders where user_id = $1 order by order_id for no key update"};
 
-constexpr db::statement select_is_deleted{"billing.has_buyer_left",
+constexpr db::statement select_is_deleted{"billing.select_is_deleted",
     "select not exists (select from accounts.v_emails where user_id = $1) as has_left"};
 
 constexpr db::statement update_email{
     "billing.update_email", "update billing.orders set email = $2 where order_id = $1 and email = ''"};
 
-constexpr db::statement select_orders_of{"billing.orders_of", R"(
+constexpr db::statement select_orders_of{"billing.select_orders_of", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
     where user_id = $1 order by created_at desc, number desc)"};
 
-constexpr db::statement search_sold{"billing.search_orders", R"(
+constexpr db::statement search_sold{"billing.search_sold", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
     where seller_id = $1 and ($2 = '' or number = $6 or accounts.search_matches(billing.email_search_key(email), $2)
         or order_id = any ($7) or product_id in (select product_id from billing.products
@@ -55,25 +55,25 @@ constexpr db::statement search_sold{"billing.search_orders", R"(
     db::plan_each_call}; // for search_matches()
 
 constexpr db::statement select_balance{
-    "billing.order_balance", "select at_hand from billing.order_balance($1)"};
+    "billing.select_balance", "select at_hand from billing.order_balance($1)"};
 
-constexpr db::statement select_is_owned{"billing.is_owned", R"(
+constexpr db::statement select_is_owned{"billing.select_is_owned", R"(
     select not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.progress_gated_course_ids)) as is_owned
     from billing.orders o where order_id = $1)"};
 
 constexpr db::statement select_quantity_limit{
-    "billing.quantity_limit", "select max_count, is_free_place from billing.quantity_limit($1, $2)"};
+    "billing.select_quantity_limit", "select max_count, is_free_place from billing.quantity_limit($1, $2)"};
 
-constexpr db::statement update_expiry{"billing.wait_for_money",
+constexpr db::statement update_expiry{"billing.update_expiry",
     "update billing.orders set expires_at = greatest(expires_at, $2)"
     " where order_id = $1 and state = 'open' and not holds_seats"};
 
-constexpr db::statement free_uses{"billing.release_uses", R"(
+constexpr db::statement free_uses{"billing.free_uses", R"(
     with freed as (update billing.orders set reserves_promo_code = false where order_id = any ($1) and reserves_promo_code returning code_id)
     update billing.promo_codes c set redemption_count = redemption_count - f.uses
     from (select code_id, count(*) as uses from freed group by code_id) f where c.code_id = f.code_id)"};
 
-constexpr db::statement select_locale{"billing.locale_of_user",
+constexpr db::statement select_locale{"billing.select_locale",
     "select locale, time_zone from accounts.v_notification_settings where user_id = $1"};
 
 std::vector<order> read_orders(const pqxx::result& rows)

@@ -10,17 +10,17 @@
 namespace coursegate::billing {
 namespace {
 
-constexpr db::statement select_saving_providers{"billing.saving_providers", R"(
+constexpr db::statement select_saving_providers{"billing.select_saving_providers", R"(
     select provider from billing.provider_accounts where seller_id = $1 and (renewal = 'on' or renewal = 'off' and account_id = (
       select p.account_id from billing.subscriptions s join billing.payments p using (payment_id) where s.subscription_id = $2)))"};
 
-constexpr db::statement select_early_period{"billing.period_to_pay_early", R"(
+constexpr db::statement select_early_period{"billing.select_early_period", R"(
     select period + 1 as period from billing.subscriptions
     where subscription_id = $1 and state = 'active' and renews_at > now() and hold_reason is null and pending_cancel_reason is null)"};
 
 // A provider's page stays open for an hour at most. Payments that begin after the due time do not count, or a buyer
 // could put the charge off for ever.
-constexpr db::statement select_open_change{"billing.open_method_change", R"(
+constexpr db::statement select_open_change{"billing.select_open_change", R"(
     select from billing.subscriptions s
     join billing.payments p on p.order_id = billing.renewal_order_id(s.subscription_id, s.period + 1)
     where s.subscription_id = $1 and p.charged_method_token is null and p.state in ('pending', 'requested', 'open')

@@ -79,10 +79,10 @@ constexpr db::statement update_is_test{
     "billing.update_is_test", "update billing.payments set is_test = $2 where payment_id = $1"};
 
 constexpr db::statement select_may_test{
-    "billing.may_pay_in_test_mode", "select billing.may_pay_in_test_mode($1, $2) as may"};
+    "billing.select_may_test", "select billing.may_pay_in_test_mode($1, $2) as may"};
 
 // Each reconciliation reads the account's mode first.
-constexpr db::statement schedule_mode_refresh{"billing.refresh_account_mode",
+constexpr db::statement schedule_mode_refresh{"billing.schedule_mode_refresh",
     "update billing.provider_accounts set next_reconciliation_at = now() where account_id = $1"};
 
 constexpr db::statement schedule_payment{"billing.schedule_payment", R"(
@@ -98,7 +98,7 @@ constexpr db::statement schedule_refunds{"billing.schedule_refunds", R"(
     where state = 'sent'
       and payment_id in (select payment_id from billing.payments where account_id = $1 and provider_object_id = $2))"};
 
-constexpr db::statement insert_found{"billing.credit_found_payment", R"(
+constexpr db::statement insert_found{"billing.insert_found", R"(
     insert into billing.payments
       (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key, provider_object_id, succeeded_at, is_test, created_at)
     values ($1, $2, $3, $4, $5, 'succeeded', $1, $6, now(), (select is_test from billing.provider_accounts where account_id = $3),
@@ -106,7 +106,7 @@ constexpr db::statement insert_found{"billing.credit_found_payment", R"(
     on conflict (account_id, provider_object_id) do nothing
     returning payment_id)"};
 
-constexpr db::statement select_account{"billing.account_of_found_payment",
+constexpr db::statement select_account{"billing.select_account",
     "select seller_id, provider from billing.provider_accounts where account_id = $1"};
 
 due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)

@@ -30,7 +30,7 @@ constexpr db::statement select_methods{"billing.select_methods",
     "select provider from billing.provider_accounts where seller_id = $1 and is_enabled and $2 = any (currencies)"
     " and (not is_test or billing.may_pay_in_test_mode($3, seller_id)) order by created_at, account_id"};
 
-constexpr db::statement select_test_providers{"billing.test_providers",
+constexpr db::statement select_test_providers{"billing.select_test_providers",
     "select provider from billing.provider_accounts where seller_id = $1 and is_test"};
 
 constexpr db::statement mark_test_order{
@@ -41,7 +41,7 @@ constexpr db::statement select_method{"billing.select_method",
     " where seller_id = $1 and is_enabled and $2 = any (currencies) and provider = $3"
     " and (not is_test or billing.may_pay_in_test_mode($4, seller_id))"};
 
-constexpr db::statement select_waiting{"billing.payment_that_waits", R"(
+constexpr db::statement select_waiting{"billing.select_waiting", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
     where p.order_id = $1 and p.account_id = $2 and p.amount = $3 and p.state in ('pending', 'requested', 'open')
       and p.is_test = a.is_test and p.charged_method_token is null
@@ -80,21 +80,21 @@ constexpr db::statement select_unsettled{"billing.select_unsettled", R"(
       (select coalesce(extract(epoch from now() - min(decided_at)), 0)::int from billing.refunds
         where next_check_at is not null and state in ('decided', 'sent')) as refunds)"};
 
-constexpr db::statement select_payment{"billing.payment", R"(
+constexpr db::statement select_payment{"billing.select_payment", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
     where p.payment_id = $1)"};
 
-constexpr db::statement select_payments{"billing.payments_of", R"(
+constexpr db::statement select_payments{"billing.select_payments", R"(
     select p.*, a.provider from billing.payments p join billing.provider_accounts a using (account_id)
     where p.order_id = $1 order by coalesce(p.reselected_at, p.created_at) desc, p.payment_id desc)"};
 
-constexpr db::statement select_pending_payments{"billing.select_awaited", R"(
+constexpr db::statement select_pending_payments{"billing.select_pending_payments", R"(
     select p.*, a.provider, o.number, o.email, o.title
     from billing.payments p join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     where a.seller_id = $1 and p.state = 'open' and p.payment_instructions <> '' and o.state in ('open', 'expired')
       and p.created_at > now() - interval '60 days' order by p.created_at, p.payment_id)"};
 
-constexpr db::statement update_arrived{"billing.confirm_payment",
+constexpr db::statement update_arrived{"billing.update_arrived",
     "update billing.payments set state = $4, amount = $2, succeeded_at = now(), next_check_at = null"
     " where payment_id = $1 and state = any ($3) and payment_instructions <> '' returning payment_id"};
 

@@ -25,17 +25,17 @@ namespace {
 
 using texts::say;
 
-constexpr db::statement select_products{"billing.products_of",
+constexpr db::statement select_products{"billing.select_products",
     "select * from billing.product_rows, billing.product_unlock_mode(product_id), billing.product_goods(product_id),"
     " billing.product_capacity(product_id), billing.product_listing(product_id), billing.product_pricing(product_id)"
     " where seller_id = $1 and not is_restricted and not allows_custom_amount order by created_at desc, product_id desc"};
 
-constexpr db::statement select_product{"billing.find_product",
+constexpr db::statement select_product{"billing.select_product",
     "select * from billing.product_rows, billing.product_unlock_mode(product_id), billing.product_goods(product_id),"
     " billing.product_capacity(product_id), billing.product_listing(product_id), billing.product_pricing(product_id)"
     " where product_id = $1"};
 
-constexpr db::statement select_on_sale{"billing.on_sale", R"(
+constexpr db::statement select_on_sale{"billing.select_on_sale", R"(
     select * from billing.product_rows p, billing.product_unlock_mode(p.product_id), billing.product_goods(p.product_id) g,
       billing.product_capacity(p.product_id), billing.product_listing(p.product_id) l, billing.product_pricing(p.product_id) a
     where p.state = 'on_sale' and not g.is_paused and not l.is_restricted and not a.allows_custom_amount
@@ -50,20 +50,20 @@ constexpr db::statement select_on_sale{"billing.on_sale", R"(
 constexpr db::statement lock_product{
     "billing.lock_product", "select from billing.products where product_id = $1 for no key update"};
 
-constexpr db::statement select_is_listed{"billing.is_listed", R"(
+constexpr db::statement select_is_listed{"billing.select_is_listed", R"(
     select from billing.products where product_id = $1 and listing_module is not null
     union all select from billing.judged_listings where item_id = $1 and missing <> 'id')"};
 
-constexpr db::statement upsert_product{"billing.save_product", R"(
+constexpr db::statement upsert_product{"billing.upsert_product", R"(
     insert into billing.products (product_id, seller_id, title, description, term, days, until, state)
     values ($1, $2, $3, $4, $5, $6, $7, $8)
     on conflict (product_id) do update set title = excluded.title, description = excluded.description, term = excluded.term,
       days = excluded.days, until = excluded.until, state = excluded.state)"};
 
 constexpr db::statement delete_contents{
-    "billing.clear_contents", "delete from billing.product_contents where product_id = $1"};
+    "billing.delete_contents", "delete from billing.product_contents where product_id = $1"};
 
-constexpr db::statement insert_contents{"billing.save_contents", R"(
+constexpr db::statement insert_contents{"billing.insert_contents", R"(
     insert into billing.product_contents (product_id, course_id, module_id, lesson_id, item_id)
     select $1, c, nullif(m, 0), nullif(l, 0), nullif(i, '00000000-0000-0000-0000-000000000000')
     from unnest($2::bigint[], $3::bigint[], $4::bigint[], $5::uuid[]) as x (c, m, l, i))"};
@@ -75,9 +75,9 @@ constexpr db::statement update_unlock_mode{"billing.update_unlock_mode", R"(
     where product_id = $1)"};
 
 constexpr db::statement delete_prices{
-    "billing.clear_prices", "delete from billing.prices where product_id = $1"};
+    "billing.delete_prices", "delete from billing.prices where product_id = $1"};
 
-constexpr db::statement insert_prices{"billing.save_prices",
+constexpr db::statement insert_prices{"billing.insert_prices",
     "insert into billing.prices (product_id, currency, amount)"
     " select $1, c, a from unnest($2::text[], $3::bigint[]) as x (c, a)"};
 
@@ -96,7 +96,7 @@ constexpr db::statement select_not_per_unit{"billing.select_not_per_unit", R"(
     where not exists (select from billing.v_goods_terms where item_id = i and is_once is not null))"};
 
 // The lessons of the given modules, which a product need not list separately.
-constexpr db::statement select_covered{"billing.covered_lessons", R"(
+constexpr db::statement select_covered{"billing.select_covered", R"(
     select distinct s.course_id, s.lesson_id from learning.v_structure s
     join unnest($1::bigint[], $2::bigint[]) as x (c, m) on s.course_id = c and s.module_id = m)"};
 

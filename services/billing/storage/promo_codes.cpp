@@ -20,20 +20,20 @@ namespace {
 
 using texts::say;
 
-constexpr db::statement select_codes_of_seller{"billing.codes_of",
+constexpr db::statement select_codes_of_seller{"billing.select_codes_of_seller",
     "select * from billing.promo_codes where seller_id = $1 order by created_at desc, code_id desc"};
 
 constexpr db::statement select_code_named{
-    "billing.find_code_named", "select * from billing.promo_codes where seller_id = $1 and code = $2"};
+    "billing.select_code_named", "select * from billing.promo_codes where seller_id = $1 and code = $2"};
 
 constexpr db::statement select_code{
-    "billing.find_code", "select * from billing.promo_codes where code_id = $1 for update"};
+    "billing.select_code", "select * from billing.promo_codes where code_id = $1 for update"};
 
 // Serializes two saves of the same code, without blocking orders.
 constexpr db::statement lock_seller{
     "billing.lock_seller", "select from billing.sellers where seller_id = $1 for no key update"};
 
-constexpr db::statement upsert_code{"billing.save_code", R"(
+constexpr db::statement upsert_code{"billing.upsert_code", R"(
     insert into billing.promo_codes (code_id, seller_id, code, percent, amount, currency, product_id, max_redemptions, max_per_person,
       until, is_enabled)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)

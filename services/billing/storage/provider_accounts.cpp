@@ -19,16 +19,16 @@ BOOST_DESCRIBE_STRUCT(seller_account, (), (account_id, provider, is_enabled, ren
 
 namespace {
 
-constexpr db::statement select_accounts{"billing.accounts_of",
+constexpr db::statement select_accounts{"billing.select_accounts",
     "select * from billing.provider_accounts where seller_id = $1 order by created_at, account_id"};
 
-constexpr db::statement select_account_of{
-    "billing.account_of", "select * from billing.provider_accounts where seller_id = $1 and provider = $2"};
+constexpr db::statement select_account_of{"billing.select_account_of",
+    "select * from billing.provider_accounts where seller_id = $1 and provider = $2"};
 
-constexpr db::statement select_account_by_token{"billing.account_by_token",
+constexpr db::statement select_account_by_token{"billing.select_account_by_token",
     "select * from billing.provider_accounts where provider = $1 and webhook_token = $2"};
 
-constexpr db::statement upsert_account{"billing.save_account", R"(
+constexpr db::statement upsert_account{"billing.upsert_account", R"(
     insert into billing.provider_accounts
       (account_id, seller_id, provider, is_enabled, settings, currencies, payment_window, secret_ciphertext, webhook_token, webhook_secret_ciphertext,
         is_test, issues_receipts, renewal)
@@ -47,19 +47,19 @@ constexpr db::statement resume_polls{"billing.resume_polls", R"(
     where refund_id = any (array(select refund_id from billing.refunds r join billing.payments p using (payment_id)
       where r.next_check_at > now() and p.account_id = $1 for no key update of r skip locked)))"};
 
-constexpr db::statement update_renewal_rejected{"billing.reject_renewal",
+constexpr db::statement update_renewal_rejected{"billing.update_renewal_rejected",
     "update billing.provider_accounts set renewal = 'rejected' where account_id = $1 and renewal = 'on'"};
 
-constexpr db::statement update_mode{"billing.save_account_mode",
+constexpr db::statement update_mode{"billing.update_mode",
     "update billing.provider_accounts set is_test = $3, issues_receipts = $4 where account_id = $1 and checked_at = $2"};
 
-constexpr db::statement update_is_on{"billing.switch_account",
+constexpr db::statement update_is_on{"billing.update_is_on",
     "update billing.provider_accounts set is_enabled = $2 where account_id = $1 returning seller_id, provider"};
 
 constexpr db::statement update_trouble{"billing.update_trouble",
     "update billing.provider_accounts set last_error = $2 where account_id = $1 and last_error <> $2"};
 
-constexpr db::statement select_course_of_seller{"billing.course_of_seller",
+constexpr db::statement select_course_of_seller{"billing.select_course_of_seller",
     "select coalesce(min(course_id), 0) as course_id from billing.v_seller_courses where seller_id = $1"};
 
 // Binds the encrypted secret to values that never change. If two saves run at once, each can then decrypt

@@ -27,13 +27,13 @@ constexpr db::statement lease_reversals{"billing.lease_reversals", R"(
     select t.payment_id, t.provider_object_id, t.next_reversal_check_at, t.reversal_poll_count, a.*
     from taken t join billing.provider_accounts a using (account_id))"};
 
-constexpr db::statement select_next_reversals{"billing.next_due_reversals",
+constexpr db::statement select_next_reversals{"billing.select_next_reversals",
     "select min(next_reversal_check_at) as at from billing.payments where next_reversal_check_at is not null and state = 'succeeded'"};
 
 constexpr db::statement release_reversals{"billing.release_reversals",
     "update billing.payments set next_reversal_check_at = $3 where payment_id = $1 and next_reversal_check_at = $2"};
 
-constexpr db::statement select_refunded{"billing.refunded_payment", R"(
+constexpr db::statement select_refunded{"billing.select_refunded", R"(
     select p.payment_id, p.order_id, p.state, a.provider, r.is_known, r.is_ours, r.is_in_progress,
       p.amount - r.amount as left_of_it
     from billing.payments p join billing.provider_accounts a using (account_id), lateral (
@@ -54,13 +54,13 @@ constexpr db::statement link_manual_refund{"billing.link_manual_refund",
     " next_check_at = null where refund_id = $1"};
 
 constexpr db::statement reduce_stuck{
-    "billing.reduce_stuck_refund", "update billing.refunds set amount = amount - $2 where refund_id = $1"};
+    "billing.reduce_stuck", "update billing.refunds set amount = amount - $2 where refund_id = $1"};
 
-constexpr db::statement insert_external_refund{"billing.add_refund_succeeded_there", R"(
+constexpr db::statement insert_external_refund{"billing.insert_external_refund", R"(
     insert into billing.refunds (refund_id, payment_id, amount, state, decided_by, reason, provider_idempotency_key, provider_object_id, returned_at)
     values ($1, $2, $3, 'returned', $4, '', $1, $5, now()))"};
 
-constexpr db::statement select_fully_refunded{"billing.is_all_back", R"(
+constexpr db::statement select_fully_refunded{"billing.select_fully_refunded", R"(
     select sum(p.amount) <= sum((select coalesce(sum(r.amount), 0) from billing.refunds r where r.payment_id = p.payment_id))
       as is_all_back
     from billing.payments p where p.order_id = $1 and p.state = 'succeeded')"};

@@ -27,25 +27,25 @@ constexpr db::statement claim_reconciliation{"billing.claim_reconciliation", R"(
       order by next_reconciliation_at limit 1 for update skip locked)
     returning *, coalesce(reconciled_until, created_at) - interval '3 days' as since)"};
 
-constexpr db::statement select_known{"billing.known_payments", R"(
+constexpr db::statement select_known{"billing.select_known", R"(
     select payment_id, order_id, coalesce(provider_object_id, '') as provider_object_id, state, amount, currency from billing.payments
     where account_id = $1 and (provider_object_id = any ($2) or payment_id = any ($3)))"};
 
-constexpr db::statement select_known_orders{
-    "billing.known_orders", "select order_id from billing.orders where order_id = $1 and seller_id = $2"};
+constexpr db::statement select_known_orders{"billing.select_known_orders",
+    "select order_id from billing.orders where order_id = $1 and seller_id = $2"};
 
 // Payments that succeeded here and are missing from the provider's list. Skips those of the last hour: they
 // may have succeeded after the list was read. Test keys and live keys have separate lists. After a restore, a
 // renewal may be older at the provider than its row is. A payment from before the key last changed may be in
 // another account.
-constexpr db::statement select_missing_at_provider{"billing.payments_not_there", R"(
+constexpr db::statement select_missing_at_provider{"billing.select_missing_at_provider", R"(
     select payment_id, order_id, provider_object_id, amount, p.currency from billing.payments p join billing.orders o using (order_id)
     where account_id = $1 and p.state = 'succeeded' and provider_object_id is not null and not provider_object_id = any ($3)
       and least(p.created_at, o.begins_at) > $2::timestamptz + interval '1 day'
       and p.created_at > (select secret_changed_at from billing.provider_accounts where account_id = $1)
       and succeeded_at < now() - interval '1 hour' and p.is_test = $4)"};
 
-constexpr db::statement update_reconciled{"billing.finish_comparison", R"(
+constexpr db::statement update_reconciled{"billing.update_reconciled", R"(
     update billing.provider_accounts set reconciled_until = now(),
       next_reconciliation_at = now() + interval '50 minutes' + random() * interval '10 minutes'
     where account_id = $1)"};

@@ -27,7 +27,7 @@ constexpr db::statement lease_refunds{"billing.lease_refunds", R"(
     join billing.orders o using (order_id) left join accounts.v_notification_settings n on n.user_id = o.user_id)"};
 
 constexpr db::statement lock_state{
-    "billing.lock_refund_state", "select state from billing.refunds where refund_id = $1 for update"};
+    "billing.lock_state", "select state from billing.refunds where refund_id = $1 for update"};
 
 constexpr db::statement update_refund{"billing.update_refund", R"(
     update billing.refunds set state = $3, provider_object_id = coalesce(nullif($4, ''), provider_object_id), detail = $5,

@@ -27,20 +27,20 @@ namespace {
 
 using texts::say;
 
-constexpr db::statement select_request{"billing.refund_request",
+constexpr db::statement select_request{"billing.select_request",
     "select state, reason, answer, requested_at from billing.refund_requests where order_id = $1"};
 
 // An order that also unlocks lessons is not used up by an attempt.
-constexpr db::statement select_is_used{"billing.has_used_try", R"(
+constexpr db::statement select_is_used{"billing.select_is_used", R"(
     select from billing.orders o where order_id = $1
       and not exists (select from jsonb_to_recordset(o.contents) as c(item_id uuid) where c.item_id is null)
       and exists (select from billing.v_used_goods u where u.order_id = o.order_id))"};
 
-constexpr db::statement select_is_cancelled{"billing.is_called_off", R"(
+constexpr db::statement select_is_cancelled{"billing.select_is_cancelled", R"(
     select from billing.v_listings
     where item_id = $1 and amount is not null and sells_until is not null and event_starts_at is null)"};
 
-constexpr db::statement select_consequences{"billing.refund_consequences", R"(
+constexpr db::statement select_consequences{"billing.select_consequences", R"(
     select distinct t.on_refund from billing.v_bought_goods b join billing.v_goods_terms t using (item_id)
     where b.order_id = $1 and not exists (select from billing.v_used_goods u
       where u.order_id = b.order_id and u.item_id = b.item_id) order by 1)"};
@@ -48,11 +48,11 @@ constexpr db::statement select_consequences{"billing.refund_consequences", R"(
 constexpr db::statement insert_request{
     "billing.insert_request", "insert into billing.refund_requests (order_id, reason) values ($1, $2)"};
 
-constexpr db::statement update_request{"billing.answer_refund_request",
+constexpr db::statement update_request{"billing.update_request",
     "update billing.refund_requests set state = $2, answer = $3 where order_id = $1"};
 
 // Authors and members who may issue refunds, and administrators who get the shop's order notifications.
-constexpr db::statement select_waiting_requests{"billing.waiting_requests", R"(
+constexpr db::statement select_waiting_requests{"billing.select_waiting_requests", R"(
     select order_id, o.number, r.reason from billing.refund_requests r join billing.orders o using (order_id)
     where o.seller_id = $1 and r.state = 'requested' and o.state = 'paid' order by r.requested_at)"};
 

@@ -23,7 +23,7 @@ namespace {
 using texts::say;
 
 // The amount of each payment that is neither refunded nor disputed.
-constexpr db::statement select_left{"billing.left_of_payments", R"(
+constexpr db::statement select_left{"billing.select_left", R"(
     select p.payment_id, a.provider, p.amount
       - coalesce((select sum(r.amount) from billing.refunds r where r.payment_id = p.payment_id), 0)::bigint
       - coalesce((select sum(d.amount) from billing.disputes d where d.payment_id = p.payment_id and d.state <> 'won'), 0)::bigint
@@ -32,23 +32,23 @@ constexpr db::statement select_left{"billing.left_of_payments", R"(
     where p.order_id = $1 and p.currency = $2 and p.state = 'succeeded'
     order by p.succeeded_at desc, p.payment_id desc)"};
 
-constexpr db::statement insert_refund{"billing.decide_refund",
+constexpr db::statement insert_refund{"billing.insert_refund",
     "insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, provider_idempotency_key, next_check_at)"
     " values ($1, $2, $3, $4, $5, $6, now())"};
 
-constexpr db::statement update_withheld{"billing.withhold",
+constexpr db::statement update_withheld{"billing.update_withheld",
     "update billing.orders set withheld_amount = withheld_amount + $2 where order_id = $1"};
 
 constexpr db::statement update_items{
     "billing.update_items", "update billing.refunds set unit_count = $2 where refund_id = $1"};
 
-constexpr db::statement select_refunds{"billing.refunds_of", R"(
+constexpr db::statement select_refunds{"billing.select_refunds", R"(
     select r.*, a.provider, p.currency, o.order_id, o.seller_id, o.number, o.email
     from billing.refunds r join billing.payments p using (payment_id)
     join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)
     where o.order_id = $1 order by r.decided_at desc, r.refund_id desc)"};
 
-constexpr db::statement select_stuck{"billing.stuck_refunds", R"(
+constexpr db::statement select_stuck{"billing.select_stuck", R"(
     select r.*, a.provider, p.currency, o.order_id, o.seller_id, o.number, o.email
     from billing.refunds r join billing.payments p using (payment_id)
     join billing.provider_accounts a using (account_id) join billing.orders o using (order_id)

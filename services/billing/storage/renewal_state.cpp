@@ -17,7 +17,7 @@ BOOST_DESCRIBE_STRUCT(renewal_state, (),
 
 namespace {
 
-constexpr db::statement select_period_parts{"billing.next_period_parts", R"(
+constexpr db::statement select_period_parts{"billing.select_period_parts", R"(
     select p.is_replaced, p.is_archived, p.is_blocked, p.is_unavailable, p.is_course_ending,
       coalesce(p.covered_until >= '2200-01-01', false) as is_covered_indefinitely,
       case when p.covered_until < '2200-01-01' then p.covered_until end as covered_until
@@ -28,7 +28,7 @@ constexpr db::statement select_period_parts{"billing.next_period_parts", R"(
 // credited. If the list cannot be read, we stop waiting after a whole period.
 // A test subscription ends under live keys, because it would be postponed, and so be free, forever.
 // `charge` leaves out the attempts that we withdrew or refunded, and those declined before a postponement.
-constexpr db::statement select_renewal_state{"billing.renewal_state", R"(
+constexpr db::statement select_renewal_state{"billing.select_renewal_state", R"(
     select now() as now, s.renews_at, greatest(s.paid_until, s.postponed_until) as next_period_at,
       coalesce(last.grace_until, last.ends_at) as access_until, o.term = 'year' as is_yearly,
       o.currency = 'XTR' as is_charged_by_provider, s.is_renewal_reminder_sent, s.state = 'past_due' as is_past_due, s.grace_days_left,

@@ -17,7 +17,7 @@ namespace {
 
 constexpr int max_steps_at_once = 10;
 
-constexpr db::statement lease_subscriptions{"billing.lease_due_subscriptions", R"(
+constexpr db::statement lease_subscriptions{"billing.lease_subscriptions", R"(
     update billing.subscriptions set due_at = now() + interval '1 minute' where subscription_id = any (array(
         select subscription_id from billing.subscriptions where due_at <= now()
         order by due_at limit $1 for no key update skip locked))
@@ -25,24 +25,24 @@ constexpr db::statement lease_subscriptions{"billing.lease_due_subscriptions", R
 
 // A gift or a purchase by hand postpones our charge, and its refund brings the charge forward, though not into the past.
 // Telegram keeps its own schedule.
-constexpr db::statement update_term_end{"billing.follow_term_end", R"(
+constexpr db::statement update_term_end{"billing.update_term_end", R"(
     update billing.subscriptions s set paid_until = last.ends_at, state = 'active', postponed_until = earliest,
       renews_at = case when o.currency = 'XTR' then s.renews_at else greatest(last.ends_at, earliest) - make_interval(hours => $2) end,
       is_renewal_reminder_sent = s.is_renewal_reminder_sent and o.currency = 'XTR'
     from billing.orders o, billing.last_order_of_term(o) last, now() as earliest
     where s.subscription_id = $1 and o.subscription_id = $1 and o.period = s.period and last.ends_at <> s.paid_until)"};
 
-constexpr db::statement update_hold{"billing.hold_subscription",
+constexpr db::statement update_hold{"billing.update_hold",
     "update billing.subscriptions set state = 'active', hold_reason = $2, held_at = now() where subscription_id = $1"};
 
-constexpr db::statement update_resumed{"billing.resume_subscription",
+constexpr db::statement update_resumed{"billing.update_resumed",
     "update billing.subscriptions set state = 'active', hold_reason = null where subscription_id = $1"};
 
-constexpr db::statement update_schedule{"billing.reschedule_subscription", R"(
+constexpr db::statement update_schedule{"billing.update_schedule", R"(
     update billing.subscriptions set postponed_until = $2, renews_at = $3, is_renewal_reminder_sent = false
     where subscription_id = $1)"};
 
-constexpr db::statement update_period_start{"billing.make_up_outage",
+constexpr db::statement update_period_start{"billing.update_period_start",
     "update billing.subscriptions set postponed_until = $2 where subscription_id = $1"};
 
 constexpr db::statement update_reminded{"billing.update_reminded", R"(
@@ -54,11 +54,11 @@ constexpr db::statement update_grace{"billing.update_grace", R"(
     where subscription_id = $1)"};
 
 constexpr db::statement update_due_at{
-    "billing.plan_subscription", "update billing.subscriptions set due_at = $2 where subscription_id = $1"};
+    "billing.update_due_at", "update billing.subscriptions set due_at = $2 where subscription_id = $1"};
 
 // The order has what the seller has added to the product, and loses nothing that the seller has removed. It takes no
 // check of seats, because the subscriber has one.
-constexpr db::statement insert_renewal_order{"billing.open_next_period", R"(
+constexpr db::statement insert_renewal_order{"billing.insert_renewal_order", R"(
     insert into billing.orders (order_id, subscription_id, period, seller_id, product_id, user_id, mailbox_id, title,
       term, days, currency, full_price, total, renewal_consent, is_test, contents, unlock_mode, progress_gated_course_ids,
       begins_at, ends_at, billing_cycle_anchor, months, expires_at, email, has_separate_email, terms_version, state)
@@ -79,7 +79,7 @@ constexpr db::statement insert_renewal_order{"billing.open_next_period", R"(
       and not exists (select from billing.orders where subscription_id = $1 and period = s.period + 1))"};
 
 // An order that was postponed, or whose whole period has passed unpaid, gets the dates that are due now.
-constexpr db::statement update_reopened{"billing.reopen_next_period", R"(
+constexpr db::statement update_reopened{"billing.update_reopened", R"(
     update billing.orders due set state = $3, begins_at = n.begins_at, ends_at = n.ends_at, expires_at = n.ends_at,
       billing_cycle_anchor = n.billing_cycle_anchor, months = n.months
     from billing.subscriptions s join billing.orders o using (subscription_id, period), billing.next_period(o) n
@@ -87,19 +87,19 @@ constexpr db::statement update_reopened{"billing.reopen_next_period", R"(
       and due.state = any ($2) and (due.state <> $3 or due.ends_at <> n.ends_at))"};
 
 // The order may be weeks old, after a hold or an abandoned change of card. It gets what the seller has added since.
-constexpr db::statement update_grown_contents{"billing.grow_next_period", R"(
+constexpr db::statement update_grown_contents{"billing.update_grown_contents", R"(
     update billing.orders o set contents = billing.current_contents(o.product_id),
       (unlock_mode, progress_gated_course_ids) = (select m.unlock_mode, m.progress_gated_course_ids from billing.product_unlock_mode(o.product_id) m),
       terms_version = case when exists (select from billing.products p where p.product_id = o.product_id and p.term = o.term)
         then billing.terms_version(o.product_id) else o.terms_version end
     where o.subscription_id = $1 and o.state = 'open' and billing.have_contents_grown(billing.current_contents(o.product_id), o.contents))"};
 
-constexpr db::statement select_next_order{"billing.order_of_next_period", R"(
+constexpr db::statement select_next_order{"billing.select_next_order", R"(
     select billing.renewal_order_id(subscription_id, period + 1) as order_id from billing.subscriptions
     where subscription_id = $1)"};
 
 // The payment's ID is also its idempotency key.
-constexpr db::statement insert_charge{"billing.charge_saved_method", R"(
+constexpr db::statement insert_charge{"billing.insert_charge", R"(
     insert into billing.payments (payment_id, provider_idempotency_key, order_id, account_id, currency, amount, next_check_at, is_test, charged_method_token)
     select k.id, k.id, o.order_id, p.account_id, o.currency, o.total - b.at_hand, now(), p.is_test, m.token
     from billing.orders o join billing.subscriptions s using (subscription_id)
@@ -109,11 +109,11 @@ constexpr db::statement insert_charge{"billing.charge_saved_method", R"(
     where o.order_id = $1
     on conflict (payment_id) do update set charged_method_token = excluded.charged_method_token)"};
 
-constexpr db::statement select_chargeable{"billing.may_charge", R"(
+constexpr db::statement select_chargeable{"billing.select_chargeable", R"(
     select o.subscription_id from billing.payments p join billing.orders o using (order_id)
     where p.payment_id = $1 and o.state = 'open' and o.ends_at > now())"};
 
-constexpr db::statement update_woken{"billing.wake_subscription", R"(
+constexpr db::statement update_woken{"billing.update_woken", R"(
     update billing.subscriptions set due_at = now()
     where subscription_id = (select subscription_id from billing.orders where order_id = $1) and state <> 'cancelled')"};
 
@@ -121,25 +121,25 @@ constexpr db::statement cancel_expired_period{"billing.cancel_expired_period", R
     update billing.orders o set state = $3 from billing.subscriptions s
     where o.order_id = $1 and o.state = any ($2) and s.subscription_id = o.subscription_id and o.period > s.pending_cancel_period)"};
 
-constexpr db::statement select_credited{"billing.is_charge_credited",
+constexpr db::statement select_credited{"billing.select_credited",
     "select from billing.payments where account_id = $1 and provider_object_id = $2"};
 
-constexpr db::statement select_returned_charge{"billing.is_charge_returned",
+constexpr db::statement select_returned_charge{"billing.select_returned_charge",
     "select from telegram.v_star_payments where charge_id = $1 and returned_at is not null"};
 
-constexpr db::statement select_subscription_of_period{"billing.subscription_of_period", R"(
+constexpr db::statement select_subscription_of_period{"billing.select_subscription_of_period", R"(
     select subscription_id, true as has_order from billing.orders where order_id = $1 and seller_id = $2 and period > 1
     union all select s.subscription_id, false
     from billing.subscriptions s join billing.orders o on o.order_id = s.subscription_id
     where o.seller_id = $2 and billing.renewal_order_id(s.subscription_id, s.period + 1) = $1 limit 1)"};
 
-constexpr db::statement insert_lost_payment{"billing.restore_renewal_payment", R"(
+constexpr db::statement insert_lost_payment{"billing.insert_lost_payment", R"(
     insert into billing.payments (payment_id, provider_idempotency_key, order_id, account_id, currency, amount, state, provider_object_id, next_check_at,
       is_test, saves_method)
     select $1, $1, order_id, $3, currency, $5, 'open', $4, now(), $7, true from billing.orders
     where order_id = $2 and currency = $6 on conflict do nothing)"};
 
-constexpr db::statement select_same_payment{"billing.is_same_payment",
+constexpr db::statement select_same_payment{"billing.select_same_payment",
     "select from billing.payments where payment_id = $1 and coalesce(provider_object_id = $2, true)"};
 
 void start_charge(db::transaction& tx, const base::uuid& subscription_id)

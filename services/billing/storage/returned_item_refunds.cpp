@@ -21,15 +21,15 @@ constexpr db::statement count_returned{"billing.count_returned", R"(
     returning array(select distinct course_id from billing.order_goods where order_id = $1) as courses)"};
 
 constexpr db::statement select_due_orders{
-    "billing.orders_with_due_returns", "select order_id from billing.due_returns order by order_id"};
+    "billing.select_due_orders", "select order_id from billing.due_returns order by order_id"};
 
-constexpr db::statement select_due_return{"billing.due_return", R"(
+constexpr db::statement select_due_return{"billing.select_due_return", R"(
     select unit_count, requested_by, case when unit_count = 0 then
         (select left(string_agg(title, ', '), 500) from billing.v_goods where item_id = any (items)) end as titles
     from billing.due_returns where order_id = $1)"};
 
 // The items $2 to $3, as one row for each percentage.
-constexpr db::statement select_due_percents{"billing.due_percents", R"(
+constexpr db::statement select_due_percents{"billing.select_due_percents", R"(
     select count(*) as unit_count, percent from generate_series($2::int, $3::int) n cross join lateral (
       select greatest(0, least(100, min(percents[n]))) as percent from billing.v_returned_goods where order_id = $1) r
     group by percent order by min(n))"};

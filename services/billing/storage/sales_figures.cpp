@@ -10,16 +10,16 @@ BOOST_DESCRIBE_STRUCT(recent_sales, (), (today, has_sold))
 
 namespace {
 
-constexpr db::statement select_order_source{"billing.order_source", R"(
+constexpr db::statement select_order_source{"billing.select_order_source", R"(
     select title, note, path, event_starts_at from billing.v_sources join billing.v_seller_courses using (course_id)
     where seller_id = $1 and tracking_tag = $2)"};
 
-constexpr db::statement select_return_path{"billing.return_path", R"(
+constexpr db::statement select_return_path{"billing.select_return_path", R"(
     select return_path from billing.v_sources join billing.v_seller_courses using (course_id)
     where seller_id = $1 and tracking_tag = $2 and return_path is not null)"};
 
 // One pass over the orders serves all lists. The links of a post have one path, and so become one source.
-constexpr db::statement select_sales_figures{"billing.sales_figures", R"(
+constexpr db::statement select_sales_figures{"billing.select_sales_figures", R"(
     with named as materialized (select tracking_tag, title, note, path, event_starts_at
         from billing.v_sources join billing.v_seller_courses using (course_id) where seller_id = $1),
     sums as (select case when grouping(ordinal) = 0 then 'bar' when grouping(product_id) = 0 then 'product'
@@ -41,7 +41,7 @@ constexpr db::statement select_sales_figures{"billing.sales_figures", R"(
     db::keep_custom_plan};
 
 // Views are stored by UTC day. A day belongs to the period that holds its noon.
-constexpr db::statement select_views_and_unpaid{"billing.views_and_unpaid", R"(
+constexpr db::statement select_views_and_unpaid{"billing.select_views_and_unpaid", R"(
     with placed as (select product_id, count(*) as orders, count(*) filter (where paid_at is null) as unpaid
         from billing.orders where seller_id = $1 and currency = $2 and total > 0 and granted_free_by is null
           and (paid_at is not null or coalesce(period, 1) = 1)
@@ -53,12 +53,12 @@ constexpr db::statement select_views_and_unpaid{"billing.views_and_unpaid", R"(
     where p.seller_id = $1 and (o.orders > 0
       or exists (select from billing.prices r where r.product_id = p.product_id and r.currency = $2 and r.amount > 0)))"};
 
-constexpr db::statement select_providers_used{"billing.arrived_by_provider", R"(
+constexpr db::statement select_providers_used{"billing.select_providers_used", R"(
     select coalesce(provider, '') as provider, sum(amount)::bigint as arrived from billing.ledger
     where seller_id = $1 and currency = $2 and account = 'provider' and at >= $3 and at < $4
     group by 1 order by 2 desc, 1)"};
 
-constexpr db::statement select_recent_sales{"billing.recent_sales", R"(
+constexpr db::statement select_recent_sales{"billing.select_recent_sales", R"(
     select (select coalesce(sum(revenue), 0)::bigint from billing.v_paid_orders
         where seller_id = $1 and currency = $2 and paid_at >= $3) as today,
       exists (select from billing.v_paid_orders

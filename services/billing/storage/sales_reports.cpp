@@ -12,7 +12,7 @@ BOOST_DESCRIBE_STRUCT(ledger_entry_view, (),
 
 namespace {
 
-constexpr db::statement select_entries{"billing.entries", R"(
+constexpr db::statement select_entries{"billing.select_entries", R"(
     select l.entry_id, l.transaction_key, l.account, coalesce(l.provider, '') as provider, l.currency, l.amount,
       l.order_id, o.number, o.title, o.email, l.at, o.tracking_tag, o.is_test,
       case when l.transaction_key not like 'refund/%' or abs(l.amount) = o.total then o.quantity
@@ -24,14 +24,14 @@ constexpr db::statement select_entries{"billing.entries", R"(
       and ($7::uuid is null or o.product_id = $7) and ($8::uuid is null or l.order_id = $8)
       and ($9::bigint is null or l.entry_id < $9) order by l.entry_id desc limit $10)"};
 
-constexpr db::statement select_sums{"billing.sums_of_entries", R"(
+constexpr db::statement select_sums{"billing.select_sums", R"(
     select l.currency, sum(l.amount)::bigint as amount from billing.ledger l join billing.orders o using (order_id)
     where l.seller_id = $1 and l.at >= $2 and (l.at < $3 or $9) and (not $9 or o.paid_at >= $2 and o.paid_at < $3)
       and ($4 = '' or l.account = $4)
       and ($5 = '' or l.provider = $5) and ($6 = '' or l.currency = $6)
       and ($7::uuid is null or o.product_id = $7) and ($8::uuid is null or l.order_id = $8) group by 1 order by 1)"};
 
-constexpr db::statement select_currencies{"billing.currencies_of", R"(
+constexpr db::statement select_currencies{"billing.select_currencies", R"(
     select currency from (
       select currency, count(*) filter (where at > now() - interval '90 days') as times from billing.ledger
       where seller_id = $1 and account = 'sales' and at > now() - interval '366 days' group by 1
@@ -40,7 +40,7 @@ constexpr db::statement select_currencies{"billing.currencies_of", R"(
         and not exists (select from billing.ledger where seller_id = $1 and account = 'sales')) x
     group by 1 order by sum(times) desc, 1)"};
 
-constexpr db::statement select_imbalances{"billing.unowned_money", R"(
+constexpr db::statement select_imbalances{"billing.select_imbalances", R"(
     select o.order_id, o.number, f.description from billing.ledger_errors f join billing.orders o using (order_id)
     where o.seller_id = $1 order by o.number)"};
 

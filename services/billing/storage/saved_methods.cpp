@@ -6,19 +6,19 @@
 namespace coursegate::billing {
 namespace {
 
-constexpr db::statement insert_saved_method{"billing.add_saved_method",
+constexpr db::statement insert_saved_method{"billing.insert_saved_method",
     "insert into billing.saved_methods (payment_id, token, label, detach_at) values ($1, $2, $3, now()) on conflict do nothing"};
 
-constexpr db::statement select_label{"billing.saved_method_label",
+constexpr db::statement select_label{"billing.select_label",
     "select label from billing.saved_methods join billing.subscriptions using (payment_id) where subscription_id = $1"};
 
 constexpr db::statement update_kept{
-    "billing.keep_saved_method", "update billing.saved_methods set detach_at = null where payment_id = $1"};
+    "billing.update_kept", "update billing.saved_methods set detach_at = null where payment_id = $1"};
 
-constexpr db::statement update_released{"billing.schedule_method_release",
-    "update billing.saved_methods set detach_at = now() where payment_id = $1"};
+constexpr db::statement update_released{
+    "billing.update_released", "update billing.saved_methods set detach_at = now() where payment_id = $1"};
 
-constexpr db::statement lease_releases{"billing.lease_method_releases", R"(
+constexpr db::statement lease_releases{"billing.lease_releases", R"(
     with due as (select payment_id from billing.saved_methods where detach_at <= now()
         order by detach_at limit $1 for update skip locked),
       taken as (update billing.saved_methods m set detach_attempt_count = detach_attempt_count + 1,
@@ -35,7 +35,7 @@ constexpr db::statement forget_charged_method{"billing.forget_charged_method", R
     where m.payment_id = $1 and p.order_id = o.order_id and p.charged_method_token = m.token and p.provider_object_id is not null)"};
 
 constexpr db::statement delete_method{
-    "billing.delete_saved_method", "delete from billing.saved_methods where payment_id = $1"};
+    "billing.delete_method", "delete from billing.saved_methods where payment_id = $1"};
 
 } // namespace
 

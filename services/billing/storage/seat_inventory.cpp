@@ -14,25 +14,25 @@ BOOST_DESCRIBE_STRUCT(stock_level, (), (max_count, taken, held))
 namespace {
 
 constexpr db::statement select_available_seats{
-    "billing.available_seats", "select billing.available_seats($1, $2) as capacity"};
+    "billing.select_available_seats", "select billing.available_seats($1, $2) as capacity"};
 
-constexpr db::statement select_sold_out_title{"billing.title_if_sold_out", R"(
+constexpr db::statement select_sold_out_title{"billing.select_sold_out_title", R"(
     select title from billing.products
     where product_id = $1 and state = 'on_sale' and not is_restricted and coalesce(until > now(), true)
       and billing.available_seats($1, $2) = 0 and not exists (
         select from billing.orders where user_id = $2 and product_id = $1 and state in ('open', 'paid')))"};
 
 constexpr db::statement select_locked_seats{
-    "billing.lock_available_seats", "select billing.lock_available_seats($1, $2) as capacity"};
+    "billing.select_locked_seats", "select billing.lock_available_seats($1, $2) as capacity"};
 
 constexpr db::statement select_is_hoarding{
-    "billing.is_hoarding", "select where billing.is_hoarding($1, $2, $3)"};
+    "billing.select_is_hoarding", "select where billing.is_hoarding($1, $2, $3)"};
 
 constexpr db::statement clear_old_networks{"billing.clear_old_networks", R"(
     update billing.orders set network = null where order_id = any (array(select order_id from billing.orders
       where network is not null and created_at < now() - interval '1 day' limit $1 for no key update skip locked)))"};
 
-constexpr db::statement select_holding_order{"billing.holding_order", R"(
+constexpr db::statement select_holding_order{"billing.select_holding_order", R"(
     select o.*, (select code from billing.promo_codes where code_id = o.code_id) from billing.orders o
     where product_id = $1 and user_id = $2 and state = 'open' and holds_seats order by expires_at desc limit 1)"};
 
@@ -47,7 +47,7 @@ constexpr db::statement select_has_seats_again{"billing.select_has_seats_again",
     select coalesce(billing.lock_available_seats(product_id, user_id, order_id) >= quantity, true) as has_places
     from billing.orders where order_id = $1)"};
 
-constexpr db::statement lock_sellers_of_orders{"billing.lock_stocks_of_orders", R"(
+constexpr db::statement lock_sellers_of_orders{"billing.lock_sellers_of_orders", R"(
     select billing.lock_seller(seller_id) from (
       select distinct seller_id from billing.orders where order_id = any ($1) order by seller_id) sellers)"};
 
@@ -75,7 +75,7 @@ constexpr db::statement update_seats{"billing.update_seats", R"(
           and o.seller_id = p.seller_id and o.capacity is not null and o.shares_capacity_with is null)
         and not exists (select from billing.products where shares_capacity_with = $1)))"};
 
-constexpr db::statement select_stock_level{"billing.stock_level", R"(
+constexpr db::statement select_stock_level{"billing.select_stock_level", R"(
     select s.max_count, s.taken, (billing.count_seats(s.has_product_sources, s.sources)).held from billing.product_stocks($1) s
     order by s.max_count - s.taken, s.max_count limit 1)"};
 

@@ -28,19 +28,19 @@ using texts::say;
 constexpr std::size_t max_document_length = 40'000;
 constexpr std::int64_t max_terms_updates_per_day = 20; // each version is kept, for the orders that saw it
 
-constexpr db::statement select_terms{"billing.terms_of", R"(
+constexpr db::statement select_terms{"billing.select_terms", R"(
     select kind, legal_name, tax_number, offer, refunds, privacy, refund_tier_days, refund_tier_percents
     from billing.seller_terms where seller_id = $1
     order by case when since <= coalesce($2::timestamptz, 'infinity') then since end desc nulls last, since limit 1)"};
 
-constexpr db::statement insert_terms{"billing.save_terms", R"(
+constexpr db::statement insert_terms{"billing.insert_terms", R"(
     insert into billing.seller_terms (seller_id, kind, legal_name, tax_number, offer, refunds, privacy, refund_tier_days,
       refund_tier_percents) values ($1, $2, $3, $4, $5, $6, $7, $8, $9))"};
 
 constexpr db::statement count_terms{"billing.count_terms",
     "select count(*) as n from billing.seller_terms where seller_id = $1 and since > now() - interval '1 day'"};
 
-constexpr db::statement select_needs_terms{"billing.waits_for_terms", R"(
+constexpr db::statement select_needs_terms{"billing.select_needs_terms", R"(
     select from billing.sellers s where seller_id = $1 and needs_terms
       and not exists (select from billing.seller_terms t where t.seller_id = s.seller_id))"};
 

@@ -21,7 +21,7 @@ namespace {
 using texts::say;
 
 // A row for each course, or one without a course if all have been transferred.
-constexpr db::statement select_sellers{"billing.sellers", R"(
+constexpr db::statement select_sellers{"billing.select_sellers", R"(
     select s.seller_id, s.name, s.contact, c.course_id, c.purchase_required_since, c.free_lessons,
       coalesce(nullif(h.title, ''), c.course_id::text) as title
     from billing.sellers s left join billing.v_seller_courses using (seller_id) left join billing.seller_courses c using (course_id)
@@ -29,22 +29,22 @@ constexpr db::statement select_sellers{"billing.sellers", R"(
     where ($1::uuid is null or s.seller_id = $1) and s.seller_id <> billing.placeholder_seller_id()
     order by s.created_at, s.seller_id, title, c.course_id)"};
 
-constexpr db::statement select_unsold_courses{"billing.courses_to_sell", R"(
+constexpr db::statement select_unsold_courses{"billing.select_unsold_courses", R"(
     select h.course_id, coalesce(nullif(h.title, ''), h.course_id::text) as title from catalog.v_course_titles h
     where h.archived_at is null and not exists (select from billing.v_seller_courses c where c.course_id = h.course_id)
     order by title, h.course_id)"};
 
-constexpr db::statement upsert_seller{"billing.save_seller",
+constexpr db::statement upsert_seller{"billing.upsert_seller",
     "insert into billing.sellers (seller_id, name, contact, needs_terms) values ($1, $2, $3, true)"
     " on conflict (seller_id) do update set name = excluded.name, contact = excluded.contact"};
 
-constexpr db::statement insert_sold_courses{"billing.sell_courses", R"(
+constexpr db::statement insert_sold_courses{"billing.insert_sold_courses", R"(
     insert into billing.seller_courses (course_id, seller_id)
     select course_id, $2 from catalog.v_course_titles where course_id = any ($1)
     on conflict (course_id) do update set seller_id = excluded.seller_id, added_at = now()
       where seller_courses.added_at < (select transferred_at from catalog.v_course_titles t where t.course_id = excluded.course_id))"};
 
-constexpr db::statement update_for_buyers{"billing.set_for_buyers", R"(
+constexpr db::statement update_for_buyers{"billing.update_for_buyers", R"(
     update billing.seller_courses
     set purchase_required_since = case when $2::boolean then coalesce(purchase_required_since, now()) end, free_lessons = free
     from (select array(select distinct lesson_id from learning.v_structure
@@ -53,10 +53,10 @@ constexpr db::statement update_for_buyers{"billing.set_for_buyers", R"(
     returning free_lessons)"};
 
 constexpr db::statement select_seller_of_course{
-    "billing.seller_of_course", "select seller_id from billing.v_seller_courses where course_id = $1"};
+    "billing.select_seller_of_course", "select seller_id from billing.v_seller_courses where course_id = $1"};
 
 constexpr db::statement select_school_name{
-    "billing.school_name", "select name from catalog.v_school where name <> ''"};
+    "billing.select_school_name", "select name from catalog.v_school where name <> ''"};
 
 std::vector<seller> read_sellers(const pqxx::result& rows)
 {

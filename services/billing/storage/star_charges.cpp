@@ -17,33 +17,33 @@ BOOST_DESCRIBE_STRUCT(star_charge, (), (charge_id, stars, paid_at, returned_at, 
 
 namespace {
 
-constexpr db::statement select_own_bot{"billing.find_own_bot", R"(
+constexpr db::statement select_own_bot{"billing.select_own_bot", R"(
     select b.name from telegram.v_bots b
       cross join lateral (select bool_or(c.seller_id = $1) as is_ours, bool_or(c.seller_id <> $1) as is_others
         from billing.v_seller_courses c where b.courses = '{}' or c.course_id = any (b.courses)) s
     where s.is_ours and not s.is_others -- last those that no settings have any more
     order by b.last_configured_at < now() - interval '25 minutes', b.courses = '{}', b.name limit 1)"};
 
-constexpr db::statement select_gift_stars{"billing.stars_spent_on_gifts", R"(
+constexpr db::statement select_gift_stars{"billing.select_gift_stars", R"(
     select coalesce(sum(stars), 0)::bigint as stars from telegram.v_gift_calls
     where bot = $1 and requested_at >= $2 and state = 'done')"};
 
-constexpr db::statement select_star_invoice{
-    "billing.find_star_invoice", "select link, refusal from telegram.v_star_invoices where payment_id = $1"};
+constexpr db::statement select_star_invoice{"billing.select_star_invoice",
+    "select link, refusal from telegram.v_star_invoices where payment_id = $1"};
 
-constexpr db::statement select_star_charge{"billing.find_star_charge", R"(
+constexpr db::statement select_star_charge{"billing.select_star_charge", R"(
     select s.*, p.order_id || '/' || p.payment_id as reference
     from telegram.v_star_payments s join billing.payments p on p.payment_id = $1
     where case when $2 = '' then s.payment_id = $1 else s.charge_id = $2 end order by s.paid_at, s.charge_id limit 1)"};
 
-constexpr db::statement select_star_charges{"billing.star_charges", R"(
+constexpr db::statement select_star_charges{"billing.select_star_charges", R"(
     select s.*, p.order_id || '/' || p.payment_id as reference
     from telegram.v_star_payments s join billing.payments p on p.payment_id = s.payment_id
     where p.account_id = $1 and (s.paid_at >= $2 or s.returned_at >= $2)
     order by s.paid_at, s.charge_id offset $3 limit $4)"};
 
 // A second charge within a day is no renewal: the invoice was paid twice, which makes two subscriptions at Telegram.
-constexpr db::statement select_invoiced{"billing.find_invoiced_payment", R"(
+constexpr db::statement select_invoiced{"billing.select_invoiced", R"(
     select p.order_id, p.account_id, p.saves_method, o.subscription_id, s.stars, s.paid_at, f.charge_id = $2 as is_first,
       p.saves_method and s.paid_at > f.paid_at + interval '1 day' as is_renewal
     from billing.payments p join billing.orders o using (order_id) join telegram.v_star_payments s using (payment_id),
@@ -51,16 +51,16 @@ constexpr db::statement select_invoiced{"billing.find_invoiced_payment", R"(
         order by paid_at, charge_id limit 1) f
     where p.payment_id = $1 and s.charge_id = $2)"};
 
-constexpr db::statement select_renewing_charge{"billing.is_star_subscription_running",
+constexpr db::statement select_renewing_charge{"billing.select_renewing_charge",
     "select from telegram.v_star_payments where charge_id = $1 and renewal_stopped_at is null"};
 
-constexpr db::statement select_cancelled_in_telegram{"billing.subscription_cancelled_in_telegram", R"(
+constexpr db::statement select_cancelled_in_telegram{"billing.select_cancelled_in_telegram", R"(
     select o.subscription_id from telegram.v_star_invoices i
       join billing.payments p using (payment_id) join billing.orders o using (order_id)
       join billing.subscriptions s using (subscription_id) join billing.payments used on used.payment_id = s.payment_id
     where i.payment_id = $1 and i.cancelled_at is not null and used.order_id = o.order_id)"};
 
-constexpr db::statement select_star_refunds{"billing.star_refunds_of_invoice", R"(
+constexpr db::statement select_star_refunds{"billing.select_star_refunds", R"(
     select p.account_id, p.provider_object_id from telegram.v_star_payments s
       join billing.payments i on i.payment_id = s.payment_id
       join billing.payments p on p.account_id = i.account_id and p.provider_object_id = s.charge_id
@@ -68,7 +68,7 @@ constexpr db::statement select_star_refunds{"billing.star_refunds_of_invoice", R
 
 // A refund that Telegram has not made within an hour opens the discrepancy again. Older charges may be those of
 // purged orders.
-constexpr db::statement insert_unknown_charges{"billing.record_unknown_star_charges", R"(
+constexpr db::statement insert_unknown_charges{"billing.insert_unknown_charges", R"(
     insert into billing.discrepancies as d (discrepancy_id, kind, account_id, provider_object_id, provider_amount, provider_currency)
     select gen_random_uuid(), 'unknown', $1, s.charge_id, s.stars, 'XTR' from telegram.v_star_payments s
     where s.bot = $2 and s.returned_at is null and s.paid_at > now() - interval '11 months'
@@ -76,7 +76,7 @@ constexpr db::statement insert_unknown_charges{"billing.record_unknown_star_char
     on conflict (account_id, provider_object_id, kind) do update set settled_at = null, settled_by = null, remedy = null
     where d.remedy = 'refund' and d.settled_at < now() - interval '1 hour')"};
 
-constexpr db::statement select_first_charge{"billing.first_charge_of_invoice", R"(
+constexpr db::statement select_first_charge{"billing.select_first_charge", R"(
     select f.charge_id from telegram.v_star_payments s join telegram.v_star_payments f using (payment_id)
     where s.charge_id = $1 order by f.paid_at, f.charge_id limit 1)"};
 

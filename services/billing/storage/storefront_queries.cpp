@@ -11,7 +11,7 @@ BOOST_DESCRIBE_STRUCT(item_description, (), (description, note))
 
 namespace {
 
-constexpr db::statement select_content_views{"billing.shown_parts", R"(
+constexpr db::statement select_content_views{"billing.select_content_views", R"(
     select c.product_id, c.course_id, coalesce(nullif(h.title, ''), c.course_id::text) as course, v.cover_id,
       case when c.item_id is not null then coalesce(g.title, '') when c.lesson_id is not null then x.lesson
         when c.module_id is not null then x.module end as part, x.lessons, x.videos, x.seconds,
@@ -34,7 +34,7 @@ constexpr db::statement select_content_views{"billing.shown_parts", R"(
     order by c.product_id, c.course_id, c.item_id nulls first, c.module_id nulls first, c.lesson_id nulls first)",
     db::keep_plan()};
 
-constexpr db::statement select_module_views{"billing.shown_modules", R"(
+constexpr db::statement select_module_views{"billing.select_module_views", R"(
     select s.module_title as title, array_agg(s.lesson_title order by s.lesson_position, s.lesson_id) as lessons,
       array_agg(case when f.lesson_id is not null then '/free/' || s.course_id || '/' || s.lesson_id
         when b.purchase_required_since is not null and s.lesson_id = any (b.free_lessons)
@@ -53,17 +53,17 @@ constexpr db::statement select_products_with_lesson{"billing.select_products_wit
       and (c.module_id is null or s.module_id = c.module_id) and (c.lesson_id is null or s.lesson_id = c.lesson_id)
     where s.course_id = $1 and s.lesson_id = $2 and c.item_id is null)"};
 
-constexpr db::statement select_owned_products{"billing.products_had", R"(
+constexpr db::statement select_owned_products{"billing.select_owned_products", R"(
     select distinct product_id from billing.orders
     where user_id = $1 and state = 'paid' and (ends_at is null or ends_at > now())
       and exists (select from jsonb_to_recordset(contents) as c(item_id uuid)
         left join billing.v_goods_terms t using (item_id) where t.is_once is not false))"};
 
-constexpr db::statement select_redundant_products{
-    "billing.redundant_products", "select product_id from billing.v_redundant_products where user_id = $1"};
+constexpr db::statement select_redundant_products{"billing.select_redundant_products",
+    "select product_id from billing.v_redundant_products where user_id = $1"};
 
 constexpr db::statement select_product_gain{
-    "billing.product_gain", "select * from billing.product_gains($1, array[$2::uuid])"};
+    "billing.select_product_gain", "select * from billing.product_gains($1, array[$2::uuid])"};
 
 constexpr db::statement select_item_descriptions{"billing.select_item_descriptions", R"(
     select t.description, coalesce((select s.note from billing.v_goods_ownership s
@@ -71,18 +71,18 @@ constexpr db::statement select_item_descriptions{"billing.select_item_descriptio
     from billing.product_contents c join billing.v_goods_terms t using (item_id)
     where c.product_id = $1 order by t.is_once desc, c.item_id)"};
 
-constexpr db::statement select_products_to_renew{"billing.products_to_renew",
+constexpr db::statement select_products_to_renew{"billing.select_products_to_renew",
     "select product_id from billing.products p"
     " where state = 'on_sale' and term in ('days', 'month', 'year')"
     " and exists (select from billing.orders o where o.user_id = $1 and o.product_id = p.product_id and o.state = 'paid')"};
 
-constexpr db::statement select_end{"billing.renewable_until",
+constexpr db::statement select_end{"billing.select_end",
     "select max(o.ends_at) as ends_at from billing.orders o join billing.products p using (product_id)"
     " where o.user_id = $1 and product_id = $2 and o.state = 'paid' and o.ends_at > now()"
     " and p.term in ('days', 'month', 'year')"};
 
 // As in billing.pay_order, the term follows what the buyer has paid for the same contents, in any product.
-constexpr db::statement select_new_term_end{"billing.end_of_new_term", R"(
+constexpr db::statement select_new_term_end{"billing.select_new_term_end", R"(
     select billing.months_later(coalesce(last.anchor, now()), coalesce(last.months, 0) + case p.term when 'month' then 1 when 'year' then 12 end,
       (select time_zone from accounts.v_notification_settings where user_id = $1)) as ends_at
     from billing.products p left join lateral (
@@ -91,12 +91,12 @@ constexpr db::statement select_new_term_end{"billing.end_of_new_term", R"(
       order by e.ends_at desc limit 1) last on true
     where p.product_id = $2)"};
 
-constexpr db::statement select_replaced_subscription{"billing.would_replace_subscription", R"(
+constexpr db::statement select_replaced_subscription{"billing.select_replaced_subscription", R"(
     select from billing.subscriptions s join billing.orders o using (subscription_id, period)
     where s.subscription_id = $2 and billing.holds_order(billing.prospective_order(o.user_id, $1), o))"};
 
 // Counts as billing.pay_order does.
-constexpr db::statement select_next_end{"billing.end_after_renewal", R"(
+constexpr db::statement select_next_end{"billing.select_next_end", R"(
     select case when p.term = 'days' then o.ends_at + p.days * interval '1 day'
       else billing.months_later(case when o.term in ('month', 'year') then coalesce(o.billing_cycle_anchor, o.begins_at) else o.ends_at end,
         coalesce(o.months, case o.term when 'month' then 1 when 'year' then 12 end, 0) + case p.term when 'month' then 1 else 12 end,
@@ -114,9 +114,9 @@ std::set<base::uuid> read_product_ids(const pqxx::result& rows)
 }
 
 constexpr db::statement select_terms_version{
-    "billing.terms_version", "select coalesce(billing.terms_version($1), '') as version"};
+    "billing.select_terms_version", "select coalesce(billing.terms_version($1), '') as version"};
 
-constexpr db::statement select_subscription_prices{"billing.subscription_prices",
+constexpr db::statement select_subscription_prices{"billing.select_subscription_prices",
     "select product_id, currency from billing.subscription_prices where product_id = any ($1)"};
 
 } // namespace

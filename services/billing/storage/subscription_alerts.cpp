@@ -14,7 +14,7 @@ namespace {
 using texts::say;
 
 // A subscription that is locked now is found by the next run.
-constexpr db::statement update_blocked{"billing.track_blocked_subscribers", R"(
+constexpr db::statement update_blocked{"billing.update_blocked", R"(
     with blocked as (select subscription_id from billing.blocked_subscriptions),
       known as (select subscription_id from billing.subscriptions where blocked_at is not null)
     update billing.subscriptions set due_at = case when state <> 'cancelled' then now() end,
@@ -24,13 +24,13 @@ constexpr db::statement update_blocked{"billing.track_blocked_subscribers", R"(
       for no key update skip locked))
     returning subscription_id)"};
 
-constexpr db::statement select_refund_offers{"billing.refund_offers",
+constexpr db::statement select_refund_offers{"billing.select_refund_offers",
     "select order_id, seller_id, title, number from billing.refund_offers where subscription_id = $1"};
 
 constexpr db::statement select_is_offered{
-    "billing.is_refund_offered", "select from billing.refund_offers where order_id = $1"};
+    "billing.select_is_offered", "select from billing.refund_offers where order_id = $1"};
 
-constexpr db::statement select_unknown_card{"billing.unknown_card",
+constexpr db::statement select_unknown_card{"billing.select_unknown_card",
     "select seller_id, current_date::text as day from billing.unknown_cards where subscription_id = $1"};
 
 void offer_refund(db::transaction& tx, const pqxx::row& offer)

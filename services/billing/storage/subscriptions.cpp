@@ -20,19 +20,19 @@ BOOST_DESCRIBE_STRUCT(subscription_totals, (), (subscribers, past_due, recently_
 namespace {
 
 constexpr db::statement select_subscription{
-    "billing.subscription", "select * from billing.v_subscriptions where subscription_id = $1"};
+    "billing.select_subscription", "select * from billing.v_subscriptions where subscription_id = $1"};
 
-constexpr db::statement select_buyer_subscriptions{"billing.subscriptions_of_buyer",
+constexpr db::statement select_buyer_subscriptions{"billing.select_buyer_subscriptions",
     "select * from billing.v_subscriptions where user_id = $1 and state <> 'cancelled' order by renews_at, subscription_id"};
 
 constexpr db::statement lock_subscription{"billing.lock_subscription",
     "select from billing.subscriptions where subscription_id = $1 for no key update"};
 
-constexpr db::statement select_renewing_providers{"billing.renewing_providers",
+constexpr db::statement select_renewing_providers{"billing.select_renewing_providers",
     "select provider from billing.provider_accounts where seller_id = $1 and renewal = 'on'"};
 
 // Telegram charges 30 days after its own last charge, whatever the buyer has paid for.
-constexpr db::statement select_paid_period{"billing.paid_period", R"(
+constexpr db::statement select_paid_period{"billing.select_paid_period", R"(
     select coalesce(o.subscription_id, o.order_id) as subscription_id, coalesce(o.period, 1) as period, o.ends_at,
       (select m.payment_id from billing.payments p join billing.saved_methods m using (payment_id)
        where p.order_id = $1 and m.detach_attempt_count = 0 order by p.succeeded_at limit 1 for update of m) as payment_id,
@@ -41,37 +41,37 @@ constexpr db::statement select_paid_period{"billing.paid_period", R"(
     from billing.orders o where order_id = $1)"};
 
 // The buyer may have cancelled in Telegram before we credited the first payment.
-constexpr db::statement insert_subscription{"billing.begin_subscription", R"(
+constexpr db::statement insert_subscription{"billing.insert_subscription", R"(
     with first as (update billing.orders set subscription_id = order_id, period = 1 where order_id = $1)
     insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at, due_at, pending_cancel_reason)
     values ($1, $2, $3, $4, now(),
       (select 'buyer' from telegram.v_star_invoices where payment_id = $2 and cancelled_at is not null)))"};
 
-constexpr db::statement update_period{"billing.advance_subscription", R"(
+constexpr db::statement update_period{"billing.update_period", R"(
     update billing.subscriptions set state = 'active', period = $2, payment_id = coalesce($3, payment_id), paid_until = $4,
       renews_at = $5, is_renewal_reminder_sent = false, grace_days_left = 0, retry_at = null, due_at = now(),
       hold_reason = null, held_at = null, postponed_until = null
     where subscription_id = $1)"};
 
-constexpr db::statement select_method_payment{"billing.method_of_subscription",
+constexpr db::statement select_method_payment{"billing.select_method_payment",
     "select payment_id from billing.subscriptions where subscription_id = $1"};
 
-constexpr db::statement update_cancelled{"billing.cancel_subscription", R"(
+constexpr db::statement update_cancelled{"billing.update_cancelled", R"(
     update billing.subscriptions set state = 'cancelled', cancel_reason = $2, cancelled_at = now(), due_at = null, hold_reason = null
     where subscription_id = $1 returning payment_id, period < pending_cancel_period as has_lost_payment)"};
 
-constexpr db::statement update_unpaid_period{"billing.close_unpaid_period", R"(
+constexpr db::statement update_unpaid_period{"billing.update_unpaid_period", R"(
     update billing.orders set state = $3, expires_at = least(expires_at, now())
     where subscription_id = $1 and state = any ($2) returning order_id)"};
 
 // The buyer's other subscription to the same may have had its grace on the same order.
-constexpr db::statement update_others_due{"billing.wake_other_subscriptions", R"(
+constexpr db::statement update_others_due{"billing.update_others_due", R"(
     update billing.subscriptions set due_at = now() where state <> 'cancelled' and subscription_id = any (array(
       select e.order_id from billing.orders o join billing.orders e using (user_id) where o.order_id = $1 and e.period = 1)))"};
 
 // Only the last order of the term has the grace, because the quotas of overlapping orders would add up. Returns the
 // courses in which the buyer's access changes.
-constexpr db::statement update_extension{"billing.extend_access", R"(
+constexpr db::statement update_extension{"billing.update_extension", R"(
     with wanted as (select e.order_id, case when e.order_id = last.order_id and $2 > e.ends_at then $2::timestamptz end as grace_until
         from billing.subscriptions s join billing.orders o using (subscription_id, period), billing.last_order_of_term(o) last, billing.orders e
         where s.subscription_id = $1 and e.user_id = o.user_id and (e.subscription_id = $1 or e.order_id = last.order_id and $2 is not null
@@ -83,7 +83,7 @@ constexpr db::statement update_extension{"billing.extend_access", R"(
       entitled as (update billing.entitlements e set until = c.until from changed c where e.order_id = c.order_id)
     select distinct user_id, c.course_id from changed, jsonb_to_recordset(contents) as c(course_id bigint))"};
 
-constexpr db::statement select_seller_subscriptions{"billing.subscriptions_of_seller", R"(
+constexpr db::statement select_seller_subscriptions{"billing.select_seller_subscriptions", R"(
     select * from billing.v_subscriptions where seller_id = $1 and $2 = case when hold_reason is null then state else 'postponed' end
     order by coalesce(cancelled_at, created_at) desc, subscription_id offset $3 limit $4)"};
 
@@ -93,7 +93,7 @@ constexpr db::statement count_subscriptions{"billing.count_subscriptions", R"(
       count(*) filter (where cancelled_at > now() - interval '30 days') as recently_cancelled
     from billing.v_subscriptions where seller_id = $1)"};
 
-constexpr db::statement sum_monthly_revenue{"billing.monthly_recurring_revenue", R"(
+constexpr db::statement sum_monthly_revenue{"billing.sum_monthly_revenue", R"(
     select currency, round(sum(amount / case term when 'year' then 12.0 else 1 end))::bigint as amount
     from billing.v_subscriptions where seller_id = $1 and state <> 'cancelled' and hold_reason is null
     group by currency order by count(*) desc, currency)"};

@@ -13,7 +13,7 @@ BOOST_DESCRIBE_STRUCT(product_of_course, (), (product_id, title, on_progress, bu
 
 namespace {
 
-constexpr db::statement select_missing_enrollment{"billing.missing_enrollment", R"(
+constexpr db::statement select_missing_enrollment{"billing.select_missing_enrollment", R"(
     select c.course_id, s.stepik_user_id is not null as has_stepik
     from billing.orders o join accounts.v_students s using (user_id), unnest(o.progress_gated_course_ids) as c(course_id)
     where o.order_id = $1 and o.state = 'paid' and coalesce(o.ends_at > now(), true)
@@ -21,7 +21,7 @@ constexpr db::statement select_missing_enrollment{"billing.missing_enrollment", 
         and e.user_id = s.user_id and e.left_at is null)
     order by 1 limit 1)"};
 
-constexpr db::statement select_products_of_course{"billing.products_of_course", R"(
+constexpr db::statement select_products_of_course{"billing.select_products_of_course", R"(
     select p.product_id, p.title, w.progress_gated_course_ids <> '{}' as on_progress,
       (select count(distinct user_id) from billing.orders o where o.seller_id = p.seller_id
         and o.product_id = p.product_id and o.state = 'paid' and coalesce(o.ends_at > now(), true)) as buyers

@@ -63,7 +63,7 @@ constexpr db::statement select_waitlist{"billing.select_waitlist", R"(
       left join accounts.v_emails e using (user_id)
     where w.product_id = $1 order by v.waitlist_position nulls first, w.since)"};
 
-constexpr db::statement select_waitlisted_products{"billing.awaited_products",
+constexpr db::statement select_waitlisted_products{"billing.select_waitlisted_products",
     "select distinct product_id from billing.waitlist_entries join billing.products using (product_id) where seller_id = $1"};
 
 constexpr db::statement delete_entries{

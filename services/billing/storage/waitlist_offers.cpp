@@ -21,7 +21,7 @@ constexpr db::statement select_has_entries{
     "billing.select_has_entries", "select from billing.waitlist_entries limit 1"};
 
 // Here and below, statements over many people skip locked rows and lock nothing else, so they can't deadlock.
-constexpr db::statement requeue_lapsed{"billing.requeue_lapsed_offers", R"(
+constexpr db::statement requeue_lapsed{"billing.requeue_lapsed", R"(
     update billing.waitlist_entries w set order_id = null, offered_until = null, since = clock_timestamp(), expired_offer_count = expired_offer_count + 1
     where order_id = any (array(
       select l.order_id from billing.waitlist_entries l join billing.orders o using (order_id)
@@ -56,14 +56,14 @@ constexpr db::statement update_entry_offer{"billing.update_entry_offer", R"(
     with timed as (update billing.orders set expires_at = $4 where order_id = $3)
     update billing.waitlist_entries set order_id = $3, offered_until = $4 where product_id = $1 and user_id = $2)"};
 
-constexpr db::statement delete_ended_entries{"billing.end_lines", R"(
+constexpr db::statement delete_ended_entries{"billing.delete_ended_entries", R"(
     delete from billing.waitlist_entries w where (product_id, user_id) in (
       select l.product_id, l.user_id from billing.waitlist_entries l join billing.products p using (product_id)
       where l.order_id is null and (p.state <> 'on_sale' or p.until <= now()) limit 200 for update of l skip locked)
     returning w.*, (select title from billing.products where product_id = w.product_id),
       (select min(course_id) from billing.product_contents where product_id = w.product_id) as course_id)"};
 
-constexpr db::statement select_ended_offer{"billing.ended_offer", R"(
+constexpr db::statement select_ended_offer{"billing.select_ended_offer", R"(
     select w.*, p.title, (select min(course_id) from billing.product_contents where product_id = w.product_id) as course_id
     from billing.waitlist_entries w join billing.products p using (product_id)
     where w.order_id is not null and (p.state <> 'on_sale' or p.until <= now()) limit 1)"};
@@ -72,7 +72,7 @@ constexpr db::statement select_offer_zone{
     "billing.select_offer_zone", "select billing.product_time_zone($1) as zone"};
 
 constexpr db::statement select_items_due{
-    "billing.seats_reserved_for_waitlist", "select billing.seats_reserved_for_waitlist($1) as unit_count"};
+    "billing.select_items_due", "select billing.seats_reserved_for_waitlist($1) as unit_count"};
 
 // `r` has the columns of billing.waitlist_entries, `title` and `course_id`. `what` happens once for each waitlist position.
 events::notification_requested waitlist_notification(

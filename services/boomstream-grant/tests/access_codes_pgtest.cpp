@@ -53,10 +53,10 @@ struct two_authors : world
     // One code in all projects, as imported buyers may have.
     void share_code(const base::uuid& user, const std::string& code)
     {
-        static constexpr db::statement all{"test.live_buyers",
+        static constexpr db::statement all{"test.all",
             "select buyer_id, subscription_code from access.buyers where user_id = $1 and state = 'live'"};
-        static constexpr db::statement set{"test.share_code",
-            "update access.buyers set hash_ciphertext = $2, hash_hmac = $3 where buyer_id = $1"};
+        static constexpr db::statement set{
+            "test.set", "update access.buyers set hash_ciphertext = $2, hash_hmac = $3 where buyer_id = $1"};
         const auto email = base::to_string(user) + "@example.org";
         stub.labels.erase(email);
         owner().transact([&](db::transaction& tx) {

@@ -143,7 +143,7 @@ public:
     void add_course(std::int64_t id = course_id, const std::string& default_subscription = "SBXGROUP",
         const std::string& key = "stub-key")
     {
-        static constexpr db::statement insert{"test.add_course", R"(
+        static constexpr db::statement insert{"test.insert", R"(
     insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext,
         boomstream_api_key_ciphertext, default_subscription)
     values ($1, 'a course', 'admin', 'x', 'x', $2, nullif($3, '')))"};
@@ -158,7 +158,7 @@ public:
 
     void set_api_key(const std::string& key, std::int64_t id = course_id)
     {
-        static constexpr db::statement update{"test.set_key",
+        static constexpr db::statement update{"test.update",
             "update catalog.courses set boomstream_api_key_ciphertext = $2, updated_at = now() "
             "where course_id = $1"};
         const auto row = std::to_string(id);
@@ -169,7 +169,7 @@ public:
 
     void add_lesson(std::int64_t id, int tasks = 2, std::int64_t course = course_id)
     {
-        static constexpr db::statement insert{"test.add_lesson", R"(
+        static constexpr db::statement insert{"test.insert", R"(
     insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount,
         gradable_steps,
         first_seen_at) values ($1, $2, 1, $3, 'l', 3, $4, now()))"};
@@ -180,7 +180,7 @@ public:
     void attach_video(std::int64_t lesson, const std::string& media, const std::string& subscription = "",
         int part = 1, std::int64_t course = course_id)
     {
-        static constexpr db::statement insert{"test.attach",
+        static constexpr db::statement insert{"test.insert",
             "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media, subscription_code)"
             " values ($1, $2, $3, $4, nullif($5, ''))"};
         owner().transact(
@@ -207,7 +207,7 @@ public:
     // empty: a deleted account, which has none.
     base::uuid add_user(std::int64_t stepik_id, const std::string& code = "123456789")
     {
-        static constexpr db::statement insert{"test.add_user", R"(
+        static constexpr db::statement insert{"test.insert", R"(
     insert into accounts.users (id, email, stepik_user_id, created_at, deleted_at)
     values ($1, $2, nullif($3::bigint, 0), now() - interval '1 day', case when $4 then now() end))"};
         const auto id = base::new_uuid();
@@ -225,7 +225,7 @@ public:
     void set_code(const base::uuid& user, const std::string& code)
     {
         stub.labels[base::to_string(user) + "@example.org"] = code;
-        static constexpr db::statement update{"test.set_code",
+        static constexpr db::statement update{"test.update",
             "update accounts.users set boom_code_version = boom_code_version + 1, deleted_at = null where id = $1"};
         owner().transact([&](db::transaction& tx) { tx.exec(update, user); });
     }
@@ -303,7 +303,7 @@ public:
         static const std::map<std::string, std::string> kinds{{"grant_requested", "grant"},
             {"grant_revoke_requested", "revoke"}, {"undo_requested", ""}, {"audit_requested", "audit"},
             {"device_reset_requested", "devices"}, {"buyer_import_requested", "takeover"}};
-        static constexpr db::statement insert{"test.write_down", R"(
+        static constexpr db::statement insert{"test.insert", R"(
     insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, undone_at)
     select (d->>'request_id')::uuid, coalesce(nullif($2, ''), d->>'kind'), (d->>'course_id')::bigint,
       (d->>'lesson_id')::bigint, (d->>'user_id')::uuid, 'anna', case when $2 = '' then now() end

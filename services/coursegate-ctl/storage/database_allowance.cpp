@@ -12,7 +12,7 @@ BOOST_DESCRIBE_STRUCT(
 namespace {
 
 // reserved_connections exists since PostgreSQL 16.
-constexpr db::statement select_allowance{"ctl.allowance", R"(
+constexpr db::statement select_allowance{"ctl.select_allowance", R"(
     select rolsuper as is_superuser, rolsuper or rolcreaterole as can_create_roles, connections,
       least(connections, nullif(rolconnlimit, -1)) as own_connections,
       array(select rolname::text from pg_roles) as roles
@@ -23,7 +23,7 @@ constexpr db::statement select_allowance{"ctl.allowance", R"(
     where rolname = session_user)"};
 
 // $1 lists our schemas, and $2 the daemons' roles.
-constexpr db::statement select_missing_right{"ctl.missing_right", R"(
+constexpr db::statement select_missing_right{"ctl.select_missing_right", R"(
     select 'the database is read-only' as problem where current_setting('transaction_read_only')::boolean
     union all select format('%s may not create schemas in this database', current_user)
       where not has_database_privilege(current_database(), 'create')

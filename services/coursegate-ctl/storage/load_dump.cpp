@@ -25,20 +25,20 @@ constexpr std::size_t max_batch_bytes = 1 << 20;
 constexpr std::int64_t max_skipped_xids = 1'000'000; // a few seconds
 
 // Daemons that share the owner's login are known by their names, $1.
-constexpr db::statement select_other_sessions{"ctl.others_connected", R"(
+constexpr db::statement select_other_sessions{"ctl.select_other_sessions", R"(
     select coalesce(string_agg(distinct usename, ', '), '') as names from pg_stat_activity
     where datname = current_database() and (usename <> current_user or application_name = any ($1::text[])))"};
 constexpr db::statement count_people{"ctl.count_people",
     "select (select count(*) from accounts.users) as people, (select count(*) from catalog.courses) as courses",
     db::plan_each_call};
 
-constexpr db::statement select_references{"ctl.references", R"(
+constexpr db::statement select_references{"ctl.select_references", R"(
     select coalesce(string_agg(format('alter table %s drop constraint %I;', conrelid::regclass, conname), ' '), '') as gone,
       coalesce(string_agg(format('alter table %s add constraint %I %s;', conrelid::regclass, conname,
         pg_get_constraintdef(oid)), ' '), '') as back
     from pg_constraint where contype = 'f' and connamespace::regnamespace::text = any ($1))"};
 
-constexpr db::statement select_xid_columns{"ctl.transaction_ids", R"(
+constexpr db::statement select_xid_columns{"ctl.select_xid_columns", R"(
     select attrelid::regclass::text as name, quote_ident(attname) as field from pg_attribute join pg_class c on c.oid = attrelid
     where relnamespace::regnamespace::text = any ($1) and relkind = 'r' and atttypid = 'xid8'::regtype and not attisdropped)"};
 

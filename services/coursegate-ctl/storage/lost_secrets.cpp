@@ -17,12 +17,12 @@
 namespace coursegate::ctl {
 namespace {
 
-constexpr db::statement select_table{"ctl.has_table", "select where to_regclass($1::text) is not null"};
+constexpr db::statement select_table{"ctl.select_table", "select where to_regclass($1::text) is not null"};
 
-constexpr db::statement select_daemon_session{"ctl.daemon_session",
+constexpr db::statement select_daemon_session{"ctl.select_daemon_session",
     "select from pg_stat_activity where datname = current_database() and application_name = $1::text"};
 
-constexpr db::statement insert_audit_row{"ctl.audit_discarded_secrets", R"(
+constexpr db::statement insert_audit_row{"ctl.insert_audit_row", R"(
     insert into accounts.audit_log (actor, action, target, reason, request_id)
     values ('coursegate-ctl', 'secrets.discard', 'site', 'SECRET_KEY was lost', gen_random_uuid()::text))"};
 

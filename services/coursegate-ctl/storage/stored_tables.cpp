@@ -9,12 +9,12 @@ BOOST_DESCRIBE_STRUCT(stored_table, (), (name, columns, sorting, is_sequence, ha
 namespace {
 
 // Other tools also name their table schema_migrations, and a hosting provider may have one in our database.
-constexpr db::statement select_schemas{"ctl.migrated_schemas", R"(
+constexpr db::statement select_schemas{"ctl.select_schemas", R"(
     select relnamespace::regnamespace::text as schema from pg_class c
     where relname = 'schema_migrations' and relkind = 'r'
       and exists (select from pg_attribute where attrelid = c.oid and attname = 'sha256') order by 1)"};
 
-constexpr db::statement select_tables{"ctl.stored_tables", R"(
+constexpr db::statement select_tables{"ctl.select_tables", R"(
     select c.oid::regclass::text as name, relkind = 'S' as is_sequence,
       exists (select from pg_attribute where attrelid = c.oid and atttypid = 'bytea'::regtype and not attisdropped) as has_bytes,
       (select string_agg(quote_ident(attname), ', ' order by attnum) from pg_attribute

@@ -26,7 +26,7 @@ constexpr db::statement read_courses{"ctl.read_courses", R"(
     left join access.v_provider_health p using (course_id) order by 1)"};
 
 constexpr db::statement read_pause{
-    "ctl.read_write_pause", "select paused_at, paused_by, reason from accounts.v_boomstream_pause"};
+    "ctl.read_pause", "select paused_at, paused_by, reason from accounts.v_boomstream_pause"};
 
 constexpr db::statement read_outages{"ctl.read_outages",
     "select part, started_at from monitor.outages where ended_at is null order by started_at"};

@@ -7,14 +7,14 @@ namespace {
 
 constexpr db::statement find_archive_check{
     "ctl.find_archive_check", "select where to_regproc('accounts.wal_archive_error') is not null"};
-constexpr db::statement select_backup_problem{"ctl.backup_problem", R"(
+constexpr db::statement select_backup_problem{"ctl.select_backup_problem", R"(
     select case when exists (select from accounts.wal_archive_error()) then 'the WAL archive is failing'
       when exists (select from accounts.backups where problem <> '') then 'the last backup or its test restore failed'
       when succeeded_at < now() - interval '26 hours' then 'the last backup is more than a day old'
       else '' end as problem
     from accounts.backups where kind = 'backup')"};
 
-constexpr db::statement select_database_time{"ctl.database_time",
+constexpr db::statement select_database_time{"ctl.select_database_time",
     R"(select to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') as time)"};
 
 } // namespace

@@ -34,7 +34,7 @@ constexpr db::statement select_locked{"fulfilment.select_locked", R"(
 
 // A task that is cancelled without a lease ($7 is false) still gets a token, because the reason is stored
 // under the token.
-constexpr db::statement write_end{"fulfilment.end_lease", R"(
+constexpr db::statement write_end{"fulfilment.write_end", R"(
     with changed as (
       update fulfilment.tasks set state = $2, failed_attempt_count = $3, available_at = now() + make_interval(secs => $4),
         ended_at = case when $2 <> 'waiting' then now() end, is_started = false,

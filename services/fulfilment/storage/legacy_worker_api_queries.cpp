@@ -5,16 +5,16 @@
 namespace coursegate::fulfilment {
 namespace {
 
-constexpr db::statement select_telegram_name{"fulfilment.telegram_name",
+constexpr db::statement select_telegram_name{"fulfilment.select_telegram_name",
     "select telegram_id::text, telegram_username as username from accounts.v_telegram_names where user_id = $1"};
 
 constexpr db::statement update_external_id{
     "fulfilment.update_external_id", "update fulfilment.tasks set external_id = $2 where task_id = $1"};
 
-constexpr db::statement select_external_id{"fulfilment.external_id",
+constexpr db::statement select_external_id{"fulfilment.select_external_id",
     "select coalesce(external_id, '') as external_id from fulfilment.tasks where task_id = $1"};
 
-constexpr db::statement select_legacy_statistics{"fulfilment.older_statistics", R"(
+constexpr db::statement select_legacy_statistics{"fulfilment.select_legacy_statistics", R"(
     with packages as (select package_id from fulfilment.packages where $1::bigint[] is null or course_id = any ($1)),
     posts as (select user_id, state, created_at from fulfilment.tasks join packages using (package_id)),
     orders as (select number, user_id, state, currency, total, revenue from billing.v_order_totals
@@ -31,12 +31,12 @@ constexpr db::statement select_legacy_statistics{"fulfilment.older_statistics", 
           as total_revenue
       from orders) o)"};
 
-constexpr db::statement select_recent_orders{"fulfilment.recent_orders", R"(
+constexpr db::statement select_recent_orders{"fulfilment.select_recent_orders", R"(
     select number as id, title, state as status, total::float8 as amount, currency, created_at
     from billing.v_order_totals where $1::bigint[] is null or (courses <> '{}' and courses <@ $1)
     order by number desc limit 10)"};
 
-constexpr db::statement select_probe{"fulfilment.probe", "select from fulfilment.packages limit 1"};
+constexpr db::statement select_probe{"fulfilment.select_probe", "select from fulfilment.packages limit 1"};
 
 } // namespace
 

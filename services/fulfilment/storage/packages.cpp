@@ -16,25 +16,25 @@ namespace coursegate::fulfilment {
 
 namespace {
 
-constexpr db::statement select_packages{"fulfilment.packages", R"(
+constexpr db::statement select_packages{"fulfilment.select_packages", R"(
     select *, fields as asked from fulfilment.packages
     where $1::bigint[] is null or course_id = any ($1) order by title, package_id)"};
 
 constexpr db::statement select_package{
-    "fulfilment.package", "select *, fields as asked from fulfilment.packages where package_id = $1"};
+    "fulfilment.select_package", "select *, fields as asked from fulfilment.packages where package_id = $1"};
 
-constexpr db::statement lock_package{"fulfilment.package_to_change",
+constexpr db::statement lock_package{"fulfilment.lock_package",
     "select *, fields as asked from fulfilment.packages where package_id = $1 for no key update"};
 
 constexpr db::statement select_course{
-    "fulfilment.course", "select from catalog.v_course_titles where course_id = $1"};
+    "fulfilment.select_course", "select from catalog.v_course_titles where course_id = $1"};
 
 constexpr std::int64_t max_packages = 200; // of one course
 
 constexpr db::statement count_packages{
     "fulfilment.count_packages", "select count(*) as packages from fulfilment.packages where course_id = $1"};
 
-constexpr db::statement select_bought{"fulfilment.is_bought",
+constexpr db::statement select_bought{"fulfilment.select_bought",
     "select from billing.v_bought_goods where item_id = $1 and (until is null or until > now()) limit 1"};
 
 constexpr db::statement select_free_package{"fulfilment.select_free_package", R"(
@@ -42,7 +42,7 @@ constexpr db::statement select_free_package{"fulfilment.select_free_package", R"
     union all select from billing.v_goods_sales join billing.v_bought_goods using (order_id, item_id)
     where item_id = $1 and (total = 0 or is_complimentary) and coalesce(until > now(), true) limit 1)"};
 
-constexpr db::statement upsert_package{"fulfilment.save_package", R"(
+constexpr db::statement upsert_package{"fulfilment.upsert_package", R"(
     insert into fulfilment.packages (package_id, course_id, title, description, category, submissions_per_day, features, size_limits, link_types,
       accepts_file, fields, lease_seconds, max_attempts, retry_seconds, turnaround_seconds)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)

@@ -12,7 +12,7 @@ namespace coursegate::fulfilment {
 namespace {
 
 // octet_length() does not read a file. A course counts as an author too, because a course may have no author.
-constexpr db::statement select_stored{"fulfilment.stored_bytes", R"(
+constexpr db::statement select_stored{"fulfilment.select_stored", R"(
     with stored as (
       select p.course_id, s.* from fulfilment.packages p join (
         select t.package_id, t.user_id, octet_length(f.content)::bigint as bytes
@@ -34,7 +34,7 @@ constexpr db::statement lock_uploads{
     "fulfilment.lock_uploads", "select pg_advisory_xact_lock(hashtextextended('fulfilment.uploads', 0))"};
 
 // 500 and 200 bytes stand for a row and its index entries, so that empty tasks and results count too.
-constexpr db::statement update_text_sizes{"fulfilment.measure_texts", R"(
+constexpr db::statement update_text_sizes{"fulfilment.update_text_sizes", R"(
     insert into fulfilment.package_storage_usage as s (package_id, bytes)
     select package_id, sum(bytes) from (
       select package_id, 500 + octet_length(address) + octet_length(comment) + pg_column_size(fields) as bytes
@@ -44,7 +44,7 @@ constexpr db::statement update_text_sizes{"fulfilment.measure_texts", R"(
     group by package_id order by package_id
     on conflict (package_id) do update set bytes = excluded.bytes where s.bytes <> excluded.bytes)"};
 
-constexpr db::statement select_stored_totals{"fulfilment.stored_totals", R"(
+constexpr db::statement select_stored_totals{"fulfilment.select_stored_totals", R"(
     select (select coalesce(sum(octet_length(content)), 0) from fulfilment.files)::bigint as files,
       (select coalesce(sum(bytes), 0) from fulfilment.package_storage_usage)::bigint as texts)"};
 

@@ -22,32 +22,32 @@ namespace {
 // A cancelled unit comes back, so attempts need a limit of their own.
 constexpr std::int64_t attempts_per_unit = 3;
 
-constexpr db::statement count_tries{"fulfilment.tries_of_day",
+constexpr db::statement count_tries{"fulfilment.count_tries",
     "select count(*) as failed_attempt_count from fulfilment.tasks where user_id = $1 and package_id = $2 and day = $3::date"};
 
-constexpr db::statement select_items{"fulfilment.bought_packages", R"(
+constexpr db::statement select_items{"fulfilment.select_items", R"(
     select distinct item_id from billing.v_bought_goods where user_id = $1 and (until is null or until > $2))"};
 
-constexpr db::statement select_day{"fulfilment.buyer_day",
+constexpr db::statement select_day{"fulfilment.select_day",
     "select day::text as day, ends_at from fulfilment.quota_days where user_id = $1 and package_id = $2"};
 
 // Locks the row of this buyer and package. The next transaction waits here, and then sees the unit that this
 // transaction has used.
-constexpr db::statement lock_day{"fulfilment.lock_buyer_day", R"(
+constexpr db::statement lock_day{"fulfilment.lock_day", R"(
     insert into fulfilment.quota_days as d (user_id, package_id) values ($1, $2)
     on conflict (user_id, package_id) do update set day = d.day returning day::text as day, ends_at)"};
 
-constexpr db::statement update_day{"fulfilment.begin_buyer_day",
+constexpr db::statement update_day{"fulfilment.update_day",
     "update fulfilment.quota_days set day = $3::date, ends_at = $4 where user_id = $1 and package_id = $2"};
 
-constexpr db::statement select_purchases{"fulfilment.purchases", R"(
+constexpr db::statement select_purchases{"fulfilment.select_purchases", R"(
     select g.order_id, g.since, g.until, used.that_day, used.in_all from billing.v_bought_goods g
     cross join lateral (
       select count(*)::int as in_all, count(*) filter (where t.day = $3::date)::int as that_day from fulfilment.tasks t
       where t.order_id = g.order_id and t.package_id = g.item_id and t.state <> 'cancelled') used
     where g.user_id = $1 and g.item_id = $2)"};
 
-constexpr db::statement insert_task{"fulfilment.use_unit", R"(
+constexpr db::statement insert_task{"fulfilment.insert_task", R"(
     insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day, address, comment, fields, due_at)
     values ($1, $2, $3, $4, $5::date, $6, $7, $8, now() + make_interval(secs => $9)) on conflict (task_id) do nothing
     returning number)"};

@@ -14,7 +14,7 @@
 namespace coursegate::fulfilment {
 namespace {
 
-constexpr db::statement select_packages_with_work{"fulfilment.packages_with_work", R"(
+constexpr db::statement select_packages_with_work{"fulfilment.select_packages_with_work", R"(
     select p.package_id from fulfilment.packages p
     cross join lateral (select available_at from fulfilment.tasks t
       where t.package_id = p.package_id and t.state = 'waiting' and t.available_at <= now() and ($4::uuid is null or t.task_id = $4)
@@ -23,7 +23,7 @@ constexpr db::statement select_packages_with_work{"fulfilment.packages_with_work
       and ($3 = '' or p.category = $3)
     order by oldest.available_at)"};
 
-constexpr db::statement claim_tasks{"fulfilment.lease", R"(
+constexpr db::statement claim_tasks{"fulfilment.claim_tasks", R"(
     with free as (
       select task_id from fulfilment.tasks
       where package_id = $1 and state = 'waiting' and available_at <= now() and ($5::uuid is null or task_id = $5)
@@ -40,12 +40,12 @@ constexpr db::statement claim_tasks{"fulfilment.lease", R"(
     left join fulfilment.lease_results l on l.token = t.token left join fulfilment.workers w on w.worker_id = t.worker_id
     order by t.available_at, t.number)"};
 
-constexpr db::statement select_next_free{"fulfilment.next_free", R"(
+constexpr db::statement select_next_free{"fulfilment.select_next_free", R"(
     select min(next.available_at) as at from fulfilment.packages p
     cross join lateral (select available_at from fulfilment.tasks t
       where t.package_id = p.package_id and t.state = 'waiting' and t.available_at > now() order by available_at limit 1) next)"};
 
-constexpr db::statement extend_lease{"fulfilment.extend", R"(
+constexpr db::statement extend_lease{"fulfilment.extend_lease", R"(
     update fulfilment.tasks t set leased_until = now() + make_interval(secs => p.lease_seconds), is_started = true
     from fulfilment.packages p where t.task_id = $1 and p.package_id = t.package_id returning t.leased_until as at)"};
 
@@ -55,15 +55,15 @@ constexpr db::statement resume_lease{"fulfilment.resume_lease", R"(
       where token = $1 and task_id = $2 and worker_id = $3 and outcome = 'expired' returning task_id)
     update fulfilment.tasks set state = 'leased', ended_at = null where task_id = (select task_id from ran_out))"};
 
-constexpr db::statement select_same_end{"fulfilment.same_lease_end", R"(
+constexpr db::statement select_same_end{"fulfilment.select_same_end", R"(
     select from fulfilment.lease_results where token = $1 and task_id = $2 and worker_id = $3 and outcome = $4 and result = $5)"};
 
-constexpr db::statement select_expired{"fulfilment.expired", R"(
+constexpr db::statement select_expired{"fulfilment.select_expired", R"(
     select task_id from fulfilment.tasks where state = 'leased' and leased_until <= now()
     order by leased_until limit $1 for no key update skip locked)"};
 
-constexpr db::statement select_next_expiry{
-    "fulfilment.next_expiry", "select min(leased_until) as at from fulfilment.tasks where state = 'leased'"};
+constexpr db::statement select_next_expiry{"fulfilment.select_next_expiry",
+    "select min(leased_until) as at from fulfilment.tasks where state = 'leased'"};
 
 std::string lease_outcome_name(report_kind w)
 {

@@ -12,7 +12,7 @@ BOOST_DESCRIBE_STRUCT(course_lesson, (), (lesson_id, title))
 
 namespace {
 
-constexpr db::statement select_lessons{"fulfilment.lessons", R"(
+constexpr db::statement select_lessons{"fulfilment.select_lessons", R"(
     select lesson_id, coalesce(nullif(lesson_title, ''), lesson_id::text) as title from learning.v_structure
     where course_id = $1 and not is_removed order by module_position, lesson_position)"};
 
@@ -20,7 +20,7 @@ constexpr db::statement insert_topic{"fulfilment.insert_topic",
     "insert into fulfilment.task_topics (task_id, lesson_id, lesson_title, reply_to) values ($1, $2, $3, $4)"};
 
 constexpr db::statement update_address{
-    "fulfilment.inherit_address", "update fulfilment.tasks set address = $2 where task_id = $1"};
+    "fulfilment.update_address", "update fulfilment.tasks set address = $2 where task_id = $1"};
 
 } // namespace
 

@@ -9,7 +9,7 @@ BOOST_DESCRIBE_STRUCT(task_counts, (), (waiting, leased, is_started, done, faile
 namespace {
 
 // $3: a row for each package. Else one row for all packages. No row without tasks.
-constexpr db::statement select_counts{"fulfilment.counts", R"(
+constexpr db::statement select_counts{"fulfilment.select_counts", R"(
     select case when $3::boolean then p.package_id end as package_id, min(p.course_id) as course_id, min(p.title) as title,
       count(*) filter (where state = 'waiting')::int as waiting,
       count(*) filter (where state = 'leased')::int as leased,

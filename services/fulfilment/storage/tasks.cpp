@@ -31,7 +31,7 @@ constexpr db::statement select_of_buyer{"fulfilment.select_of_buyer", R"(
 constexpr db::statement select_task{"fulfilment.select_task",
     "select * from fulfilment.task_rows left join fulfilment.task_topics using (task_id) where task_id = $1"};
 
-constexpr db::statement select_tasks{"fulfilment.tasks", R"(
+constexpr db::statement select_tasks{"fulfilment.select_tasks", R"(
     select * from fulfilment.task_rows left join fulfilment.task_topics using (task_id)
     where ($1::bigint[] is null or course_id = any ($1)) and ($2::uuid is null or package_id = $2)
       and ($3::bigint is null or course_id = $3) and ($4::text is null or state = $4)
@@ -40,18 +40,18 @@ constexpr db::statement select_tasks{"fulfilment.tasks", R"(
     order by number desc limit $9)",
     db::keep_custom_plan};
 
-constexpr db::statement select_past_leases{"fulfilment.past_leases", R"(
+constexpr db::statement select_past_leases{"fulfilment.select_past_leases", R"(
     select coalesce(w.name, '') as worker, l.leased_at, l.ended_at, l.outcome, l.result
     from fulfilment.lease_results l left join fulfilment.workers w using (worker_id) where l.task_id = $1 order by l.token)"};
 
 constexpr db::statement select_file{
-    "fulfilment.file", "select name, content from fulfilment.files where task_id = $1"};
+    "fulfilment.select_file", "select name, content from fulfilment.files where task_id = $1"};
 
 constexpr db::statement delete_old_files{"fulfilment.delete_old_files", R"(
     delete from fulfilment.files f using fulfilment.tasks t
     where t.task_id = f.task_id and (t.state = 'cancelled' or t.ended_at < now() - interval '90 days'))"};
 
-constexpr db::statement update_requeued{"fulfilment.send_back",
+constexpr db::statement update_requeued{"fulfilment.update_requeued",
     "update fulfilment.tasks set state = 'waiting', failed_attempt_count = 0, available_at = now(), ended_at = null where task_id = $1"};
 
 // A task can be requeued any number of times, so only its last reasons are kept.
@@ -63,7 +63,7 @@ constexpr db::statement select_open_of_buyer{"fulfilment.select_open_of_buyer",
     "select task_id from fulfilment.tasks where user_id = $1 and state in ('waiting', 'leased', 'failed')"};
 
 constexpr db::statement select_email{
-    "fulfilment.email_of_buyer", "select email from accounts.v_emails where user_id = $1"};
+    "fulfilment.select_email", "select email from accounts.v_emails where user_id = $1"};
 
 constexpr db::statement clear_task_texts{"fulfilment.clear_task_texts", R"(
     with left_behind as (
@@ -81,14 +81,14 @@ constexpr db::statement delete_worker{
 constexpr db::statement update_tasks_owner{
     "fulfilment.update_tasks_owner", "update fulfilment.tasks set user_id = $2 where user_id = $1"};
 
-constexpr db::statement update_days_owner{"fulfilment.move_days", R"(
+constexpr db::statement update_days_owner{"fulfilment.update_days_owner", R"(
     with gone as (delete from fulfilment.quota_days where user_id = $1 returning package_id, day, ends_at)
     insert into fulfilment.quota_days (user_id, package_id, day, ends_at) select $2, package_id, day, ends_at from gone
     on conflict (user_id, package_id) do update set day = greatest(quota_days.day, excluded.day),
       ends_at = greatest(quota_days.ends_at, excluded.ends_at))"};
 
 constexpr db::statement update_worker_owner{
-    "fulfilment.move_worker", "update fulfilment.workers set user_id = $2 where user_id = $1"};
+    "fulfilment.update_worker_owner", "update fulfilment.workers set user_id = $2 where user_id = $1"};
 
 request_error task_not_found()
 {

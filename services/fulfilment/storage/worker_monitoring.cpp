@@ -15,7 +15,7 @@ namespace {
 
 using texts::say;
 
-constexpr db::statement select_scores{"fulfilment.scoreboard", R"(
+constexpr db::statement select_scores{"fulfilment.select_scores", R"(
     with active_leases as (
       select t.worker_id, count(*)::int as n from fulfilment.tasks t join fulfilment.packages p using (package_id)
       where t.state = 'leased' and ($1::bigint[] is null or p.course_id = any ($1)) group by 1),

@@ -22,15 +22,15 @@ namespace {
 
 constexpr std::string_view service = "guest-list";
 
-constexpr db::statement select_guests{"guests.guests", R"(
+constexpr db::statement select_guests{"guests.select_guests", R"(
     select guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at from guests.guests
     where $1::bigint[] is null or course_id = any ($1) order by invited_at desc, guest_id)"};
 
-constexpr db::statement select_guest{"guests.guest", R"(
+constexpr db::statement select_guest{"guests.select_guest", R"(
     select guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at
     from guests.guests where guest_id = $1 for update)"};
 
-constexpr db::statement upsert_guest{"guests.invite", R"(
+constexpr db::statement upsert_guest{"guests.upsert_guest", R"(
     insert into guests.guests (guest_id, course_id, email, until, invited_by) values ($1, $2, $3, $4, $5)
     on conflict (course_id, lower(email)) do update set until = excluded.until, invited_by = excluded.invited_by
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
@@ -38,7 +38,7 @@ constexpr db::statement upsert_guest{"guests.invite", R"(
 // Matches the pending invitations of account $1, or invitation $2, or all of them. `is_owner`: the address was not
 // merely entered by another author. `opens`: the user is visible to the inviter, or has verified the address since.
 // With $2 the inviter waits for the response, so nothing is written about a user hidden from them.
-constexpr db::statement match_guests{"guests.recognise", R"(
+constexpr db::statement match_guests{"guests.match_guests", R"(
     update guests.guests g set email_owner_id = m.user_id, user_id = case when m.opens then m.user_id end
     from (select distinct on (w.guest_id) w.guest_id, p.user_id, t.is_owner, o.opens
       from guests.guests w join accounts.v_emails p on lower(p.email) = lower(w.email)
@@ -57,16 +57,16 @@ constexpr db::statement match_guests{"guests.recognise", R"(
     returning g.guest_id, g.course_id, m.user_id, m.opens, m.is_owner and coalesce(g.until > now(), true) as may_accept)",
     db::plan_each_call};
 
-constexpr db::statement delete_guest{"guests.remove", "delete from guests.guests where guest_id = $1"};
+constexpr db::statement delete_guest{"guests.delete_guest", "delete from guests.guests where guest_id = $1"};
 
-constexpr db::statement transfer_guests{"guests.follow_account", R"(
+constexpr db::statement transfer_guests{"guests.transfer_guests", R"(
     update guests.guests set email_owner_id = $2, user_id = case when user_id is not null then $2::uuid end
     where coalesce(user_id, email_owner_id) = $1 returning course_id, user_id is not null as is_guest)"};
 
 constexpr db::statement delete_left{
     "guests.delete_left", "delete from guests.guests where coalesce(user_id, email_owner_id) = $1"};
 
-constexpr db::statement select_own{"guests.invitations_of", R"(
+constexpr db::statement select_own{"guests.select_own", R"(
     select g.guest_id, g.course_id, coalesce(c.title, '') as title, g.until, g.user_id is null as waits
     from guests.guests g left join catalog.v_course_titles c using (course_id)
     where coalesce(g.user_id, g.email_owner_id) = $1 and (g.until is null or g.until > now())
@@ -77,16 +77,16 @@ constexpr db::statement select_own{"guests.invitations_of", R"(
     from guests.link_guests g join guests.links l using (link_id) left join catalog.v_course_titles c using (course_id)
     where g.user_id = $1 and g.state = 'in' and (l.until is null or l.until > now()) order by 3, 2)"};
 
-constexpr db::statement accept_own{"guests.accept", R"(
+constexpr db::statement accept_own{"guests.accept_own", R"(
     update guests.guests set user_id = $2, accepted_at = now() where guest_id = $1 and user_id is null
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
-constexpr db::statement accept_held{"guests.accept_by_link", R"(
+constexpr db::statement accept_held{"guests.accept_held", R"(
     update guests.guests set user_id = $2, email_owner_id = $2, accepted_at = now()
     where guest_id = $1 and user_id is null and (until is null or until > now())
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
-constexpr db::statement select_holder{"guests.holder_of", R"(
+constexpr db::statement select_holder{"guests.select_holder", R"(
     select concat_ws(', ', nullif(trim(u.first_name || ' ' || u.last_name), ''),
       case when e.email not like '%.invalid' then e.email end) as holder
     from guests.guests g join accounts.v_users u using (user_id) join accounts.v_emails e using (user_id)
@@ -96,17 +96,17 @@ constexpr db::statement select_email_status{"guests.select_email_status", R"(
     select case when sent_at is null then 'waits' else 'sent' end as state
     from accounts.v_invitation_emails where invitee_id = $1)"};
 
-constexpr db::statement delete_own{"guests.decline", R"(
+constexpr db::statement delete_own{"guests.delete_own", R"(
     delete from guests.guests where guest_id = $1
     returning guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at)"};
 
 constexpr std::int64_t max_guests = 10'000; // of one course
 
-constexpr db::statement count_guests{"guests.count_others",
+constexpr db::statement count_guests{"guests.count_guests",
     "select count(*) as n from guests.guests where course_id = $1 and lower(email) <> lower($2)"};
 
 constexpr db::statement select_title{
-    "guests.course_title", "select title from catalog.v_course_titles where course_id = $1"};
+    "guests.select_title", "select title from catalog.v_course_titles where course_id = $1"};
 
 std::string course_title_or_id(std::int64_t course_id, const std::string& title)
 {

@@ -5,7 +5,7 @@
 namespace coursegate::guest_list {
 namespace {
 
-constexpr db::statement select_card{"guests.invitation_card", R"(
+constexpr db::statement select_card{"guests.select_card", R"(
     select coalesce(nullif(c.title, ''), i.course_id::text) as course, v.cover_id,
       coalesce(trim(u.first_name || ' ' || u.last_name), '') as host, i.until, i.state
     from (

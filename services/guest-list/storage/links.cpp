@@ -15,12 +15,12 @@ namespace {
 
 constexpr std::string_view publisher = "guest-list";
 
-constexpr db::statement select_links{"guests.links", R"(
+constexpr db::statement select_links{"guests.select_links", R"(
     select l.*, guests.state_of(l) as state from guests.links l
     where $1::bigint[] is null or course_id = any ($1) order by created_at desc, link_id)"};
 
 constexpr db::statement select_link{
-    "guests.link", "select l.*, guests.state_of(l) as state from guests.links l where link_id = $1"};
+    "guests.select_link", "select l.*, guests.state_of(l) as state from guests.links l where link_id = $1"};
 
 constexpr db::statement lock_link{
     "guests.lock_link", "select from guests.links where link_id = $1 for update"};
@@ -28,15 +28,15 @@ constexpr db::statement lock_link{
 constexpr db::statement count_new_links{"guests.count_new_links",
     "select count(*) as n from guests.links where course_id = $1 and created_at > now() - interval '24 hours'"};
 
-constexpr db::statement insert_link{"guests.make_link", R"(
+constexpr db::statement insert_link{"guests.insert_link", R"(
     insert into guests.links as l (link_id, course_id, name, made_by, usage_limit, expires_at, until)
     select $1, course_id, $3, $4, $5, $6, $7 from catalog.v_course_titles where course_id = $2
     returning l.*, guests.state_of(l) as state)"};
 
-constexpr db::statement update_closed{"guests.close_link",
+constexpr db::statement update_closed{"guests.update_closed",
     "update guests.links set closed_at = now() where link_id = $1 and closed_at is null"};
 
-constexpr db::statement select_link_guests{"guests.guests_of_link", R"(
+constexpr db::statement select_link_guests{"guests.select_link_guests", R"(
     select g.guest_id, g.user_id, trim(u.first_name || ' ' || u.last_name) as name,
       case when e.email not like '%.invalid' then e.email end as email, g.state, g.arrived_at
     from guests.link_guests g join accounts.v_users u using (user_id) join accounts.v_emails e using (user_id)
@@ -50,24 +50,24 @@ constexpr db::statement consume_use{"guests.consume_use", R"(
     insert into guests.link_guests (guest_id, link_id, user_id) select $3, link_id, $2 from taken
     returning guest_id)"};
 
-constexpr db::statement update_returned{"guests.return_by_link", R"(
+constexpr db::statement update_returned{"guests.update_returned", R"(
     update guests.link_guests g set state = 'in' from guests.links l
     where g.link_id = $1 and g.user_id = $2 and g.state = 'declined'
       and l.link_id = $1 and guests.state_of(l) in ('open', 'used_up') and not guests.was_removed($1, $2)
     returning g.guest_id)"};
 
-constexpr db::statement update_removed{"guests.remove_link_guest", R"(
+constexpr db::statement update_removed{"guests.update_removed", R"(
     update guests.link_guests set state = 'removed' where link_id = $1 and guest_id = $2 and state <> 'removed'
     returning user_id)"};
 
 constexpr db::statement select_link_guest{
-    "guests.link_guest", "select from guests.link_guests where link_id = $1 and guest_id = $2"};
+    "guests.select_link_guest", "select from guests.link_guests where link_id = $1 and guest_id = $2"};
 
-constexpr db::statement update_declined{"guests.leave_link", R"(
+constexpr db::statement update_declined{"guests.update_declined", R"(
     update guests.link_guests g set state = 'declined' from guests.links l
     where g.guest_id = $1 and g.user_id = $2 and g.state = 'in' and l.link_id = g.link_id returning l.course_id)"};
 
-constexpr db::statement delete_duplicates{"guests.drop_double_link_guests", R"(
+constexpr db::statement delete_duplicates{"guests.delete_duplicates", R"(
     delete from guests.link_guests where guest_id in (select guest_id from (
       select guest_id, row_number() over (partition by link_id order by state <> 'removed', state <> 'in', arrived_at) as n
       from guests.link_guests where user_id in ($1, $2)) g where n > 1))"};

@@ -15,7 +15,7 @@ constexpr std::string_view canary_service = "monitor";
 
 // The run gets a lesson if its course has had none for $3 seconds. The lesson's video must need a new buyer: if the
 // student already has the group's code, Boomstream would not be called.
-constexpr db::statement insert_round{"monitor.begin_round", R"(
+constexpr db::statement insert_round{"monitor.insert_round", R"(
     insert into monitor.canary_runs (run_id, user_id, course_id, lesson_id)
     select $1, s.user_id, c.course_id, (select m.lesson_id from catalog.v_lesson_media m
         join learning.v_structure l using (course_id, lesson_id)
@@ -43,16 +43,16 @@ constexpr db::statement select_canary_missing{"monitor.select_canary_missing", R
     and exists (select from learning.v_course_health where last_good_sweep_at is not null) as is_nobody)"};
 
 constexpr db::statement mark_opened{
-    "monitor.open_lesson", "update monitor.canary_runs set opened_at = now() where run_id = $1"};
+    "monitor.mark_opened", "update monitor.canary_runs set opened_at = now() where run_id = $1"};
 
-constexpr db::statement mark_closed{"monitor.close_lesson",
+constexpr db::statement mark_closed{"monitor.mark_closed",
     "update monitor.canary_runs set closed_at = now() where run_id = $1 and opened_at is not null and closed_at is null"};
 
-constexpr db::statement mark_ended{"monitor.end_round",
+constexpr db::statement mark_ended{"monitor.mark_ended",
     "update monitor.canary_runs set ended_at = now(), component = $2, detail = $3 where run_id = $1"};
 
 // A request that comes too soon is throttled, so it counts with the result of the previous request.
-constexpr db::statement select_sync_step{"monitor.reading_of_canary", R"(
+constexpr db::statement select_sync_step{"monitor.select_sync_step", R"(
     select s.*, asked.request_id is not null as is_taken, coalesce(r.is_done, asked.finished_at is not null) as is_done,
       case when r.outcome = 'failed' then coalesce(r.detail, '') else '' end as problem
     from monitor.daemon_liveness('stepik-sync') s left join learning.v_sync_requests asked on asked.request_id = $1
@@ -72,12 +72,12 @@ constexpr db::statement select_lock_step{"monitor.select_lock_step", R"(
     left join access.v_trials t on t.user_id = $1 and t.course_id = $2 and t.lesson_id = $3)"};
 
 // boomstream-grant calls Boomstream every minute even when idle.
-constexpr db::statement select_boomstream_step{"monitor.answering_of_boomstream", R"(
+constexpr db::statement select_boomstream_step{"monitor.select_boomstream_step", R"(
     select s.*, true as is_taken, '' as problem,
       (select coalesce(max(last_ok_at) > now() - interval '65 seconds', true) from access.v_provider_health) as is_done
     from monitor.daemon_liveness('boomstream-grant') s)"};
 
-constexpr db::statement select_last{"monitor.last_round", R"(
+constexpr db::statement select_last{"monitor.select_last", R"(
     select component, detail, ended_at, extract(epoch from ended_at - started_at)::double precision as seconds
     from monitor.canary_runs where ended_at > now() - interval '1 hour' order by started_at desc limit 1)"};
 

@@ -10,7 +10,7 @@ namespace {
 
 // A problem in one course concerns only its author; a component is broken when all courses have the problem. Two
 // failed runs of the canary student count too, whatever the daemons report.
-constexpr db::statement select_broken{"monitor.find_broken", R"(
+constexpr db::statement select_broken{"monitor.select_broken", R"(
     with canary as (select (array_agg(component order by started_at desc))[1] as component from (select component, started_at from monitor.canary_runs
         where ended_at > now() - interval '15 minutes' order by started_at desc limit 2) last
         having count(*) filter (where component <> '') = 2
@@ -41,16 +41,16 @@ constexpr db::statement insert_database_outage{"monitor.insert_database_outage",
     "insert into monitor.outages (part, started_at, ended_at) select part, $1, now() from unnest('{videos,site}'::text[]) part"
     " on conflict do nothing"};
 
-constexpr db::statement select_outages{"monitor.outages",
+constexpr db::statement select_outages{"monitor.select_outages",
     "select part, started_at, ended_at from monitor.outages where coalesce(ended_at, now()) > now() - interval '30 days'"
     " order by ended_at is not null, started_at desc, part limit 50"};
 
-constexpr db::statement select_median{"monitor.usual_pace", R"(
+constexpr db::statement select_median{"monitor.select_median", R"(
     select exists (select from telegram.v_bots) as has_bot,
       percentile_disc(0.5) within group (order by seconds) as usual_seconds
     from monitor.recent_videos)"};
 
-constexpr db::statement select_latency{"monitor.read_pace", R"(
+constexpr db::statement select_latency{"monitor.select_latency", R"(
     select course_id, coalesce(nullif(c.title, ''), course_id::text) as title, count(*) as videos,
       avg((seconds <= $1)::int)::double precision as in_time,
       percentile_disc(0.5) within group (order by seconds) as p50, percentile_disc(0.95) within group (order by seconds) as p95,

@@ -37,7 +37,7 @@ constexpr db::statement await_work{"monitor.await_work", R"(
       using (type)
     where data->>'backfill' is distinct from 'true' on conflict do nothing)"};
 
-constexpr db::statement await_inbox_rows{"monitor.await_notes", R"(
+constexpr db::statement await_inbox_rows{"monitor.await_inbox_rows", R"(
     insert into monitor.pending_events (event_id, queue, type, arrived_at)
     select (event->>'id')::uuid, queue, type, recorded_at from monitor.events_between($1, $2, $3, $4)
     join unnest($5::text[], $6::text[]) as q (queue, type) using (type) where recorded_at > $7::timestamptz
@@ -61,7 +61,7 @@ constexpr db::statement record_notified{"monitor.record_notified", R"(
     where e.type = 'notification_sent' and v.grant_id = g.grant_id and v.notified_at is null)"};
 
 constexpr db::statement advance_cursor{
-    "monitor.move_in_log", "update monitor.event_log_cursor set xid = $1::xid8, seq = $2"};
+    "monitor.advance_cursor", "update monitor.event_log_cursor set xid = $1::xid8, seq = $2"};
 
 // The queues' bindings: one entry per queue and event type.
 struct queue_bindings

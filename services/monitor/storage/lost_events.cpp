@@ -13,7 +13,7 @@ namespace {
 
 // A pass is done when its lesson's decision no longer says that tasks are missing. There is nothing to decide
 // for a student without an account here, or whose Stepik id is only a note by staff.
-constexpr db::statement delete_settled{"monitor.settle_awaited", R"(
+constexpr db::statement delete_settled{"monitor.delete_settled", R"(
     delete from monitor.pending_events a where case a.queue
       when 'boomstream-grant.passes' then
         not exists (select from accounts.v_students s where s.stepik_user_id = a.stepik_user_id)
@@ -45,7 +45,7 @@ constexpr db::statement delete_dropped{"monitor.delete_dropped", R"(
     insert into monitor.queue_counts as a (queue, hour, dropped_count) select queue, date_trunc('hour', now()), count(*) from gone group by queue
     on conflict (queue, hour) do update set dropped_count = a.dropped_count + excluded.dropped_count)"};
 
-constexpr db::statement select_counts{"monitor.count_queues", R"(
+constexpr db::statement select_counts{"monitor.select_counts", R"(
     select queue, coalesce(c.received, 0) as received, coalesce(c.dropped, 0) as dropped, coalesce(w.unsettled, 0) as unsettled,
       coalesce(w.dead_letter_count, 0) as dead_letter_count
     from (select queue, sum(received_count) as received, sum(dropped_count) as dropped from monitor.queue_counts

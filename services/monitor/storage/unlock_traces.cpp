@@ -9,7 +9,7 @@ BOOST_DESCRIBE_STRUCT(unlock_trace, (),
 
 namespace {
 
-constexpr db::statement select_finished{"monitor.finished_passes", R"(
+constexpr db::statement select_finished{"monitor.select_finished", R"(
     select grant_id, course_id, lesson_id, least(coalesce(latest_passed_at, seen_at), seen_at) as latest_passed_at, seen_at, requested_at,
       confirmed_at, notified_at
     from monitor.grant_timings where exported_at is null and confirmed_at > now() - interval '1 hour'

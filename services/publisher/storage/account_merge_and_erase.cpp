@@ -10,7 +10,7 @@ namespace coursegate::publisher {
 namespace {
 
 // $2 is null for a deleted account. Its posts stay with their course.
-constexpr db::statement update_post_people{"posts.move_people", R"(
+constexpr db::statement update_post_people{"posts.update_post_people", R"(
     update posts set created_by = case created_by when $1 then $2::uuid else created_by end,
       approved_by = case approved_by when $1 then $2::uuid else approved_by end
     where $1 in (created_by, approved_by))"};

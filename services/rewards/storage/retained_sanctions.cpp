@@ -5,7 +5,7 @@
 namespace coursegate::rewards {
 namespace {
 
-constexpr db::statement insert_retained_attempts{"rewards.retain_attempts", R"(
+constexpr db::statement insert_retained_attempts{"rewards.insert_retained_attempts", R"(
     insert into rewards.retained_attempts (user_id, exam_id, used_attempt_count, submitted_at)
     select user_id, exam_id, greatest(0, count(*) filter (where s.order_id is null) - coalesce(g.attempt_count, 0)),
         max(coalesce(s.submitted_at, now()))
@@ -13,15 +13,15 @@ constexpr db::statement insert_retained_attempts{"rewards.retain_attempts", R"(
     where user_id = $1 and not s.is_preview group by user_id, exam_id, g.attempt_count
     on conflict do nothing)"};
 
-constexpr db::statement insert_retained_revocations{"rewards.retain_revocations", R"(
+constexpr db::statement insert_retained_revocations{"rewards.insert_retained_revocations", R"(
     insert into rewards.retained_revocations (template_id, user_id)
     select template_id, user_id from rewards.staff_revocations where user_id = $1 on conflict do nothing)"};
 
-constexpr db::statement delete_retained_attempts{"rewards.purge_retained_attempts", R"(
+constexpr db::statement delete_retained_attempts{"rewards.delete_retained_attempts", R"(
     delete from rewards.retained_attempts
     where user_id in (select user_id from accounts.v_closed_accounts where ended_at < now() - interval '1 year'))"};
 
-constexpr db::statement delete_retained_revocations{"rewards.purge_retained_revocations", R"(
+constexpr db::statement delete_retained_revocations{"rewards.delete_retained_revocations", R"(
     delete from rewards.retained_revocations
     where user_id in (select user_id from accounts.v_closed_accounts where ended_at < now() - interval '1 year'))"};
 

@@ -14,7 +14,7 @@ namespace {
 
 // $1: a course, or null for the recently changed accounts in all courses. A changed account may have another email, so
 // its lookup starts over.
-constexpr db::statement enqueue_accounts{"learning.list_accounts", R"(
+constexpr db::statement enqueue_accounts{"learning.enqueue_accounts", R"(
     insert into email_lookups as l (user_id, course_id, account_updated_at)
     select a.user_id, v.course_id, a.updated_at
     from accounts.v_without_stepik a join catalog.v_courses v

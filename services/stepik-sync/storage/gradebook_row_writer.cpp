@@ -97,7 +97,7 @@ constexpr db::statement insert_layout{"learning.insert_layout",
     "on conflict do nothing returning true as is_new"};
 // If the rows list a step that the structure lacks, an author added it, and the structure is due. A sync in progress
 // may have begun before the edit, so the due time is set to now and another sync follows.
-constexpr db::statement mark_structure_due{"learning.hint_structure", R"(
+constexpr db::statement mark_structure_due{"learning.mark_structure_due", R"(
     update courses set structure_due_at = case when structure_claimed_until > now() then now()
       else least(structure_due_at, now()) end
     where course_id = $1::bigint and structure_read_at is not null and exists (

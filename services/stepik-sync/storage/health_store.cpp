@@ -36,7 +36,7 @@ constexpr db::statement upsert_health{"learning.upsert_health", R"(
       last_error_at = coalesce(excluded.last_error_at, h.last_error_at))"};
 
 // $1: one course, or null for all. A course has no row in `courses` until the leader starts its first sync.
-constexpr db::statement read_facts{"learning.health_facts", R"(
+constexpr db::statement read_facts{"learning.read_facts", R"(
     select c.course_id, v.state <> 'connected' as paused, v.connected_at,
       -- A sweep in the background may take hours.
       coalesce(v.sweep_interval_seconds, case when c.progress_source = 'grade_book' and c.discovery <> 'pages' then 8 * 3600 end, 0) as sweep_interval_seconds,
@@ -64,7 +64,7 @@ constexpr db::statement read_facts{"learning.health_facts", R"(
         and s.removed_at is null) absent
     where $1::bigint is null or c.course_id = $1)"};
 
-constexpr db::statement store_verdict{"learning.store_health", R"(
+constexpr db::statement store_verdict{"learning.store_verdict", R"(
     insert into course_health as h (course_id, ok, problems, problem_names, reasons, checked_at)
     values ($1::bigint, $2::boolean, $3::text[], $4::text[], $5::jsonb, now())
     on conflict (course_id) do update set ok = excluded.ok, problems = excluded.problems,

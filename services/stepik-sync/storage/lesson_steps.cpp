@@ -7,7 +7,7 @@ namespace {
 // Selects recent steps, and all steps of lessons whose row may be older than the lesson. Those are the lessons ($2)
 // for which a row lists an unpassed step ($3) that the structure lacks. A step that no student's grades list is not a
 // task.
-constexpr db::statement read_steps_of_lessons{"learning.read_course_steps", R"(
+constexpr db::statement read_steps_of_lessons{"learning.read_steps_of_lessons", R"(
     select s.lesson_id, s.step_id, 'young' as what, null::timestamptz as steps_read_at
     from courses c join stepik_steps s using (course_id)
     where c.course_id = $1::bigint and s.gradable and s.is_enabled and s.removed_at is null

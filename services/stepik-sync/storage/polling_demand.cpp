@@ -13,7 +13,7 @@ BOOST_DESCRIBE_STRUCT(planned_lesson_poll, (), (lesson_id, step_id, submission_i
 namespace {
 
 // A new course's first sweep waits a while for the structure.
-constexpr db::statement select_polled_courses{"learning.polled_courses", R"(
+constexpr db::statement select_polled_courses{"learning.select_polled_courses", R"(
     select v.course_id, v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at,
       extract(epoch from now() - greatest(v.connected_at, (select max(results_changed_at) from enrollments e
         where e.course_id = v.course_id)))::double precision as idle_for,
@@ -28,7 +28,7 @@ constexpr db::statement select_polled_courses{"learning.polled_courses", R"(
 
 // One row for each running sweep, or one without a course. A page counts as in progress for 20 s at most, so that a
 // lost message does not hold up other calls. A pause that ends before the next plan is ignored.
-constexpr db::statement select_page_demand{"learning.page_demand", R"(
+constexpr db::statement select_page_demand{"learning.select_page_demand", R"(
     select case when b.paused_until > now() + interval '1 second' then 0 else budget_share(b, now()) end as share,
       d.course_id, d.due, d.in_progress, d.is_background
     from call_budgets b left join (
@@ -43,7 +43,7 @@ constexpr db::statement select_page_demand{"learning.page_demand", R"(
 
 // $1: the courses; $2: their fixed sweep intervals, or 0; $3: rows of each kind; $4: active_seconds; $5: min_poll_seconds;
 // $6: min_round_seconds.
-constexpr db::statement select_student_demand{"learning.student_demand", R"(
+constexpr db::statement select_student_demand{"learning.select_student_demand", R"(
     with readable as not materialized (
       select course_id, stepik_user_id, poll_backoff, is_awaited, has_solved_last_task, (tasks_left = 1) is true as has_one_task_left,
         date_part('epoch', now() - greatest(last_read_at, polled_at)) as read_ago,

@@ -16,7 +16,7 @@ BOOST_DESCRIBE_STRUCT(student_context, (),
 
 namespace {
 
-constexpr db::statement select_context{"learning.reading_context", R"(
+constexpr db::statement select_context{"learning.select_context", R"(
     select stepik_user_id, coalesce(c.progress_source = 'student_tokens', false) as uses_token,
       clock_timestamp() as loaded_at, c.structure_read_at is not null as has_structure, c.learners_group,
       r.passed_steps is null as is_first, e.last_read_at is not null and e.left_at is null as is_enrolled,
@@ -33,7 +33,7 @@ constexpr db::statement select_tasks{"learning.select_tasks", R"(
     order by l.module_position, l.lesson_position, lesson_id, s.position)"};
 
 // Merges the steps, because two syncs of one student may overlap.
-constexpr db::statement upsert_token_reading{"learning.save_token_reading", R"(
+constexpr db::statement upsert_token_reading{"learning.upsert_token_reading", R"(
     insert into token_readings as r (course_id, stepik_user_id, passed_steps, enrollment_checked_at)
     values ($1::bigint, $2::bigint, $3::bigint[], case when $4::boolean then now() end)
     on conflict (course_id, stepik_user_id) do update

@@ -20,7 +20,7 @@ constexpr db::statement store_refusal{"learning.store_refusal", R"(
 
 // Drops what only the gradebook can tell. If it returns, its first sweep is backfill again, because it finds the old
 // passes of all students who never connected.
-constexpr db::statement use_tokens{"learning.use_student_tokens", R"(
+constexpr db::statement use_tokens{"learning.use_tokens", R"(
     update courses set progress_source = 'student_tokens', first_sweep_done_at = null,
       good_sweep_started_at = now(), good_sweep_ended_at = now(), last_page = 1, last_sweep_good = true,
       skipped_rows = 0, skipped_pages = 0, ungraded_step_ids = '{}', unconfirmed_absences = 0,
@@ -28,7 +28,7 @@ constexpr db::statement use_tokens{"learning.use_student_tokens", R"(
       token_failures = case when exists (select from student_tokens where lost_at is null) then token_failures else 0 end
     where course_id = $1)"};
 
-constexpr db::statement enqueue_connected{"learning.list_connected", R"(
+constexpr db::statement enqueue_connected{"learning.enqueue_connected", R"(
     insert into lookups (course_id, stepik_user_id, was_enrolled, due_at)
     select $1::bigint, t.stepik_user_id, false, now() from student_tokens t
     where t.lost_at is null and not exists (select from enrollments e where e.course_id = $1::bigint

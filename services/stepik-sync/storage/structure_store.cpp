@@ -128,7 +128,7 @@ constexpr db::statement structure_done{"learning.structure_done", R"(
     where course_id = $1::bigint)"};
 constexpr db::statement record_rating{"learning.record_rating",
     "update courses set rating = $2::float8, reviews = $3::int where course_id = $1::bigint"};
-constexpr db::statement count_failure{"learning.structure_failed", R"(
+constexpr db::statement count_failure{"learning.count_failure", R"(
     update courses set structure_failures = structure_failures + 1, structure_requested_at = null,
       structure_claimed_by = null, structure_claimed_until = null
     where course_id = $1::bigint returning structure_failures,
@@ -138,7 +138,7 @@ constexpr db::statement postpone_structure{"learning.postpone_structure",
     "  (select paused_until from paused_applications where course_id = $1::bigint), "
     "  (select paused_until from call_budgets where provider = 'stepik')) where course_id = $1::bigint"};
 
-constexpr db::statement update_course_info{"learning.course_seen", R"(
+constexpr db::statement update_course_info{"learning.update_course_info", R"(
     update courses set learners_count = coalesce($2::int, learners_count), learners_group = $4::bigint,
       structure_due_at = case when structure_read_at is not null and structure_fingerprint <> $3::text
       then least(structure_due_at, now()) else structure_due_at end

@@ -18,7 +18,7 @@ constexpr db::statement delete_resolved{"learning.delete_resolved", R"(
     delete from lookups l using enrollments e
     where l.course_id = $1::bigint and e.course_id = l.course_id and e.stepik_user_id = l.stepik_user_id
       and e.left_at is null and not e.is_teacher and e.last_read_at >= $2::timestamptz)"};
-constexpr db::statement enqueue_missing{"learning.list_missing", R"(
+constexpr db::statement enqueue_missing{"learning.enqueue_missing", R"(
     insert into lookups (course_id, stepik_user_id, was_enrolled, due_at)
     select course_id, stepik_user_id, true, now() from enrollments
     where course_id = $1::bigint and left_at is null and not is_teacher and last_read_at < $2::timestamptz
@@ -91,7 +91,7 @@ constexpr db::statement read_absence{"learning.read_absence", R"(
     where c.course_id = $1::bigint group by c.course_id)"};
 // A page or a "Refresh progress" may have listed the student since. The empty response counts as a sync, so pages that
 // were read before it are ignored.
-constexpr db::statement mark_left{"learning.leave", R"(
+constexpr db::statement mark_left{"learning.mark_left", R"(
     update enrollments e set left_at = $3::timestamptz, last_read_at = $3::timestamptz from courses c
     where e.course_id = $1::bigint and e.stepik_user_id = $2::bigint and e.left_at is null
       and c.course_id = e.course_id and e.last_read_at < $3::timestamptz

@@ -189,11 +189,11 @@ constexpr db::statement mark_sweep_succeeded{"learning.mark_sweep_succeeded", R"
         and s.first_seen_at < $2::timestamptz and not exists (select from seen where seen.step_id = s.step_id)
       order by s.step_id) end
     where course_id = $1::bigint)"};
-constexpr db::statement end_refusal{"learning.end_grade_book_refusal",
+constexpr db::statement end_refusal{"learning.end_refusal",
     "update courses set grade_book_refused_since = null where course_id = $1::bigint and grade_book_refused_since is not null"};
 constexpr db::statement mark_sweep_failed{
-    "learning.bad_sweep", "update courses set last_sweep_good = false where course_id = $1::bigint"};
-constexpr db::statement update_page_rows{"learning.see_page_rows",
+    "learning.mark_sweep_failed", "update courses set last_sweep_good = false where course_id = $1::bigint"};
+constexpr db::statement update_page_rows{"learning.update_page_rows",
     "update courses set page_rows = $2::int where course_id = $1::bigint and page_rows <> $2::int"};
 
 constexpr db::statement lock_page{"learning.lock_page",

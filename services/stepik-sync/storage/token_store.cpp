@@ -12,7 +12,7 @@ BOOST_DESCRIBE_STRUCT(stored_tokens, (), (stepik_user_id, connection_id, refresh
 namespace {
 
 // $1 and $2 are a range of ids. A student who connects again may have enrolled since the last lookup.
-constexpr db::statement insert_connections{"learning.adopt_connections", R"(
+constexpr db::statement insert_connections{"learning.insert_connections", R"(
     with adopted as (
       insert into student_tokens as t (stepik_user_id, connection_id, connected_at)
       select stepik_user_id, connection_id, connected_at from accounts.v_stepik_tokens g
@@ -27,7 +27,7 @@ constexpr db::statement insert_connections{"learning.adopt_connections", R"(
     update lookups l set due_at = now(), not_found_count = 0 from adopted a, v_token_courses c
     where l.course_id = c.course_id and l.stepik_user_id = a.stepik_user_id)"};
 
-constexpr db::statement select_tokens{"learning.find_tokens", R"(
+constexpr db::statement select_tokens{"learning.select_tokens", R"(
     select stepik_user_id, connection_id, t.refresh_count,
       coalesce(t.access_token_ciphertext, g.access_token_ciphertext) as access_token_ciphertext,
       coalesce(t.refresh_token_ciphertext, g.refresh_token_ciphertext) as refresh_token_ciphertext,
@@ -35,15 +35,15 @@ constexpr db::statement select_tokens{"learning.find_tokens", R"(
     from student_tokens t join accounts.v_stepik_tokens g using (stepik_user_id, connection_id)
     where stepik_user_id = $1::bigint and t.lost_at is null)"};
 
-constexpr db::statement claim_tokens{"learning.claim_refresh", R"(
+constexpr db::statement claim_tokens{"learning.claim_tokens", R"(
     update student_tokens set refresh_claimed_until = now() + interval '1 minute'
     where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3 and lost_at is null
       and coalesce(refresh_claimed_until <= now(), true))"};
-constexpr db::statement release_tokens{"learning.release_refresh", R"(
+constexpr db::statement release_tokens{"learning.release_tokens", R"(
     update student_tokens set refresh_claimed_until = now() + $4::bigint * interval '1 second'
     where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3)"};
 // Clears lost_at: if this instance outlasted its claim, another one may have been rejected the used token.
-constexpr db::statement replace_tokens{"learning.save_refreshed", R"(
+constexpr db::statement replace_tokens{"learning.replace_tokens", R"(
     update student_tokens set refresh_count = refresh_count + 1, access_token_ciphertext = $4, refresh_token_ciphertext = $5,
       expires_at = now() + $6::bigint * interval '1 second', refresh_claimed_until = null, lost_at = null
     where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3)"};
@@ -58,7 +58,7 @@ constexpr db::statement discard_tokens{"learning.discard_tokens", R"(
     join enrollments e using (stepik_user_id) join v_token_courses c using (course_id)
     where e.left_at is null and not e.is_teacher order by e.course_id limit 1)"};
 
-constexpr db::statement delete_tokens{"learning.delete_unlinked_tokens", R"(
+constexpr db::statement delete_tokens{"learning.delete_tokens", R"(
     delete from student_tokens t
     where not exists (select from accounts.v_stepik_tokens g where g.stepik_user_id = t.stepik_user_id))"};
 

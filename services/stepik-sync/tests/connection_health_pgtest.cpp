@@ -103,7 +103,7 @@ TEST_CASE_METHOD(health_world, "a secret encrypted with another key")
     const auto box =
         others.encrypt({"catalog.courses", "stepik_client_secret_ciphertext", row}, base::secret("secret"));
     static constexpr db::statement update{
-        "test.box", "update catalog.courses set stepik_client_secret_ciphertext = $1"};
+        "test.update", "update catalog.courses set stepik_client_secret_ciphertext = $1"};
     database.owner().transact([&](db::transaction& tx) { tx.exec(update, db::bytea_param(box)); });
     deliver_course_connected();
     CHECK(problem_names() == "unreadable_key");

@@ -151,7 +151,7 @@ public:
         const std::string row = std::to_string(stub_stepik::course_id);
         const auto box =
             keys.encrypt({"catalog.courses", "stepik_client_secret_ciphertext", row}, base::secret(secret));
-        static constexpr db::statement insert{"test.connect", R"(
+        static constexpr db::statement insert{"test.insert", R"(
     insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext,
         sweep_interval_seconds) values ($1, 'Sample', $2, 'admin', 'client', $3, $4)
     on conflict (course_id) do update set state = excluded.state,
@@ -164,7 +164,7 @@ public:
     // Stores new tokens as web-gateway does.
     void store_tokens(std::int64_t student, const std::string& token)
     {
-        static constexpr db::statement insert{"test.sign_in",
+        static constexpr db::statement insert{"test.insert",
             "insert into accounts.stepik_connections values ($1, gen_random_uuid(), now(), $2, $3, 'infinity')"};
         stub.access_tokens[token] = stub.refresh_tokens[token] = student;
         const auto box = [&](const char* column) {
@@ -188,7 +188,7 @@ public:
     // Takes the events from the outbox; with `types`, only those.
     std::vector<sent> take_events(const std::vector<std::string>& types = {})
     {
-        static constexpr db::statement take{"test.take_outbox", R"(
+        static constexpr db::statement take{"test.take", R"(
     with gone as (delete from learning.outbox where $1::text[] = '{}' or type = any ($1::text[])
       returning id, body)
     select body from gone order by id)"};

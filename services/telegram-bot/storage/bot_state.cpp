@@ -6,7 +6,7 @@ namespace coursegate::telegram_bot {
 namespace {
 
 constexpr db::statement select_bots{
-    "telegram.bots", "select name, bot_id, username, profile_digest from bots"};
+    "telegram.select_bots", "select name, bot_id, username, profile_digest from bots"};
 
 constexpr db::statement upsert_bot{"telegram.upsert_bot", R"(
     insert into bots (name, bot_id, username, profile_digest) values ($1, $2, $3, $4)
@@ -16,7 +16,7 @@ constexpr db::statement upsert_bot{"telegram.upsert_bot", R"(
       next_offset = case when bots.bot_id = excluded.bot_id then bots.next_offset else 0 end,
       star_transactions_offset = case when bots.bot_id = excluded.bot_id then bots.star_transactions_offset when bots.star_transactions_offset is not null then 0 end)"};
 
-constexpr db::statement mark_bots_configured{"telegram.name_bots", R"(
+constexpr db::statement mark_bots_configured{"telegram.mark_bots_configured", R"(
     insert into bots (name, bot_id, username, profile_digest) select name, id, username, ''
     from unnest($1::text[], $2::bigint[], $3::text[]) as b (name, id, username) where id <> 0
     on conflict (name) do update set last_configured_at = now())"};
@@ -26,18 +26,19 @@ constexpr db::statement mark_bots_configured{"telegram.name_bots", R"(
 constexpr db::statement delete_unconfigured{
     "telegram.delete_unconfigured", "delete from bots where last_configured_at < now() - interval '3 days'"};
 
-constexpr db::statement drop_messages{"telegram.drop_messages_of_gone_bots", R"(
+constexpr db::statement drop_messages{"telegram.drop_messages", R"(
     update messages set state = 'dropped', done_at = now(), failure = 'the bot is gone'
     where done_at is null and state = 'waiting' and not exists (select from bots where name = bot))"};
 
-constexpr db::statement drop_updates{"telegram.drop_updates_of_gone_bots", R"(
+constexpr db::statement drop_updates{"telegram.drop_updates", R"(
     update updates set handled_at = now(), body = '', failure = 'the bot is gone'
     where handled_at is null and not exists (select from bots where name = bot))"};
 
 constexpr db::statement update_courses{
     "telegram.update_courses", "update bots set courses = $2 where name = $1 and courses <> $2"};
 
-constexpr db::statement select_offset{"telegram.offset", "select next_offset from bots where name = $1"};
+constexpr db::statement select_offset{
+    "telegram.select_offset", "select next_offset from bots where name = $1"};
 
 constexpr db::statement update_offset{
     "telegram.update_offset", "update bots set next_offset = $2, last_polled_at = now() where name = $1"};

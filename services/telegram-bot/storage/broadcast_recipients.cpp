@@ -21,7 +21,7 @@ namespace {
 // Statements about an audience are planned per call: most conditions are unused.
 
 // The example names nobody who was only given something.
-constexpr db::statement select_preview{"telegram.preview_broadcast", R"(
+constexpr db::statement select_preview{"telegram.select_preview", R"(
     with found as (select * from telegram.resolve_recipients($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)),
       example as (select user_id, course_id, is_stranger from found order by outcome is not null, user_id limit 1)
     select n.*, f.*, l.lesson_id, coalesce(l.title, '') as lesson_title
@@ -60,7 +60,7 @@ constexpr db::statement lock_addressees{"telegram.lock_addressees",
     "select pg_advisory_xact_lock(hashtextextended('telegram.resolve_recipients', 0))"};
 
 // Telegram goes before email, which is slower.
-constexpr db::statement select_recipients{"telegram.choose_recipients", R"(
+constexpr db::statement select_recipients{"telegram.select_recipients", R"(
     select user_id, course_id, chat_id, is_stranger and outcome is null as is_stranger, coalesce(outcome, '') as outcome,
       coalesce(occasion, '') as occasion
     from telegram.resolve_recipients($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) a where not $7 or outcome is null
@@ -71,7 +71,7 @@ constexpr db::statement select_recipients{"telegram.choose_recipients", R"(
 // statement timeout.
 constexpr int recipients_per_insert = 10'000;
 
-constexpr db::statement insert_recipients{"telegram.fix_recipients", R"(
+constexpr db::statement insert_recipients{"telegram.insert_recipients", R"(
     with given as (select * from unnest($3::uuid[], $4::bigint[], $5::bigint[], $6::boolean[], $7::text[], $8::text[])
         with ordinality as g (user_id, course_id, chat_id, is_stranger, outcome, occasion, nth)),
       recorded as (insert into telegram.automated_message_deliveries select user_id, course_id, occasion from given
@@ -85,7 +85,7 @@ constexpr db::statement begin_sending{"telegram.begin_sending", R"(
     where broadcast_id = $1)"};
 
 // A recipient has one token for all messages of a course, so the link of an old message keeps working.
-constexpr db::statement update_routes{"telegram.route_recipients", R"(
+constexpr db::statement update_routes{"telegram.update_routes", R"(
     with found as materialized (
       select r.ordinal, r.user_id, coalesce(r.course_id, $3) as course_id, w.bot from telegram.broadcast_recipients r
       cross join lateral telegram.delivery_route(r.user_id, coalesce(r.course_id, $3), $4, $5, $6, $7) w
@@ -136,13 +136,13 @@ constexpr db::statement select_headers{"telegram.select_headers", R"(
     cross join lateral telegram.personalization_data($1, course.id, b.written_by) f
     where r.user_id = $1 and r.email_id = $2 and w.bot is not null)"};
 
-constexpr db::statement select_outcomes{"telegram.outcomes_of_broadcast", R"(
+constexpr db::statement select_outcomes{"telegram.select_outcomes", R"(
     select v.user_id, v.outcome, coalesce(n.email, '') as email from telegram.v_broadcast_recipients v
     left join accounts.v_notification_settings n using (user_id)
     where v.broadcast_id = $1 and v.ordinal > $2 and v.ordinal <= $2::int + $3::int order by v.ordinal)"};
 
 // A message that is still pending is not moved: the account that stays may be a recipient too.
-constexpr db::statement move_recipient{"telegram.join_readers", R"(
+constexpr db::statement move_recipient{"telegram.move_recipient", R"(
     with letters as (update telegram.broadcast_recipients set user_id = $2 where user_id = $1 and outcome is not null),
       own as (update telegram.broadcasts set student = $2 where student = $1),
       links as (update telegram.unsolicited_notifications set user_id = $2, deduplication_key = deduplication_key || '/' || $1::uuid

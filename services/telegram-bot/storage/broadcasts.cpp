@@ -23,17 +23,17 @@ constexpr db::statement delete_drafts{"telegram.delete_drafts",
     "delete from telegram.broadcasts where written_by = $1 and state = 'draft'"
     " and created_at < now() - interval '1 day'"};
 
-constexpr db::statement insert_draft{"telegram.draft_broadcast", R"(
+constexpr db::statement insert_draft{"telegram.insert_draft", R"(
     insert into telegram.broadcasts as b (broadcast_id, bot, course_id, courses, audience, student, subject, body,
       is_offer, is_automatic, written_by, chat_id, filter, required_permissions, send_at)
     values ($1, $2, ($3::bigint[])[1], $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)
     on conflict (broadcast_id) do update set is_offer = $8 where b.state = 'draft' and b.written_by = $10)"};
 
-constexpr db::statement select_one{"telegram.broadcast_by_id",
+constexpr db::statement select_one{"telegram.select_one",
     "select * from telegram.broadcasts b, telegram.broadcast_summary(b.broadcast_id) where b.broadcast_id = $1",
     db::plan_each_call};
 
-constexpr db::statement select_last{"telegram.last_broadcasts", R"(
+constexpr db::statement select_last{"telegram.select_last", R"(
     select * from (select * from telegram.broadcasts
       where state <> 'draft' and ($1::bigint[] is null or coalesce(courses, array[course_id]) <@ $1
         and telegram.has_rights($4, required_permissions))
@@ -41,15 +41,15 @@ constexpr db::statement select_last{"telegram.last_broadcasts", R"(
     order by b.state = 'scheduled' desc, coalesce(b.send_at, b.created_at) desc, b.broadcast_id)",
     db::plan_each_call};
 
-constexpr db::statement select_has_rights{"telegram.has_rights_for_broadcast",
+constexpr db::statement select_has_rights{"telegram.select_has_rights",
     "select from telegram.broadcasts where broadcast_id = $1 and telegram.has_rights($2, required_permissions)"};
 
-constexpr db::statement start{"telegram.start_broadcast", R"(
+constexpr db::statement start{"telegram.start", R"(
     update telegram.broadcasts set state = case when send_at is null then 'accepted' else 'scheduled' end,
       message_id = $2, started_at = case when send_at is null then now() end
     where broadcast_id = $1 and state = 'draft' and written_by = $3 returning 1)"};
 
-constexpr db::statement stop{"telegram.stop_broadcast", R"(
+constexpr db::statement stop{"telegram.stop", R"(
     update telegram.broadcasts set state = case state when 'scheduled' then 'stopped' else 'stopping' end
     where broadcast_id = $1 and state in ('scheduled', 'confirmed', 'running', 'accepted', 'sending')
     returning bot, queued_count)"};
@@ -62,7 +62,7 @@ constexpr db::statement upsert_mail_setup{"telegram.upsert_mail_setup",
     "insert into telegram.mail_setup (has_server) values ($1) on conflict (is_singleton) do update set has_server = $1"};
 
 // Skips messages that a sender has claimed: they may already be in flight.
-constexpr db::statement withdraw{"telegram.withdraw_broadcast", R"(
+constexpr db::statement withdraw{"telegram.withdraw", R"(
     with open as materialized (select coalesce(bot, $2) as bot, chat_id, email_id from telegram.broadcast_recipients
       where broadcast_id = $1 and outcome is null and ordinal <= $3),
     mails as (update telegram.mail_queue set state = 'failed', problem = 'withdrawn', subject = '', body = ''
@@ -86,7 +86,7 @@ constexpr db::statement lock_broadcast{
 // send queue or the list. (LIMIT keeps the planner from joining the whole tables, and the arrays keep it from
 // expecting a large part of them here.) A message that is missing from its queue ended long ago, but its outcome was
 // never recorded. An email that awaits a retry holds back the next batch only while the server accepts nothing.
-constexpr db::statement select_open{"telegram.open_messages_of_broadcast", R"(
+constexpr db::statement select_open{"telegram.select_open", R"(
     select r.ordinal, coalesce(m.state, q.state, 'unconfirmed') as state, r.email_id is not null as by_mail,
       coalesce(c.gone and m.state in ('refused', 'dropped'), false) as gone, coalesce(m.due and c.takes, q.due, false) as ready
     from (select array_agg(ordinal) as places, array_agg(chat_id) as chats, array_agg(coalesce(bot, $3)) as bots,

@@ -21,26 +21,26 @@ BOOST_DESCRIBE_STRUCT(channel_show, (), (show_id, title, starts_at, is_ticked, t
 
 namespace {
 
-constexpr db::statement call_record_bot_membership{"telegram.record_bot_membership",
+constexpr db::statement call_record_bot_membership{"telegram.call_record_bot_membership",
     "select record_bot_membership($1, $2, $3, $4, $5, $6::text[], $7, $8::bigint[], $9::text[]) as what"};
 
-constexpr db::statement select_channel_change{"telegram.channel_news", R"(
+constexpr db::statement select_channel_change{"telegram.select_channel_change", R"(
     select s.user_id, c.channel_id, c.course_id, coalesce(h.title, '') as course_title
     from channels c left join catalog.v_course_titles h using (course_id), accounts.v_students s
     where c.chat_id = $1 and s.telegram_id = $2)"};
 
-constexpr db::statement update_channel_names{"telegram.describe_channel", R"(
+constexpr db::statement update_channel_names{"telegram.update_channel_names", R"(
     update channels set title = $2, username = nullif($3, '')
     where chat_id = $1 and (title, username) is distinct from ($2, nullif($3, '')))"};
 
-constexpr db::statement update_channel_checks{"telegram.claim_channel_checks", R"(
+constexpr db::statement update_channel_checks{"telegram.update_channel_checks", R"(
     update channels set checked_at = now() where channel_id in (select channel_id from channels
       where admin_since is not null
         and (channel_id = $1 or $1::uuid is null and course_id is not null and checked_at < now() - interval '1 hour')
       order by checked_at limit 100 for no key update skip locked)
     returning channel_id, bot, chat_id, checked_at)"};
 
-constexpr db::statement update_checked_rights{"telegram.finish_channel_check", R"(
+constexpr db::statement update_checked_rights{"telegram.update_checked_rights", R"(
     select set_channel_rights(channel_id, $3::text[], unapproved_admin_rights is not null)
     from (select * from channels where channel_id = $1 and checked_at = $2 for no key update) c)"};
 
@@ -52,7 +52,7 @@ constexpr db::statement delete_unused_channels{"telegram.delete_unused_channels"
 
 // $1: the courses that the visitor sees, null for all. The person who has added the bot to a channel of somebody
 // else's course learns nothing of that course.
-constexpr db::statement select_channel_views{"telegram.channel_views", R"(
+constexpr db::statement select_channel_views{"telegram.select_channel_views", R"(
     select c.channel_id, c.bot, c.kind, c.title, c.username, case when is_own then c.course_id end as course_id,
       case when c.admin_since is null then 'removed' when is_own and c.unapproved_admin_rights is not null then 'held'
         else 'administrator' end as bot_status,
@@ -68,11 +68,11 @@ constexpr db::statement select_channel_views{"telegram.channel_views", R"(
       and c.added_by = (select telegram_id from accounts.v_students where user_id = $2))
     order by c.title, c.channel_id limit $4 offset $5)"};
 
-constexpr db::statement lock_channel_row{"telegram.lock_channel",
+constexpr db::statement lock_channel_row{"telegram.lock_channel_row",
     "select course_id, channel_buyers(c) as buyers from channels c where channel_id = $1 for update"};
 
 // The new id leaves behind the products, posts and members of the former course.
-constexpr db::statement renew_channel_row{"telegram.renew_channel", R"(
+constexpr db::statement renew_channel_row{"telegram.renew_channel_row", R"(
     with gone as (delete from channels where channel_id = $1 returning *)
     insert into channels (bot, chat_id, kind, title, username, added_by, admin_since, can_post, can_invite, can_restrict)
     select bot, chat_id, kind, title, username, added_by, admin_since, can_post or 'post' = any (held),
@@ -80,7 +80,7 @@ constexpr db::statement renew_channel_row{"telegram.renew_channel", R"(
     from gone, coalesce(unapproved_admin_rights, '{}') held where admin_since is not null
     returning channel_id)"};
 
-constexpr db::statement update_channel_course{"telegram.connect_channel",
+constexpr db::statement update_channel_course{"telegram.update_channel_course",
     "update channels set course_id = $2 where channel_id = $1 and is_below_channel_limit($2)"};
 
 constexpr db::statement update_channel_access{"telegram.update_channel_access", R"(
@@ -88,19 +88,19 @@ constexpr db::statement update_channel_access{"telegram.update_channel_access", 
       dropped as (delete from channel_shows where channel_id = $1 and show_id <> all ($3::uuid[]))
     insert into channel_shows (channel_id, show_id) select $1, unnest($3::uuid[]) on conflict do nothing)"};
 
-constexpr db::statement select_channel_shows{"telegram.shows_for_channel", R"(
+constexpr db::statement select_channel_shows{"telegram.select_channel_shows", R"(
     select s.show_id, s.title, s.starts_at, s.time_zone, s.is_online, g.show_id is not null as is_ticked
     from telegram.v_shows s left join channel_shows g on g.show_id = s.show_id and g.channel_id = $1
     where s.course_id = $2 and (g.show_id is not null or s.state = 'announced' and s.ends_at > now())
     order by s.starts_at, s.show_id)"};
 
-constexpr db::statement select_channel_products{"telegram.is_channel_on_sale",
+constexpr db::statement select_channel_products{"telegram.select_channel_products",
     "select from catalog.v_item_offers where item_id = $1 and state = 'on_sale'"};
 
 constexpr db::statement select_admitted_member{"telegram.select_admitted_member",
     "select from channel_members where channel_id = $1 and is_managed and status = 'inside' limit 1"};
 
-constexpr db::statement select_proved_telegram{"telegram.has_verified_telegram",
+constexpr db::statement select_proved_telegram{"telegram.select_proved_telegram",
     "select from accounts.v_students where user_id = $1 and telegram_id is not null"};
 
 std::optional<std::vector<std::string>> permission_names(const membership& m)

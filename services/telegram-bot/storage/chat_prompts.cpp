@@ -14,11 +14,11 @@ constexpr db::statement upsert_question{"dialogues.upsert_question", R"(
     on conflict (bot, chat_id) do update set telegram_id = excluded.telegram_id, step = excluded.step,
       data = excluded.data, expires_at = excluded.expires_at)"};
 
-constexpr db::statement select_question{"dialogues.open",
+constexpr db::statement select_question{"dialogues.select_question",
     "select telegram_id, step, data from dialogues where bot = $1 and chat_id = $2 and expires_at > now()"};
 
 constexpr db::statement delete_question{
-    "dialogues.end", "delete from dialogues where bot = $1 and chat_id = $2"};
+    "dialogues.delete_question", "delete from dialogues where bot = $1 and chat_id = $2"};
 
 } // namespace
 

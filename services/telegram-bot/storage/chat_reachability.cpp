@@ -5,27 +5,27 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-constexpr db::statement upsert_gone{"telegram.chat_is_gone",
+constexpr db::statement upsert_gone{"telegram.upsert_gone",
     "insert into chats as c (bot, chat_id, is_group, unreachable_at) values ($1, $2::bigint, $2::bigint < 0, now())"
     " on conflict (bot, chat_id) do update set unreachable_at = coalesce(c.unreachable_at, now())"};
 
-constexpr db::statement drop_waiting{"telegram.drop_messages",
+constexpr db::statement drop_waiting{"telegram.drop_waiting",
     "update messages set state = 'dropped', done_at = now(), failure = 'the chat is gone'"
     " where bot = $1 and chat_id = $2 and done_at is null and state = 'waiting'"};
 
-constexpr db::statement upsert_back{"telegram.chat_is_back",
+constexpr db::statement upsert_back{"telegram.upsert_back",
     "insert into chats (bot, chat_id, is_group) values ($1, $2::bigint, $2::bigint < 0)"
     " on conflict (bot, chat_id) do update set unreachable_at = null"};
 
-constexpr db::statement upsert_moved{"telegram.chat_has_moved",
+constexpr db::statement upsert_moved{"telegram.upsert_moved",
     "insert into chats (bot, chat_id, is_group, migrated_to_chat_id) values ($1, $2, true, $3)"
     " on conflict (bot, chat_id) do update set migrated_to_chat_id = excluded.migrated_to_chat_id"};
 
-constexpr db::statement forward_waiting{"telegram.forward_messages",
+constexpr db::statement forward_waiting{"telegram.forward_waiting",
     "update messages set chat_id = $3"
     " where bot = $1 and chat_id = $2 and done_at is null and state = 'waiting'"};
 
-constexpr db::statement move_channel_along{"telegram.move_channel", "select move_channel($1, $2)"};
+constexpr db::statement move_channel_along{"telegram.move_channel_along", "select move_channel($1, $2)"};
 
 } // namespace
 

@@ -10,7 +10,7 @@ namespace {
 
 constexpr int accounts_per_page = 500;
 
-constexpr db::statement select_expiring{"telegram.courses_that_close",
+constexpr db::statement select_expiring{"telegram.select_expiring",
     R"(
     select exists (select from catalog.v_access_expiries where access_until between now() and now() + interval '7 days')
       or exists (select from accounts.v_student_expiries where access_until between now() and now() + interval '7 days') as any)"};

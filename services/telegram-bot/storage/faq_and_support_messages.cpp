@@ -9,17 +9,17 @@ BOOST_DESCRIBE_STRUCT(question_message, (), (question_id, is_answer, writer, tex
 
 namespace {
 
-constexpr db::statement select_faq{"telegram.faq_for", R"(
+constexpr db::statement select_faq{"telegram.select_faq", R"(
     select entry_id, question, answer, case when breadth = 0 then course_id else 0 end as course_id from (
       select distinct on (entry_id) * from accounts.v_faq where course_id is null or course_id = any ($1::bigint[])) shown
     order by breadth, list, position limit $2)"};
 
-constexpr db::statement select_faq_entry{"telegram.find_faq_entry", R"(
+constexpr db::statement select_faq_entry{"telegram.select_faq_entry", R"(
     select entry_id, question, answer, case when breadth = 0 then course_id else 0 end as course_id
     from accounts.v_faq where entry_id = $1 limit 1)"};
 
 constexpr db::statement select_question_message{
-    "telegram.find_question_message", "select * from accounts.v_question_messages where message_id = $1"};
+    "telegram.select_question_message", "select * from accounts.v_question_messages where message_id = $1"};
 
 } // namespace
 

@@ -6,7 +6,7 @@ namespace coursegate::telegram_bot {
 namespace {
 
 constexpr db::statement select_free_lessons{
-    "telegram.free_lessons", "select course_id, lesson_id from access.v_free_lessons"};
+    "telegram.select_free_lessons", "select course_id, lesson_id from access.v_free_lessons"};
 
 // $5: when the pass was read; null: no pass counts.
 constexpr db::statement select_with_purchase{"telegram.select_with_purchase", R"(

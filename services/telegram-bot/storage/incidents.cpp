@@ -29,25 +29,25 @@ constexpr db::statement claim_new{"telegram.claim_new", R"(
     where ended_at is null and notified_at is null and recovered_at is null and started_at <= now() - interval '1 minute'
     returning incident_id, course_id, kind, started_at, now() as recovered_at, report_count)"};
 
-constexpr db::statement claim_changed{"telegram.incidents_that_changed", R"(
+constexpr db::statement claim_changed{"telegram.claim_changed", R"(
     update telegram.incidents set report_count = report_count + 1, notified_at = now(), notified_detail = detail, notified_affected_count = affected_count
     where ended_at is null and notified_at <= now() - interval '1 minute' and recovered_at is null
       and (detail, affected_count) is distinct from (notified_detail, notified_affected_count)
     returning incident_id, course_id, kind, started_at, now() as recovered_at, report_count)"};
 
-constexpr db::statement claim_resolved{"telegram.incidents_that_ended", R"(
+constexpr db::statement claim_resolved{"telegram.claim_resolved", R"(
     update telegram.incidents set ended_at = now(), report_count = report_count + 1
     where ended_at is null and notified_at is not null and recovered_at <= now() - interval '2 minutes'
     returning incident_id, course_id, kind, started_at, recovered_at, report_count)"};
 
-constexpr db::statement select_staff{"telegram.staff_of_course", R"(
+constexpr db::statement select_staff{"telegram.select_staff", R"(
     select distinct c.bot, c.chat_id, n.locale, n.time_zone from accounts.v_staff_permissions r
     join accounts.v_notification_settings n on n.user_id = r.user_id and n.by_telegram
     join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.unreachable_at is null
     where (r.course_id is null or r.course_id = $1 or $1 is null) and r.can_repair @> '{owner}'
     order by c.chat_id, c.bot)"};
 
-constexpr db::statement select_chatless{"telegram.authors_without_chat", R"(
+constexpr db::statement select_chatless{"telegram.select_chatless", R"(
     select distinct r.user_id from accounts.v_roles r
     where r.role = 'author' and (r.course_id = $1 or $1 is null) and not exists (select from accounts.v_notification_settings n
       join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.unreachable_at is null
@@ -57,12 +57,12 @@ constexpr db::statement insert_chat{"telegram.insert_chat",
     "insert into telegram.incident_chats (incident_id, bot, chat_id) "
     "values ($1, $2, $3) on conflict do nothing"};
 
-constexpr db::statement select_chats{"telegram.chats_of_incident", R"(
+constexpr db::statement select_chats{"telegram.select_chats", R"(
     select i.bot, i.chat_id, coalesce(n.locale, 'ru') as locale, coalesce(n.time_zone, 'UTC') as time_zone
     from telegram.incident_chats i left join accounts.v_notification_settings n on n.telegram_id = i.chat_id
     where i.incident_id = $1 order by i.chat_id)"};
 
-constexpr db::statement update_reply_target{"telegram.answer_in_thread", R"(
+constexpr db::statement update_reply_target{"telegram.update_reply_target", R"(
     update telegram.messages m set body = (m.body::jsonb || jsonb_build_object('reply_parameters',
           jsonb_build_object('message_id', f.message_id, 'allow_sending_without_reply', true)))::text
     from telegram.messages f where m.bot = $1 and m.key = $2 and m.state = 'waiting'

@@ -9,7 +9,7 @@ namespace coursegate::telegram_bot {
 namespace {
 
 // Orders that start when the current access ends extend it.
-constexpr db::statement select_own_channels{"telegram.own_channels", R"(
+constexpr db::statement select_own_channels{"telegram.select_own_channels", R"(
     select c.channel_id, c.title, c.course_id, coalesce(h.title, '') as course_title,
       case when paid is null then r.until else upper(paid) end as until,
       case when m.status in ('inside', 'manager') then 'inside' when m.status = 'banned' then 'banned'
@@ -33,7 +33,7 @@ constexpr db::statement update_link_checks{"telegram.update_link_checks", R"(
       for no key update of channel_invite_links skip locked))"};
 
 // Telegram's count includes the bot.
-constexpr db::statement select_member_counts{"telegram.count_members", R"(
+constexpr db::statement select_member_counts{"telegram.select_member_counts", R"(
     select c.title, c.course_id, n.*,
       case when d.member_count is not null then greatest(d.member_count - 1 - n.identified_member_count, 0) end as unidentified_member_count
     from channels c left join channel_invite_links d using (channel_id), lateral (
@@ -42,23 +42,23 @@ constexpr db::statement select_member_counts{"telegram.count_members", R"(
       from channel_members where channel_id = c.channel_id) n
     where c.channel_id = $1 and c.course_id is not null)"};
 
-constexpr db::statement select_listed_members{"telegram.list_members", R"(
+constexpr db::statement select_listed_members{"telegram.select_listed_members", R"(
     select telegram_id, name, username, case when requested_at is not null then 'requested' else status end as status,
       has_access, is_managed, is_held and is_managed as is_held, checked_at, user_id
     from channel_members where channel_id = $1 and (requested_at is not null or status in ('inside', 'manager', 'banned'))
     order by has_access, status <> 'inside', name, telegram_id offset $2 limit $3)"};
 
-constexpr db::statement select_member_without_account{"telegram.member_without_account",
+constexpr db::statement select_member_without_account{"telegram.select_member_without_account",
     "select from channel_members where channel_id = $1 and status = 'inside' and user_id is null limit 1"};
 
 // The author's approval confirms a loss of access.
-constexpr db::statement update_managed{"telegram.set_managed", R"(
+constexpr db::statement update_managed{"telegram.update_managed", R"(
     update channel_members m set is_managed = $3, is_held = false, is_confirmed_loss = $3 and access_loss_cause is not null,
       lost_at = case when access_loss_cause is not null then now() end
     from (select is_managed from channel_members where channel_id = $1 and telegram_id = $2 for no key update) before
     where channel_id = $1 and telegram_id = $2 and status = 'inside' returning before.is_managed)"};
 
-constexpr db::statement update_held_removals{"telegram.decide_held_removals", R"(
+constexpr db::statement update_held_removals{"telegram.update_held_removals", R"(
     update channel_members set is_held = false, is_confirmed_loss = $2, is_managed = $2, lost_at = now()
     where channel_id = $1 and is_held and is_managed and status = 'inside')"};
 

@@ -49,25 +49,25 @@ constexpr db::statement update_late_approval{"telegram.update_late_approval", R"
     from channels c where c.bot = $1 and c.chat_id = $2 and m.channel_id = c.channel_id and m.telegram_id = $3
       and not m.is_managed)"};
 
-constexpr db::statement select_sweep{
-    "telegram.sweep_channels", "select telegram.sweep_channels() as has_more"};
+constexpr db::statement select_sweep{"telegram.select_sweep", "select telegram.sweep_channels() as has_more"};
 
-constexpr db::statement select_purge_members{"telegram.purge_members", "select telegram.purge_members()"};
+constexpr db::statement select_purge_members{
+    "telegram.select_purge_members", "select telegram.purge_members()"};
 
 constexpr db::statement select_member_steps{
-    "telegram.claim_member_steps", "select * from telegram.claim_member_steps($1, $2)"};
+    "telegram.select_member_steps", "select * from telegram.claim_member_steps($1, $2)"};
 
 constexpr db::statement select_end_member_call{
-    "telegram.end_member_call", "select telegram.end_member_call($1, $2, $3, $4, $5, $6)"};
+    "telegram.select_end_member_call", "select telegram.end_member_call($1, $2, $3, $4, $5, $6)"};
 
 constexpr db::statement select_end_channel_call{
-    "telegram.end_channel_call", "select telegram.end_channel_call($1, $2, $3, $4)"};
+    "telegram.select_end_channel_call", "select telegram.end_channel_call($1, $2, $3, $4)"};
 
-constexpr db::statement upsert_member_pause{"telegram.pause_member_calls", R"(
+constexpr db::statement upsert_member_pause{"telegram.upsert_member_pause", R"(
     insert into membership_rate_limits as p values ($1, clock_timestamp() + $2::integer * interval '1 second')
     on conflict (bot) do update set until = greatest(p.until, excluded.until))"};
 
-constexpr db::statement select_member_details{"telegram.member_news", R"(
+constexpr db::statement select_member_details{"telegram.select_member_details", R"(
     select c.title, coalesce(c.course_id, 0) as course_id, coalesce(m.access_loss_cause, '') as access_loss_cause,
       telegram.product_of_channel(c.channel_id) as product_id,
       m.language_code, case when m.access_loss_cause = 'ticket_gone' then

@@ -46,7 +46,7 @@ constexpr db::statement update_undelivered_request{"telegram.update_undelivered_
 constexpr db::statement select_request_of{"telegram.select_request_of",
     "select payload from telegram.notification_requests where notification_id = $1 and payload is not null"};
 
-constexpr db::statement erase_abandoned{"telegram.erase_abandoned_requests", R"(
+constexpr db::statement erase_abandoned{"telegram.erase_abandoned", R"(
     update telegram.notification_requests w set payload = null from telegram.notifications n
     where n.notification_id = w.notification_id and n.channel = 'email' and n.state = 'waiting' and w.payload is not null
       and not exists (select from telegram.mail_queue where email_id = n.notification_id))"};

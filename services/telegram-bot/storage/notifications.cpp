@@ -18,7 +18,7 @@ namespace {
 using db::get;
 using db::get_optional;
 
-constexpr db::statement upsert_subscriber{"telegram.name_listener", R"(
+constexpr db::statement upsert_subscriber{"telegram.upsert_subscriber", R"(
     insert into telegram.notification_recipients as l (user_id, is_urgent, due_at)
     values ($1, $2, now() + $3::bigint * interval '1 millisecond')
     on conflict (user_id) do update set due_at = least(l.due_at, excluded.due_at),
@@ -43,7 +43,7 @@ constexpr db::statement select_settings{"telegram.select_settings", R"(
       (date_part('epoch', quiet_to) / 60)::int as quiet_to
     from accounts.v_notification_settings where user_id = $1)"};
 
-constexpr db::statement select_next_due{"telegram.next_listener",
+constexpr db::statement select_next_due{"telegram.select_next_due",
     // greatest() ignores NULL, so the query must return no row when there is no subscriber
     "select greatest(0, date_part('epoch', due_at - now()) * 1000000)::bigint as microseconds"
     " from telegram.notification_recipients where due_at is not null order by due_at limit 1"};
@@ -64,7 +64,7 @@ constexpr db::statement update_subscriber{"telegram.update_subscriber", R"(
     update telegram.notification_recipients set due_at = $2, is_urgent = $3, notified_at = case when $4 then now() else notified_at
       end where user_id = $1)"};
 
-constexpr db::statement select_reachable_bots{"telegram.bots_that_reach",
+constexpr db::statement select_reachable_bots{"telegram.select_reachable_bots",
     "select bot from telegram.chats where bot = any($1::text[]) and chat_id = $2 and unreachable_at is null"};
 
 constexpr db::statement insert_notification{"telegram.insert_notification", R"(
@@ -91,7 +91,7 @@ constexpr db::statement update_settled{"telegram.update_settled", R"(
     from done where n.notification_id = done.notification_id
     returning n.notification_id, n.user_id, n.state, coalesce(done.state = 'dropped', false) as chat_is_gone)"};
 
-constexpr db::statement wake_subscribers{"telegram.wake_listeners",
+constexpr db::statement wake_subscribers{"telegram.wake_subscribers",
     "update telegram.notification_recipients set due_at = now(), notified_at = null, is_urgent = true"
     " where user_id = any($1::uuid[])"};
 
@@ -110,7 +110,7 @@ constexpr db::statement select_delivered{"telegram.select_delivered", R"(
     group by n.notification_id, o.course_id order by n.notified_at, o.course_id)"};
 
 // The recipient may have blocked the sender while the email waited.
-constexpr db::statement select_address{"telegram.address_for", R"(
+constexpr db::statement select_address{"telegram.select_address", R"(
     select email from telegram.notifications n join accounts.v_notification_settings s using (user_id)
     where notification_id = $1 and (s.by_email or n.is_urgent) and email <> ''
       and not exists (select from telegram.notification_requests r
@@ -122,7 +122,7 @@ constexpr db::statement update_email_outcome{"telegram.update_email_outcome", R"
       problem = (select nullif(problem, '') from telegram.mail_queue where email_id = notification_id)
     where notification_id = $1 and state = 'waiting')"};
 
-constexpr db::statement count_waiting_notifications{"telegram.count_waiting",
+constexpr db::statement count_waiting_notifications{"telegram.count_waiting_notifications",
     "select (select count(*) from telegram.unlocked_lessons where notification_id is null and skip_reason is null) as openings,"
     " (select count(*) from telegram.notifications where state in ('waiting', 'sending')) as notifications"};
 

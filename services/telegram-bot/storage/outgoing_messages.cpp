@@ -44,8 +44,8 @@ constexpr db::statement drop_earlier_changes{"telegram.drop_earlier_changes", R"
 constexpr db::statement update_quiet{"telegram.update_quiet",
     "update messages set quiet_from = $3, quiet_until = $4 where bot = $1 and key = $2", db::plan_each_call};
 
-constexpr db::statement update_until{
-    "telegram.send_until", "update messages set until = $3 where bot = $1 and key = $2", db::plan_each_call};
+constexpr db::statement update_until{"telegram.update_until",
+    "update messages set until = $3 where bot = $1 and key = $2", db::plan_each_call};
 
 // The placeholder for the URL in the body. No user text can match it as a JSON value, including the quotes.
 const std::string placeholder_url = "https://sealed.invalid/";

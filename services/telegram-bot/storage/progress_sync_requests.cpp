@@ -29,7 +29,7 @@ constexpr db::statement lock_messages{"checks.lock_messages", R"(
     select from progress_check_messages where (bot, key) in (select bot, key from progress_check_messages where request_id = $1)
     order by bot, key, request_id for update)"};
 
-constexpr db::statement upsert_result{"checks.upsert_answer", R"(
+constexpr db::statement upsert_result{"checks.upsert_result", R"(
     insert into progress_checks (request_id, course_id, outcome, newly_passed_lesson_ids) values ($1, $2, $3, $4)
     on conflict (request_id) do update set outcome = excluded.outcome, newly_passed_lesson_ids = excluded.newly_passed_lesson_ids)"};
 
@@ -48,7 +48,7 @@ constexpr db::statement select_missed{"checks.select_missed", R"(
     where c.outcome is null and s.finished_at is not null
       and request_id in (select request_id from progress_check_messages where user_id = $1))"};
 
-constexpr db::statement select_navigated_away{"checks.gone_on", R"(
+constexpr db::statement select_navigated_away{"checks.select_navigated_away", R"(
     select exists (select from messages own join messages later on later.bot = own.bot
         and later.chat_id = own.chat_id and later.id > own.id and later.created_at >= own.created_at
         and later.edited_message_id = coalesce(own.message_id, own.edited_message_id)

@@ -8,7 +8,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-constexpr db::statement select_courses{"public.courses", R"(
+constexpr db::statement select_courses{"public.select_courses", R"(
     select c.course_id, c.title, c.state, concat_ws(' ', c.media_version, h.structure_synced_at,
         (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as syllabus
     from catalog.v_course_titles c left join learning.v_course_health h on h.course_id = c.course_id

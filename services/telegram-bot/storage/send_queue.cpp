@@ -15,10 +15,10 @@ namespace {
 using std::chrono::microseconds;
 
 constexpr db::statement add_bot{
-    "telegram.add_pace", "insert into bot_rate_limits (bot) values ($1) on conflict do nothing"};
+    "telegram.add_bot", "insert into bot_rate_limits (bot) values ($1) on conflict do nothing"};
 
 // This lock keeps other instances away from the same chats until our claim is visible.
-constexpr db::statement lock_bot{"telegram.lock_pace", R"(
+constexpr db::statement lock_bot{"telegram.lock_bot", R"(
     select (extract(epoch from greatest(throttled_until - clock_timestamp(), interval '0')) * 1000000)::bigint
       as ahead,
       (extract(epoch from greatest(blocked_until - clock_timestamp(), interval '0')) * 1000000)::bigint
@@ -64,7 +64,7 @@ constexpr db::statement pace_bot{"telegram.pace_bot",
     "  + $2::bigint * interval '1 microsecond' where bot = $1"};
 
 // When the next message may go out. The first 200 waiting messages are enough to tell.
-constexpr db::statement select_next{"telegram.next_message", R"(
+constexpr db::statement select_next{"telegram.select_next", R"(
     select (extract(epoch from min(greatest(m.not_before, c.blocked_until, c.throttled_until
               - case when m.chat_id < 0 then $3::bigint else $2::bigint end * interval '1 microsecond')) -
           clock_timestamp())
@@ -91,17 +91,17 @@ constexpr db::statement update_outcomes{"telegram.update_outcomes", R"(
     db::plan_each_call};
 
 // If an edit was sent as a new message, later edits apply to the new message.
-constexpr db::statement adopt{"telegram.adopt_message", R"(
+constexpr db::statement adopt{"telegram.adopt", R"(
     update messages t set message_id = m.message_id from messages m
     where m.id = any ($1::bigint[]) and t.bot = m.bot and t.key = m.edited_message_key
       and t.message_id is distinct from m.message_id)"};
 
-constexpr db::statement pause_chat_until{"telegram.close_chat", R"(
+constexpr db::statement pause_chat_until{"telegram.pause_chat_until", R"(
     insert into chats as c (bot, chat_id, is_group, blocked_until)
     values ($1, $2::bigint, $2::bigint < 0, clock_timestamp() + $3::bigint * interval '1 millisecond')
     on conflict (bot, chat_id) do update set blocked_until = greatest(c.blocked_until, excluded.blocked_until))"};
 
-constexpr db::statement pause_bot_until{"telegram.close_bot",
+constexpr db::statement pause_bot_until{"telegram.pause_bot_until",
     "update bot_rate_limits set blocked_until ="
     "  greatest(blocked_until, clock_timestamp() + $2::bigint * interval '1 millisecond') where bot = $1"};
 
@@ -111,7 +111,7 @@ constexpr db::statement release_claimed{"telegram.release_claimed", R"(
     db::plan_each_call};
 
 // An edit is idempotent, so it is simply retried and never counts as unsure.
-constexpr db::statement update_orphaned{"telegram.settle_lost_messages", R"(
+constexpr db::statement update_orphaned{"telegram.update_orphaned", R"(
     update messages m set claimed_by = null, claimed_until = null,
       unconfirmed_at = case when l.is_change then m.unconfirmed_at else now() end,
       state = case when l.is_change or l.is_repeated then 'waiting' else 'unconfirmed' end,
@@ -128,12 +128,12 @@ constexpr db::statement postpone_for_quiet_hours{"telegram.postpone_for_quiet_ho
     " and quiet_from <= now() and quiet_until > greatest(now(), not_before)",
     db::plan_each_call};
 
-constexpr db::statement drop_late{"telegram.drop_late_messages",
+constexpr db::statement drop_late{"telegram.drop_late",
     "update messages set state = 'dropped', done_at = now(), failure = 'notification expired'"
     " where done_at is null and priority = 1 and state = 'waiting' and until <= now()",
     db::plan_each_call};
 
-constexpr db::statement count_by_priority{"telegram.count_messages", R"(
+constexpr db::statement count_by_priority{"telegram.count_by_priority", R"(
     select priority, count(*) as waiting,
       coalesce(extract(epoch from now() - min(greatest(not_before, created_at))), 0)::bigint as oldest
     from messages where done_at is null and not exists

@@ -8,7 +8,7 @@ namespace coursegate::telegram_bot {
 namespace {
 
 // `is_new`: Telegram's data on the person has changed. `is_away`: the chat is unknown or marked as gone.
-constexpr db::statement select_people{"telegram.people", R"(
+constexpr db::statement select_people{"telegram.select_people", R"(
     select (p.first_name, p.last_name, p.username, p.language_code)
       is distinct from (i.first_name, i.last_name, i.username, i.language_code) as is_new,
       coalesce(p.language, '') as language, c.chat_id is null or c.unreachable_at is not null as is_away,
@@ -90,7 +90,7 @@ constexpr db::statement delete_unmatched_user_gifts{"telegram.delete_unmatched_u
     where g.chat_id = l.telegram_id and g.found_at <= l.left_at)"};
 
 constexpr db::statement update_gift_receiver{
-    "telegram.join_gift_receivers", "update gift_calls set user_id = $2 where user_id = $1"};
+    "telegram.update_gift_receiver", "update gift_calls set user_id = $2 where user_id = $1"};
 
 // The call itself stays: it accounts for Stars. A gift that still waits is rejected for want of a receiver.
 constexpr db::statement update_gift_receivers{"telegram.update_gift_receivers", R"(

@@ -17,7 +17,7 @@ constexpr db::statement select_unsent_security_alerts{"telegram.select_unsent_se
     where not exists (select from messages m where m.bot = any ($1) and m.key = 'sign_in_methods/' || n.notification_id)
     order by n.notified_at limit 100)"};
 
-constexpr db::statement select_new_link{"telegram.find_new_link",
+constexpr db::statement select_new_link{"telegram.select_new_link",
     "select telegram_id, first_name, linked_at from accounts.v_new_telegram_links where user_id = $1"};
 
 } // namespace

@@ -9,7 +9,7 @@ namespace coursegate::telegram_bot {
 namespace {
 
 // A restored backup may be older than the bot's first invoice, which began the reading of Telegram's list.
-constexpr db::statement insert_payment{"telegram.add_star_payment", R"(
+constexpr db::statement insert_payment{"telegram.insert_payment", R"(
     with begun as (update bots set star_transactions_offset = 0 where name = $2 and star_transactions_offset is null)
     insert into star_payments (charge_id, bot, telegram_id, payment_id, stars, paid_at)
     values ($1, $2, $3, $4, $5, $6) on conflict do nothing)"};
@@ -18,7 +18,7 @@ constexpr db::statement update_returned{"telegram.update_returned", R"(
     update star_payments set returned_at = now(), refusal = '' where charge_id = $1 and returned_at is null
     returning payment_id)"};
 
-constexpr db::statement update_cancelled_invoice{"telegram.cancel_star_subscription", R"(
+constexpr db::statement update_cancelled_invoice{"telegram.update_cancelled_invoice", R"(
     update star_invoices set cancelled_at = now() where payment_id = $1 and cancelled_at is null
       and exists (select from star_payments where payment_id = $1 and telegram_id = $2))"};
 

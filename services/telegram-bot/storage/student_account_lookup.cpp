@@ -9,17 +9,17 @@ BOOST_DESCRIBE_STRUCT(student, (), (user_id, telegram_id, is_locked))
 namespace {
 
 // The dispatcher asks it with each update: one statement for account, language and permissions.
-constexpr db::statement select_by_telegram{"students.by_telegram", R"(
+constexpr db::statement select_by_telegram{"students.select_by_telegram", R"(
     select s.user_id, s.telegram_id, s.locale, s.time_zone, r.*
     from accounts.v_students s, telegram.rights_with_teams(s.user_id) r
     where s.telegram_id = $1 and not telegram.is_blank(s.user_id))"};
 
-constexpr db::statement select_by_id{"students.by_id", R"(
+constexpr db::statement select_by_id{"students.select_by_id", R"(
     select s.user_id, coalesce(s.telegram_id, 0) as telegram_id,
       s.locale, s.time_zone, r.*
     from accounts.v_students s, telegram.rights_with_teams(s.user_id) r where s.user_id = $1)"};
 
-constexpr db::statement select_finisher{"students.finisher", R"(
+constexpr db::statement select_finisher{"students.select_finisher", R"(
     select user_id from accounts.v_students where stepik_user_id = $2 and not exists (
       select lesson_id from learning.v_structure where course_id = $1 and gradable_steps > 0 and not is_removed
       except select lesson_id from learning.v_lesson_state where course_id = $1 and stepik_user_id = $2 and passed))"};

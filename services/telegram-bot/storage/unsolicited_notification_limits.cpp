@@ -10,7 +10,7 @@ namespace {
 // The person has paid for one of the authors' courses, has accepted one as a gift, or is enrolled in one. Except for
 // videos, an enrollment counts only after the person has signed in, because an author can write any address beside a
 // Stepik ID.
-constexpr db::statement select_senders{"telegram.senders_of", R"(
+constexpr db::statement select_senders{"telegram.select_senders", R"(
     with authors as (select user_id from accounts.v_roles where role = 'author' and course_id = $2),
       theirs as (select $2::bigint as course_id union
         select course_id from accounts.v_roles where role = 'author' and user_id in (select user_id from authors))

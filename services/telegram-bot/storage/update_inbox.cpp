@@ -8,7 +8,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-constexpr db::statement insert_updates{"telegram.store_updates", R"(
+constexpr db::statement insert_updates{"telegram.insert_updates", R"(
     insert into updates (bot, update_id, chat_id, body, claimed_by, claimed_until)
     select $1, g.update_id, g.chat_id, g.body, f.taker,
       case when f.taker is not null then now() + $6 * interval '1 second' end
@@ -49,16 +49,16 @@ constexpr db::statement renew_claims{"telegram.renew_claims", R"(
       and u.handled_at is null)"};
 
 // Also releases the chat's later updates, so that the chat keeps its order.
-constexpr db::statement postpone{"telegram.postpone_update", R"(
+constexpr db::statement postpone{"telegram.postpone", R"(
     update updates set attempt_count = attempt_count + (update_id = $3)::int, claimed_by = null,
       claimed_until = case when update_id = $3 then now() + $5::bigint * interval '1 millisecond' end
     where bot = $2 and chat_id = $4 and claimed_by = $1 and handled_at is null)"};
 
-constexpr db::statement release{"telegram.release_updates",
+constexpr db::statement release{"telegram.release",
     "update updates set claimed_by = null, claimed_until = null where claimed_by = $1 and handled_at is null"};
 
 // An update that was given up keeps its text, but without invitation tokens, which may still be valid.
-constexpr db::statement finish{"telegram.finish_updates", R"(
+constexpr db::statement finish{"telegram.finish", R"(
     update updates u set handled_at = now(), failure = nullif(g.failure, ''),
       body = case when g.failure = '' then '' else regexp_replace(u.body, 'link_[0-9a-f]+', 'link_', 'g') end
     from unnest($2::text[], $3::bigint[], $4::text[], $5::bigint[]) as g (bot, update_id, failure, chat_id)
@@ -68,7 +68,7 @@ constexpr db::statement finish{"telegram.finish_updates", R"(
         and n.chat_id = u.chat_id and n.handled_at is null and n.claimed_by is null) as more)",
     db::plan_each_call};
 
-constexpr db::statement count_waiting_updates{"telegram.count_updates", R"(
+constexpr db::statement count_waiting_updates{"telegram.count_waiting_updates", R"(
     select count(*) as waiting,
       coalesce(extract(epoch from now() - min(received_at)), 0)::bigint as oldest
     from updates where handled_at is null)"};

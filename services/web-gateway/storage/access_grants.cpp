@@ -10,7 +10,7 @@ BOOST_DESCRIBE_STRUCT(request_state, (), (state, detail, at))
 
 namespace {
 
-constexpr db::statement select_grants{"access.list_grants", R"(
+constexpr db::statement select_grants{"access.select_grants", R"(
     select g.*, g.entitled_by is not null as is_lent, u.email
     from access.v_grants g left join accounts.users u on u.id = g.user_id
     where ($1::bigint is null or g.course_id = $1) and ($2::uuid is null or g.user_id = $2)
@@ -22,11 +22,11 @@ constexpr db::statement select_grants{"access.list_grants", R"(
       and ($11::timestamptz is null or g.confirmed_at < $11)
     order by g.grant_id desc limit $7)"};
 
-constexpr db::statement select_grants_of_lesson{"access.grants_of_lesson", R"(
+constexpr db::statement select_grants_of_lesson{"access.select_grants_of_lesson", R"(
     select *, entitled_by is not null as is_lent from access.v_grants
     where user_id = $1 and course_id = $2 and lesson_id = $3 order by subscription_code)"};
 
-constexpr db::statement select_decision{"access.lesson_decision", R"(
+constexpr db::statement select_decision{"access.select_decision", R"(
     select d.open, d.reason, coalesce(w.email, d.closed_by, d.granted_by) as by,
       coalesce(d.close_reason, d.grant_reason) as because, d.decided_at, (select r.message_to_student from access.v_requests r
         where r.user_id = d.user_id and r.course_id = d.course_id and r.lesson_id = d.lesson_id
@@ -44,7 +44,7 @@ constexpr db::statement select_manual_decisions{"access.select_manual_decisions"
     where d.user_id = $1 and d.reason in ('locked_manually', 'granted_manually'))"};
 
 // The problem of a former key is left out. boomstream-grant has a minute to try the new one.
-constexpr db::statement select_provider_health{"access.provider_health", R"(
+constexpr db::statement select_provider_health{"access.select_provider_health", R"(
     select course_id, ok, case when exists (select from catalog.courses c where c.course_id = h.course_id
           and c.boomstream_key_updated_at > h.failed_at and c.boomstream_key_updated_at > now() - interval '1 minute') then '[]'
         else coalesce(reasons, to_jsonb(array_remove(array[problem], null))) end as problems, last_ok_at,
@@ -53,20 +53,20 @@ constexpr db::statement select_provider_health{"access.provider_health", R"(
     where $1::bigint is null or course_id = $1)"};
 
 constexpr db::statement select_grant_request{
-    "access.request", "select state, detail, at from access.v_requests where request_id = $1"};
+    "access.select_grant_request", "select state, detail, at from access.v_requests where request_id = $1"};
 
-constexpr db::statement select_buyer_request{
-    "access.buyer_request", "select state, detail, at from access.v_buyer_requests where request_id = $1"};
+constexpr db::statement select_buyer_request{"access.select_buyer_request",
+    "select state, detail, at from access.v_buyer_requests where request_id = $1"};
 
-constexpr db::statement select_audit{"access.audit",
+constexpr db::statement select_audit{"access.select_audit",
     "select dry_run, state, missing, extra, wrong_expiry_count, repaired, started_at, finished_at, findings, detail"
     " from access.v_audits where request_id = $1"};
 
-constexpr db::statement select_audits{"access.audits_of", R"(
+constexpr db::statement select_audits{"access.select_audits", R"(
     select course_id, dry_run, state, missing, extra, wrong_expiry_count, repaired, started_at, finished_at, null as findings, detail
     from access.v_audits where course_id = $1 order by started_at desc nulls first, finished_at desc offset $2 limit $3)"};
 
-constexpr db::statement select_last_audits{"access.last_audits", R"(
+constexpr db::statement select_last_audits{"access.select_last_audits", R"(
     select course_id, dry_run, state, missing, extra, wrong_expiry_count, repaired, started_at, finished_at, detail,
       jsonb_path_query_array(findings, '$[*] ? (@.kind == "unreadable")') as findings
     from (select *, row_number() over (partition by course_id order by started_at desc nulls first) as ordinal

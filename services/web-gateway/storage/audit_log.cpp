@@ -18,14 +18,14 @@ constexpr db::statement insert_remote_audit{"accounts.insert_remote_audit", R"(
         api_key_id, via_daemon, at, daemon, received_at)
     values ($1, $2, $3, $4, $5::jsonb, $6::jsonb, $7, $8, $9, $10, $11, least($12::timestamptz, now()), $13, now()))"};
 
-constexpr db::statement select_download{"accounts.has_download", R"(
+constexpr db::statement select_download{"accounts.select_download", R"(
     select 1 from accounts.audit_log where at > now() - interval '10 minutes' and actor = $1 and action = $2
       and target = $3 and after = $4::jsonb limit 1)"};
 
 constexpr db::statement select_last{
-    "accounts.last_audited", "select coalesce(max(id), 0) as id from accounts.audit_log"};
+    "accounts.select_last", "select coalesce(max(id), 0) as id from accounts.audit_log"};
 
-constexpr db::statement select_since{"accounts.audited_since", R"(
+constexpr db::statement select_since{"accounts.select_since", R"(
     select coalesce(jsonb_agg(jsonb_build_object('action', action, 'target', target, 'before', before, 'after', after)
       order by id), '[]')::text as changes from accounts.audit_log where id > $1 and request_id = $2)"};
 

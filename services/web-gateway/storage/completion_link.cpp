@@ -8,7 +8,7 @@ BOOST_DESCRIBE_STRUCT(completion_link, (), (path, publish_path))
 
 namespace {
 
-constexpr db::statement select_completion_link{"accounts.completion_link", R"(
+constexpr db::statement select_completion_link{"accounts.select_completion_link", R"(
     select path, coalesce(publish_path, '') as publish_path, earned_at from accounts.v_awards
     where user_id = $1 and $2::bigint = any (courses) and state = 'issued'
     union all select path, '', null from catalog.v_sales_pages where course_id = $2

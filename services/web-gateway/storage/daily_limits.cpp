@@ -15,7 +15,7 @@ constexpr std::int64_t max_links_per_account = 10;
 
 // 500 bytes stand for the row and its indexes. The id of the day's first row lets the index of `who` skip older
 // days.
-constexpr db::statement select_audited_bytes{"accounts.audited_bytes_of_day", R"(
+constexpr db::statement select_audited_bytes{"accounts.select_audited_bytes", R"(
     select coalesce(sum(500 + coalesce(pg_column_size(before), 0) + coalesce(pg_column_size(after), 0)
       + coalesce(octet_length(reason), 0)), 0)::bigint as bytes
     from accounts.audit_log where at > now() - interval '1 day'
@@ -23,7 +23,7 @@ constexpr db::statement select_audited_bytes{"accounts.audited_bytes_of_day", R"
         where user_id = substring($1::text from '^user/([0-9a-f-]{36})$')::uuid) || $1::text)
       and id >= (select id from accounts.audit_log where at > now() - interval '1 day' order by at, id limit 1))"};
 
-constexpr db::statement count_staff_links{"accounts.staff_links_of_day", R"(
+constexpr db::statement count_staff_links{"accounts.count_staff_links", R"(
     select count(*) as in_all, count(*) filter (where target = $2) as for_one,
       exists (select from accounts.blocked_senders where user_id = $3 and sender = $1) as is_refused
     from accounts.audit_log

@@ -25,7 +25,7 @@ constexpr db::statement insert_batch{"accounts.insert_batch", R"(
     from unnest($5::uuid[], $6::uuid[], $7::bigint[]) as t (request_id, user_id, lesson_id))"};
 
 // One of the two is null. $1: batches for this student alone; $2: batches in this course.
-constexpr db::statement select_undoable{"accounts.undoable_batches", R"(
+constexpr db::statement select_undoable{"accounts.select_undoable", R"(
     select r.batch_id, min(r.kind) = 'grant' as opens, r.course_id, count(*)::int as lessons,
       count(distinct r.user_id)::int as people, coalesce(min(u.email), '') as email, min(r.requested_at) as at
     from accounts.requests r left join accounts.users u on u.id = r.user_id
@@ -35,7 +35,7 @@ constexpr db::statement select_undoable{"accounts.undoable_batches", R"(
     group by r.batch_id, r.course_id having $1 is null or count(distinct r.user_id) = 1 order by at desc limit 5)",
     db::plan_each_call};
 
-constexpr db::statement undo_requests{"accounts.undo_batch", R"(
+constexpr db::statement undo_requests{"accounts.undo_requests", R"(
     update accounts.requests set undone_at = now()
     where batch_id = $1 and undone_at is null and requested_at > now() - interval '1 hour'
     returning request_id, kind, course_id, user_id, lesson_id)"};

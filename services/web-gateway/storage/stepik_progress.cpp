@@ -5,34 +5,34 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_courses_with_lesson{"learning.courses_with_lesson",
+constexpr db::statement select_courses_with_lesson{"learning.select_courses_with_lesson",
     "select distinct s.course_id from learning.v_structure s join catalog.courses c using (course_id)"
     " where s.lesson_id = $1 order by s.course_id"};
 
-constexpr db::statement select_enrollment{"learning.enrollment",
+constexpr db::statement select_enrollment{"learning.select_enrollment",
     "select date_joined, coalesce(date_joined, first_seen_at) as joined_at, last_viewed, last_read_at, left_at,"
     "   is_teacher"
     " from learning.v_enrollments"
     " where course_id = $1 and stepik_user_id = $2"};
 
-constexpr db::statement select_progress{"learning.lesson_state",
+constexpr db::statement select_progress{"learning.select_progress",
     "select passed, steps_passed, steps_total, missing_steps, earliest_passed_at, latest_passed_at, seen_at, backfill"
     " from learning.v_lesson_state where course_id = $1 and stepik_user_id = $2 and lesson_id = $3"};
 
-constexpr db::statement select_last_pass{"learning.last_pass", R"(
+constexpr db::statement select_last_pass{"learning.select_last_pass", R"(
     select latest_passed_at, coalesce(backfill, false) as backfill from learning.v_lesson_state
     where course_id = $1 and stepik_user_id = $2 and passed and latest_passed_at is not null
     order by latest_passed_at desc limit 1)"};
 
 // Sorted by position in the lesson. A step that was removed from the lesson has no position and comes last.
-constexpr db::statement select_missing_steps{"learning.missing_steps", R"(
+constexpr db::statement select_missing_steps{"learning.select_missing_steps", R"(
     select m.step_id, s.position from unnest($3::bigint[]) as m(step_id) left join learning.v_steps s
       on s.course_id = $1 and s.lesson_id = $2 and s.step_id = m.step_id
     order by s.position nulls last, m.step_id)"};
 
 // The stored diagnosis still reports a pause until stepik-sync next checks a resumed course. Likewise it
 // reports former keys until the new ones are tried, which may take a minute.
-constexpr db::statement select_health{"learning.course_health", R"(
+constexpr db::statement select_health{"learning.select_health", R"(
     select course_id, ok, case when has_untried_keys then 'unknown' else token_state end as token_state,
       case when has_untried_keys or problem_names = '{paused}'
           and course_id in (select c.course_id from catalog.courses c where c.state <> 'paused') then '[]'

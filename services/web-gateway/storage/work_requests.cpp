@@ -21,11 +21,11 @@ constexpr db::statement insert_request{"accounts.insert_request",
     "insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor,"
     " reason, message_to_student) values ($1, $2, $3, $4, $5, $6, $7, $8, $9)"};
 
-constexpr db::statement select_work_request{"accounts.request",
+constexpr db::statement select_work_request{"accounts.select_work_request",
     "select request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor, requested_at"
     " from accounts.requests where request_id = $1"};
 
-constexpr db::statement delete_old_requests{"accounts.purge_requests",
+constexpr db::statement delete_old_requests{"accounts.delete_old_requests",
     "delete from accounts.requests where request_id in (select request_id from accounts.requests"
     " where requested_at < now() - interval '30 days' limit $1)"};
 
@@ -37,7 +37,7 @@ constexpr db::statement select_recent_repair{"accounts.select_recent_repair", R"
         else requested_at > now() - interval '2 minutes' and reason <> 'automatic' end
     order by requested_at desc limit 1)"};
 
-constexpr db::statement select_last_lesson_request{"accounts.last_wait_for_lesson", R"(
+constexpr db::statement select_last_lesson_request{"accounts.select_last_lesson_request", R"(
     select 1 from accounts.requests where kind = 'devices' and user_id = $1 and course_id = $2 and lesson_id = $3
       and requested_at > now() - interval '5 seconds')"};
 

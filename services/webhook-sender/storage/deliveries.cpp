@@ -30,18 +30,18 @@ constexpr db::statement lock_cursor{"webhooks.lock_cursor",
     "select 1 from webhooks.event_log_cursor where xid = $1::xid8 and seq = $2 for update skip locked"};
 
 constexpr db::statement update_cursor{
-    "webhooks.move_in_log", "update webhooks.event_log_cursor set xid = $1::xid8, seq = $2"};
+    "webhooks.update_cursor", "update webhooks.event_log_cursor set xid = $1::xid8, seq = $2"};
 
-constexpr db::statement select_listening{"webhooks.listening", R"(
+constexpr db::statement select_listening{"webhooks.select_listening", R"(
     select w.webhook_id, w.types, w.course_id, w.user_id is null as by_token, r.*
     from webhooks.webhooks w, webhooks.rights_of(w.user_id) r where w.state <> 'off')"};
 
 // Locks in id order, so that two transactions that lock several webhooks can't deadlock.
-constexpr db::statement lock_webhooks{"webhooks.lock_those_of_deliveries",
+constexpr db::statement lock_webhooks{"webhooks.lock_webhooks",
     "select 1 from webhooks.webhooks where webhook_id = any ($1) order by webhook_id for update"};
 
 // Takes arrays of equal length, and inserts one row per index; course_id 0 stands for NULL.
-constexpr db::statement insert_deliveries{"webhooks.add_deliveries", R"(
+constexpr db::statement insert_deliveries{"webhooks.insert_deliveries", R"(
     insert into webhooks.deliveries (webhook_id, event_id, type, course_id, ordering_key, body)
     select t.webhook_id, t.event_id, t.type, nullif(t.course_id, 0), t.ordering_key, t.body
     from unnest($1::uuid[], $2::uuid[], $3::text[], $4::bigint[], $5::text[], $6::text[])
@@ -52,7 +52,7 @@ constexpr db::statement insert_deliveries{"webhooks.add_deliveries", R"(
 
 // Among the waiting deliveries with the same `ordering_key`, makes the first due and the others not due. Skips a
 // group with a leased delivery: settling that delivery runs this statement again.
-constexpr db::statement schedule_first_waiting{"webhooks.arrange_deliveries", R"(
+constexpr db::statement schedule_first_waiting{"webhooks.schedule_first_waiting", R"(
     update webhooks.deliveries d set due_at = case when d.delivery_id = q.first then now() end
     from (select w.webhook_id, w.ordering_key, min(w.delivery_id) as first
       from (select distinct * from unnest($1::uuid[], $2::text[]) as p (webhook_id, ordering_key)) p
@@ -64,7 +64,7 @@ constexpr db::statement schedule_first_waiting{"webhooks.arrange_deliveries", R"
 
 // Picks at random among the webhooks with due deliveries, so that each gets its turn. An owner with 16 attempts in
 // progress waits, because twenty slow webhooks would otherwise take all requests of a process.
-constexpr db::statement lock_ready{"webhooks.lock_with_something_due", R"(
+constexpr db::statement lock_ready{"webhooks.lock_ready", R"(
     select w.webhook_id, w.user_id, w.url, w.includes_contact_details, w.failing_since is not null as fails, w.secret_ciphertext,
       case when w.old_secret_expires_at > now() then w.old_secret_ciphertext end as old_secret_ciphertext
     from webhooks.webhooks w where w.state = 'active'
@@ -77,7 +77,7 @@ constexpr db::statement lock_ready{"webhooks.lock_with_something_due", R"(
     order by random() limit 1 for update of w skip locked)"};
 
 constexpr db::statement select_owner{
-    "webhooks.rights_of_owner", "select $1::uuid is null as by_token, * from webhooks.rights_of($1)"};
+    "webhooks.select_owner", "select $1::uuid is null as by_token, * from webhooks.rights_of($1)"};
 
 // The lease of 30 seconds is longer than an attempt and storing its outcome may take.
 constexpr db::statement take_due{"webhooks.take_due", R"(
@@ -90,12 +90,12 @@ constexpr db::statement take_due{"webhooks.take_due", R"(
           where webhook_id = $1 and claimed_until > now())))
     returning delivery_id, event_id, type, course_id, ordering_key, body, attempt_count, first_attempt_at)"};
 
-constexpr db::statement lock_webhook{"webhooks.lock_of_delivery", R"(
+constexpr db::statement lock_webhook{"webhooks.lock_webhook", R"(
     select state, user_id, course_id, failing_since, failing_since is not null as fails,
       coalesce(failing_since <= now() - make_interval(hours => $2), false) as fails_for_long
     from webhooks.webhooks where webhook_id = $1 for update)"};
 
-constexpr db::statement update_tried{"webhooks.settle_delivery", R"(
+constexpr db::statement update_tried{"webhooks.update_tried", R"(
     update webhooks.deliveries set state = $3, due_at = $4, claimed_until = null, response_status = $5,
       response_body = $6, problem = $7, duration_ms = $8
     where delivery_id = $1 and attempt_count = $2 and state = 'waiting' returning last_attempt_at)"};
@@ -103,29 +103,29 @@ constexpr db::statement update_tried{"webhooks.settle_delivery", R"(
 constexpr db::statement update_failing{
     "webhooks.update_failing", "update webhooks.webhooks set failing_since = $2 where webhook_id = $1"};
 
-constexpr db::statement disable_webhook{"webhooks.switch_off",
+constexpr db::statement disable_webhook{"webhooks.disable_webhook",
     "update webhooks.webhooks set state = 'off', disabled_reason = $2 where webhook_id = $1"};
 
-constexpr db::statement select_longest_wait{"webhooks.longest_wait", R"(
+constexpr db::statement select_longest_wait{"webhooks.select_longest_wait", R"(
     select coalesce(max(extract(epoch from now() - (select min(due_at) from webhooks.deliveries d
             where d.webhook_id = w.webhook_id and d.state = 'waiting'))), 0)::bigint as seconds
     from webhooks.webhooks w where w.state = 'active' and w.failing_since is null)"};
 
-constexpr db::statement select_deliveries{"webhooks.deliveries_of", R"(
+constexpr db::statement select_deliveries{"webhooks.select_deliveries", R"(
     select delivery_id, event_id, type, body, state, attempt_count, created_at, last_attempt_at,
       case when state = 'waiting' then due_at end as next_attempt_at, response_status, response_body, problem, duration_ms
     from webhooks.deliveries where webhook_id = $1 and ($2::text is null or state = $2)
       and ($3::bigint is null or delivery_id < $3) order by delivery_id desc limit $4)"};
 
 constexpr db::statement select_delivery{
-    "webhooks.find_delivery", "select 1 from webhooks.deliveries where webhook_id = $1 and event_id = $2"};
+    "webhooks.select_delivery", "select 1 from webhooks.deliveries where webhook_id = $1 and event_id = $2"};
 
-constexpr db::statement resend_one{"webhooks.resend_delivery", R"(
+constexpr db::statement resend_one{"webhooks.resend_one", R"(
     update webhooks.deliveries set state = 'waiting', due_at = null, attempt_count = 0, first_attempt_at = null
     where delivery_id in (select delivery_id from webhooks.deliveries
       where webhook_id = $1 and coalesce(claimed_until, '-infinity') <= now() and event_id = $2) returning ordering_key)"};
 
-constexpr db::statement resend_many{"webhooks.resend_deliveries", R"(
+constexpr db::statement resend_many{"webhooks.resend_many", R"(
     update webhooks.deliveries set state = 'waiting', due_at = null, attempt_count = 0, first_attempt_at = null
     where delivery_id in (select delivery_id from webhooks.deliveries
       where webhook_id = $1 and coalesce(claimed_until, '-infinity') <= now() and created_at >= $2
@@ -135,7 +135,7 @@ constexpr db::statement lock_old{"webhooks.lock_old",
     "select 1 from webhooks.webhooks where webhook_id in (select webhook_id from webhooks.deliveries"
     " where created_at < now() - interval '30 days') order by webhook_id for update"};
 
-constexpr db::statement delete_old{"webhooks.purge_deliveries", R"(
+constexpr db::statement delete_old{"webhooks.delete_old", R"(
     delete from webhooks.deliveries where delivery_id in (select delivery_id from
         webhooks.deliveries where created_at < now() - interval '30 days' order by created_at
       limit $1)

@@ -10,7 +10,7 @@ namespace {
 
 // $1: the event. An order that is no gift and a task are the person's own acts. A Stepik ID that an author entered
 // counts in that author's courses only.
-constexpr db::statement select_contacts{"webhooks.contacts", R"(
+constexpr db::statement select_contacts{"webhooks.select_contacts", R"(
     with e as (select * from jsonb_to_record($1::jsonb)
       as e (user_id uuid, stepik_user_id bigint, course_id bigint, order_id uuid, task_id uuid))
     select coalesce(nullif(o.email, ''), n.email) as email, u.first_name, u.last_name

@@ -9,13 +9,13 @@
 namespace coursegate::webhook_sender {
 namespace {
 
-constexpr db::statement select_events{"webhooks.read_log", R"(
+constexpr db::statement select_events{"webhooks.select_events", R"(
     select xid, seq, case when event->>'type' = any ($4) then event end as event
     from accounts.v_event_log
     where (xid, seq) > ($1::xid8, $2::bigint) and xid < pg_snapshot_xmin(pg_current_snapshot())
     order by xid, seq limit $3)"};
 
-constexpr db::statement select_unsettled{"webhooks.log_is_unsettled",
+constexpr db::statement select_unsettled{"webhooks.select_unsettled",
     "select exists (select from accounts.v_event_log where xid >= pg_snapshot_xmin(pg_current_snapshot())) as "
     "unsettled"};
 

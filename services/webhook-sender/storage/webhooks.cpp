@@ -18,53 +18,53 @@ namespace {
 // Serializes the checks of the limits, so that the second of two concurrent calls counts the first call's
 // webhook.
 constexpr db::statement lock_all{
-    "webhooks.lock_webhooks", "lock table webhooks.webhooks in share row exclusive mode"};
+    "webhooks.lock_all", "lock table webhooks.webhooks in share row exclusive mode"};
 
-constexpr db::statement count_others{"webhooks.count_webhooks", R"(
+constexpr db::statement count_others{"webhooks.count_others", R"(
     select count(*) filter (where user_id is not distinct from $1::uuid) as of_person,
       count(*) filter (where course_id = $2) as of_course from webhooks.webhooks
     where webhook_id <> $3)"};
 
-constexpr db::statement insert_webhook{"webhooks.create_webhook",
+constexpr db::statement insert_webhook{"webhooks.insert_webhook",
     "insert into webhooks.webhooks (webhook_id, user_id, url, types, course_id, state, secret_ciphertext, includes_contact_details,"
     " is_owned_by_member) values ($1, $2, $3, $4, $5, $6, $7, $8, webhooks.is_member($2, $5))"};
 
-constexpr db::statement select_seen{"webhooks.webhooks_of", R"(
+constexpr db::statement select_seen{"webhooks.select_seen", R"(
     select w.webhook_id, w.url, w.types, w.course_id, w.includes_contact_details, w.state, w.disabled_reason, w.failing_since, w.created_at,
       case when w.old_secret_expires_at > now() then w.old_secret_expires_at end as old_secret_expires_at,
       coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and ($3::uuid is null or w.webhook_id > $3)
     order by w.webhook_id limit $4)"};
 
-constexpr db::statement select_webhook{"webhooks.find_webhook", R"(
+constexpr db::statement select_webhook{"webhooks.select_webhook", R"(
     select w.webhook_id, w.url, w.types, w.course_id, w.includes_contact_details, w.state, w.disabled_reason, w.failing_since, w.created_at,
       case when w.old_secret_expires_at > now() then w.old_secret_expires_at end as old_secret_expires_at,
       coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3)"};
 
-constexpr db::statement lock_one{"webhooks.lock_webhook", R"(
+constexpr db::statement lock_one{"webhooks.lock_one", R"(
     select w.webhook_id, w.url, w.types, w.course_id, w.includes_contact_details, w.state, w.disabled_reason, w.failing_since, w.created_at,
       case when w.old_secret_expires_at > now() then w.old_secret_expires_at end as old_secret_expires_at,
       coalesce((select email from accounts.v_notification_settings o where o.user_id = w.user_id), '') as owner
     from webhooks.webhooks w where ($1::boolean or w.user_id = $2) and w.webhook_id = $3 for update of w)"};
 
-constexpr db::statement update_settings{"webhooks.change_webhook",
+constexpr db::statement update_settings{"webhooks.update_settings",
     "update webhooks.webhooks set url = $2, types = $3, course_id = $4, includes_contact_details = $5,"
     " is_owned_by_member = webhooks.is_member(user_id, $4) where webhook_id = $1"};
 
-constexpr db::statement update_state{"webhooks.change_webhook_state",
+constexpr db::statement update_state{"webhooks.update_state",
     "update webhooks.webhooks set state = $2, disabled_reason = null, failing_since = null where webhook_id = "
     "$1"};
 
 constexpr db::statement select_secret{
-    "webhooks.webhook_secret", "select secret_ciphertext from webhooks.webhooks where webhook_id = $1"};
+    "webhooks.select_secret", "select secret_ciphertext from webhooks.webhooks where webhook_id = $1"};
 
 constexpr db::statement update_secret{"webhooks.update_secret",
     "update webhooks.webhooks set old_secret_ciphertext = $4,"
     " old_secret_expires_at = now() + make_interval(hours => $3), secret_ciphertext = $2 where webhook_id = $1"};
 
 constexpr db::statement delete_one{
-    "webhooks.delete_webhook", "delete from webhooks.webhooks where webhook_id = $1"};
+    "webhooks.delete_one", "delete from webhooks.webhooks where webhook_id = $1"};
 
 constexpr db::statement delete_former{"webhooks.delete_former", R"(
     delete from webhooks.webhooks where webhook_id in (select webhook_id from webhooks.former_member_webhooks)
@@ -81,7 +81,7 @@ constexpr db::statement erase_free_text{"webhooks.erase_free_text", R"(
     db::plan_each_call};
 
 constexpr db::statement select_course{
-    "webhooks.course", "select 1 from catalog.v_course_titles where course_id = $1"};
+    "webhooks.select_course", "select 1 from catalog.v_course_titles where course_id = $1"};
 
 std::optional<base::uuid> owner_user_id(const visitor& who)
 {

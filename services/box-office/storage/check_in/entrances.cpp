@@ -16,29 +16,29 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr db::statement select_entrance_by_secret{"entrances.by_secret", R"(
+constexpr db::statement select_entrance_by_secret{"entrances.select_entrance_by_secret", R"(
     select entrance_id, show_id, title, shows_attendee_names, opens_at, closes_at, state from tickets.entrance_facts where secret_hash = $1)"};
 
-constexpr db::statement select_entrances_of_show{"entrances.of_show", R"(
+constexpr db::statement select_entrances_of_show{"entrances.select_entrances_of_show", R"(
     select entrance_id, show_id, title, shows_attendee_names, opens_at, closes_at, state from tickets.entrance_facts
     where show_id = $1 and secret_hash is not null order by created_at, entrance_id)"};
 
-constexpr db::statement insert_entrance{"entrances.add", R"(
+constexpr db::statement insert_entrance{"entrances.insert_entrance", R"(
     insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_attendee_names) values ($1, $2, $3, $4, $5))"};
 
-constexpr db::statement update_entrance_ended{"entrances.end", R"(
+constexpr db::statement update_entrance_ended{"entrances.update_entrance_ended", R"(
     update tickets.entrances set ended_at = now() where entrance_id = $1 and ended_at is null returning title)"};
 
 constexpr db::statement insert_link_viewer{"entrances.insert_link_viewer", R"(
     insert into tickets.entrance_link_viewers (entrance_id, user_id) values ($1, $2) on conflict do nothing)"};
 
-constexpr db::statement anonymize_link_viewer_rows{"entrances.anonymize_reader",
+constexpr db::statement anonymize_link_viewer_rows{"entrances.anonymize_link_viewer_rows",
     "update tickets.entrance_link_viewers set user_id = gen_random_uuid() where user_id = $1"};
 
-constexpr db::statement count_entries_of_today{"entrances.count_today",
+constexpr db::statement count_entries_of_today{"entrances.count_entries_of_today",
     "select count(*) as checked_in from tickets.entries where show_id = $1 and ordinal = 1 and is_today"};
 
-constexpr db::statement count_expected_tickets{"entrances.count_tickets", R"(
+constexpr db::statement count_expected_tickets{"entrances.count_expected_tickets", R"(
     select count(*) as tickets from tickets.tickets t join tickets.ticket_types k using (ticket_type_id)
     where t.show_id = $1 and k.admits_to <> 'stream'
       and (state = 'valid' or exists (select from tickets.scans c where c.ticket_id = t.ticket_id and c.is_admitted)))"};
@@ -52,11 +52,11 @@ constexpr db::statement count_by_entrance{"entrances.count_by_entrance", R"(
       where show_id = $1 and ordinal = 1 order by ticket_id, scanned_at) earliest group by 1) e using (entrance_id)
     where d.show_id = $1 order by d.created_at, d.entrance_id)"};
 
-constexpr db::statement count_by_quarter_hour{"entrances.count_by_time", R"(
+constexpr db::statement count_by_quarter_hour{"entrances.count_by_quarter_hour", R"(
     select date_bin('15 minutes', scanned_at, 'epoch') as since, count(*) as checked_in
     from tickets.entries where show_id = $1 and ordinal = 1 group by 1 order by 1)"};
 
-constexpr db::statement select_invalid_entries{"entrances.wrong_entries", R"(
+constexpr db::statement select_invalid_entries{"entrances.select_invalid_entries", R"(
     select t.ticket_id, t.number, k.title as kind, w.reason, e.scanned_at, e.entrance, f.first_at, f.first_entrance,
       case when $2 then t.name else '' end as name
     from tickets.entries e

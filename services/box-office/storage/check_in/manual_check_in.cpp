@@ -6,24 +6,24 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr db::statement select_open_check_in{"manual.is_open",
+constexpr db::statement select_open_check_in{"manual.select_open_check_in",
     "select from tickets.check_in_hours where show_id = $1 and now() between opens_at and closes_at"};
 
-constexpr db::statement lock_listed_ticket{"manual.lock_ticket",
+constexpr db::statement lock_listed_ticket{"manual.lock_listed_ticket",
     "select from tickets.tickets where ticket_id = $1 and show_id = $2 for no key update"};
 
-constexpr db::statement insert_list_entrance{"manual.add_entrance", R"(
+constexpr db::statement insert_list_entrance{"manual.insert_list_entrance", R"(
     insert into tickets.entrances (entrance_id, show_id, title, shows_attendee_names) values (gen_random_uuid(), $1, $2, false)
     on conflict do nothing)"};
 
-constexpr db::statement select_entry_of_today{"manual.entry_of_today",
+constexpr db::statement select_entry_of_today{"manual.select_entry_of_today",
     "select from tickets.entries where show_id = $1 and ticket_id = $2 and is_today"};
 
-constexpr db::statement insert_manual_scan{"manual.check_in", R"(
+constexpr db::statement insert_manual_scan{"manual.insert_manual_scan", R"(
     select v.is_new_entry from tickets.entrances d, tickets.record_scan(d.entrance_id, gen_random_uuid(), $2::bigint, null, null, now()) v
     where d.show_id = $1 and d.secret_hash is null)"};
 
-constexpr db::statement undo_entries_of_today{"manual.undo", R"(
+constexpr db::statement undo_entries_of_today{"manual.undo_entries_of_today", R"(
     update tickets.scans set is_admitted = false, rejection_reason = 'undone'
     where scan_id in (select scan_id from tickets.entries where show_id = $1 and ticket_id = $2 and is_today))"};
 

@@ -15,7 +15,7 @@ namespace coursegate::box_office {
 namespace {
 
 // Every list is ordered, because the response's entity tag is a hash of this text.
-constexpr db::statement select_offline_ticket_list{"scans.list", R"(
+constexpr db::statement select_offline_ticket_list{"scans.select_offline_ticket_list", R"(
     select jsonb_build_object('show', s.number, 'time_zone', s.time_zone, 'entrance', d.title,
       'opens_at', extract(epoch from d.opens_at)::bigint, 'closes_at', extract(epoch from d.closes_at)::bigint,
       'day_starts', array(select extract(epoch from midnight)::bigint from unnest(s.day_starts) midnight order by 1),
@@ -34,7 +34,7 @@ constexpr db::statement select_offline_ticket_list{"scans.list", R"(
         where e.show_id = s.show_id and e.ordinal = 1 and e.is_today))::text as list
     from tickets.entrance_facts d join tickets.shows s using (show_id) where d.entrance_id = $1)"};
 
-constexpr db::statement lock_scanned_tickets{"scans.lock_tickets", R"(
+constexpr db::statement lock_scanned_tickets{"scans.lock_scanned_tickets", R"(
     select from tickets.tickets where show_id = $1 and number = any($2::bigint[]) order by ticket_id for no key update)"};
 
 constexpr db::statement insert_scan{"scans.insert_scan", R"(
@@ -45,12 +45,12 @@ constexpr db::statement insert_scan{"scans.insert_scan", R"(
     where t.number = $3::bigint)"};
 
 // A link undoes only its own manual check-ins, so that it cannot make a scanned ticket refundable.
-constexpr db::statement undo_manual_scan{"scans.undo_manual", R"(
+constexpr db::statement undo_manual_scan{"scans.undo_manual_scan", R"(
     update tickets.scans set is_admitted = false, rejection_reason = 'undone'
     where entrance_id = $1 and scan_id = $2 and is_manual and is_admitted returning ticket_id)"};
 
 // The stored key narrows the search. Only the name decides, or the link would tell which addresses hold a ticket.
-constexpr db::statement select_matching_tickets{"scans.matching_tickets", R"(
+constexpr db::statement select_matching_tickets{"scans.select_matching_tickets", R"(
     select t.number, case when $3 then t.name else '' end as name, k.title as kind
     from tickets.ticket_names t join tickets.ticket_types k using (ticket_type_id)
     where t.show_id = $1 and t.state = 'valid' and k.admits_to <> 'stream' and (t.number::text = $2

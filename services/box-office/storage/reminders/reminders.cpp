@@ -25,7 +25,7 @@ struct pending_reminder
 };
 BOOST_DESCRIBE_STRUCT(pending_reminder, (), (show_id, step))
 
-constexpr db::statement select_pending_reminders{"tickets.open_reminders", R"(
+constexpr db::statement select_pending_reminders{"tickets.select_pending_reminders", R"(
     select s.show_id, r.step from tickets.reminder_steps r
     join tickets.shows s on s.starts_at <= now() + r.opens and s.starts_at > now() + r.closes
     where s.state = 'announced' and s.scheduled_at <= s.starts_at - r.opens - r.known_for
@@ -33,7 +33,7 @@ constexpr db::statement select_pending_reminders{"tickets.open_reminders", R"(
 
 // A change of the show waits for this transaction, or is seen by it.
 constexpr db::statement lock_show_for_share{
-    "tickets.share_reminded_show", "select * from tickets.shows where show_id = $1 for share"};
+    "tickets.lock_show_for_share", "select * from tickets.shows where show_id = $1 for share"};
 
 // A reminder waits here for the end of quiet hours, and not in telegram-bot, which would still send it after
 // a cancellation. All instances insert in one order, so they can't deadlock.
@@ -64,9 +64,9 @@ constexpr db::statement insert_due_reminders{"tickets.insert_due_reminders", R"(
     from due join new using (user_id))"};
 
 constexpr db::statement delete_past_reminders{
-    "tickets.purge_reminders", "delete from tickets.reminders where starts_at < now()"};
+    "tickets.delete_past_reminders", "delete from tickets.reminders where starts_at < now()"};
 
-constexpr db::statement copy_reminders{"tickets.join_reminders", R"(
+constexpr db::statement copy_reminders{"tickets.copy_reminders", R"(
     insert into tickets.reminders (show_id, starts_at, step, user_id)
     select show_id, starts_at, step, $2 from tickets.reminders where user_id = $1 on conflict do nothing)"};
 

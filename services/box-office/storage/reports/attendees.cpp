@@ -20,7 +20,7 @@ constexpr db::statement select_participants{"tickets.select_participants", R"(
     group by user_id having bool_or(kind <> 'event_buyers') order by user_id)",
     db::keep_custom_plan};
 
-constexpr db::statement select_attendees{"tickets.select_listed_holders", R"(
+constexpr db::statement select_attendees{"tickets.select_attendees", R"(
     with page as materialized (
       select ticket_id, number, ticket_type_id, user_id, name || known_as as name from (
         select t.ticket_id, t.number, t.ticket_type_id, t.holder_id as user_id, t.name, t.search_key from tickets.ticket_names t

@@ -5,9 +5,10 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr db::statement call_count_click{"tickets.count_click", "select tickets.count_click($1, $2, $3)"};
+constexpr db::statement call_count_click{
+    "tickets.call_count_click", "select tickets.count_click($1, $2, $3)"};
 
-constexpr db::statement delete_old_click_fingerprints{"tickets.purge_click_fingerprints",
+constexpr db::statement delete_old_click_fingerprints{"tickets.delete_old_click_fingerprints",
     "delete from tickets.click_fingerprints where hour < now() - interval '25 hours'"};
 
 } // namespace

@@ -11,15 +11,15 @@ BOOST_DESCRIBE_STRUCT(event_source, (), (title, note, path, event_starts_at, cli
 
 namespace {
 
-constexpr db::statement select_seller_courses{"tickets.funnel_courses", R"(
+constexpr db::statement select_seller_courses{"tickets.select_seller_courses", R"(
     select o.course_id from billing.v_seller_courses c join billing.v_seller_courses o using (seller_id) where c.course_id = $1)"};
 
-constexpr db::statement select_previous_show{"tickets.previous_show", R"(
+constexpr db::statement select_previous_show{"tickets.select_previous_show", R"(
     select show_id, title from tickets.shows where course_id = $1 and state = 'announced' and starts_at < least($2, now())
     order by starts_at desc limit 1)"};
 
 // A union, and no join, so that each view is read once even while the statistics don't know the show yet.
-constexpr db::statement select_funnel_counts{"tickets.funnel_counts", R"(
+constexpr db::statement select_funnel_counts{"tickets.select_funnel_counts", R"(
     select greatest(count(*) filter (where registered), (select sum(clicks) from tickets.clicks where show_id = $1))::int as clicked,
       (count(*) filter (where registered))::int as registered, (count(*) filter (where attended))::int as attended,
       (count(*) filter (where attended and bought))::int as bought,
@@ -31,7 +31,7 @@ constexpr db::statement select_funnel_counts{"tickets.funnel_counts", R"(
       group by user_id) people)",
     db::keep_custom_plan};
 
-constexpr db::statement select_funnel_revenue{"tickets.funnel_revenue", R"(
+constexpr db::statement select_funnel_revenue{"tickets.select_funnel_revenue", R"(
     select part, currency, count(*)::int as orders, sum(revenue)::bigint as revenue
     from (select 'tickets' as part, order_id from tickets.ticket_types k join billing.v_goods_sales s on s.item_id = k.ticket_type_id
         where k.show_id = $1 and s.is_alone and s.total > 0
@@ -46,7 +46,7 @@ constexpr db::statement select_funnel_revenue{"tickets.funnel_revenue", R"(
     db::keep_custom_plan};
 
 // A row for each source and currency. Gifts came by no link.
-constexpr db::statement select_event_sources{"tickets.funnel_sources", R"(
+constexpr db::statement select_event_sources{"tickets.select_event_sources", R"(
     with named as materialized (select * from billing.v_sources where course_id = any ($2::bigint[])),
     counts as (select tracking_tag, clicks, 0 as seats, null as currency, 0 as revenue from tickets.clicks where show_id = $1
       union all select tracking_tag, 0, case when state = 'paid' then quantity - returned else 0 end, s.currency,

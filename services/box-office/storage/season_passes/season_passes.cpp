@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::int64_t max_seasons_per_course = 20; // docs/reference/storage.md
 
-constexpr db::statement select_seasons{"tickets.seasons_of", R"(
+constexpr db::statement select_seasons{"tickets.select_seasons", R"(
     select ticket_type_id as season_id, course_id, title, season as term, season_scope as covers, currency, amount, is_enabled,
         (select count(distinct user_id) from billing.v_bought_goods where item_id = k.ticket_type_id and until > now()) as holder_count,
         coalesce((select missing from billing.v_listed_products where item_id = k.ticket_type_id), '') as missing
@@ -31,17 +31,17 @@ constexpr db::statement lock_seasons_of_course{"tickets.lock_seasons_of_course",
 constexpr db::statement select_season_quota{"tickets.select_season_quota",
     "select count(*) as season_passes from tickets.ticket_types where course_id = $1 and season is not null"};
 
-constexpr db::statement select_courses_of_seller{"tickets.courses_of_same_seller", R"(
+constexpr db::statement select_courses_of_seller{"tickets.select_courses_of_seller", R"(
     select o.course_id from billing.v_seller_courses c join billing.v_seller_courses o using (seller_id)
     where c.course_id = $1)"};
 
-constexpr db::statement upsert_season{"tickets.save_season", R"(
+constexpr db::statement upsert_season{"tickets.upsert_season", R"(
     insert into tickets.ticket_types as k (ticket_type_id, course_id, number, title, season, season_scope, currency, amount, is_enabled, description)
     values ($1, $2, 0, $3, $4, $5, $6, $7, $8, $9)
     on conflict (ticket_type_id) do update set title = $3, currency = $6, amount = $7, is_enabled = $8
     where k.course_id = $2 and k.season is not null)"};
 
-constexpr db::statement select_season_offers{"tickets.season_offers", R"(
+constexpr db::statement select_season_offers{"tickets.select_season_offers", R"(
     with offers as (select k.ticket_type_id as season_id, k.title, k.description, k.season as term, k.currency, k.amount, h.*,
             exists (select from billing.v_listed_products where item_id = k.ticket_type_id and is_on_sale and can_be_paid) as is_on_sale,
             s.starts_at < coalesce(h.held_until, now()) + ('1 ' || k.season)::interval as would_admit

@@ -13,7 +13,7 @@ namespace coursegate::box_office {
 namespace {
 
 constexpr db::statement select_people_to_notify{
-    "tickets.people_to_notify", "select * from tickets.people_to_notify($1)"};
+    "tickets.select_people_to_notify", "select * from tickets.people_to_notify($1)"};
 constexpr db::statement select_count_to_notify{
     "tickets.select_count_to_notify", "select count(*) as n from tickets.people_to_notify($1)"};
 

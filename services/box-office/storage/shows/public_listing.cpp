@@ -5,7 +5,7 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr db::statement select_visible_shows{"tickets.shows_for", R"(
+constexpr db::statement select_visible_shows{"tickets.select_visible_shows", R"(
     select * from tickets.shows s where state = 'announced' and tickets.is_visible_to(s, $1) and (ends_at > now()
             and (course_id not in (select course_id from catalog.v_course_titles where archived_at is not null)
                 or exists (select from tickets.tickets t where t.show_id = s.show_id and t.holder_id = $1 and t.state = 'valid'))
@@ -13,13 +13,13 @@ constexpr db::statement select_visible_shows{"tickets.shows_for", R"(
             and r.why <> 'staff' and tickets.is_still_watchable(s, r.recording_days)))
     order by case when ends_at > now() then starts_at end, starts_at desc, show_id limit 100)"};
 
-constexpr db::statement select_recording_ends{"tickets.recording_ends",
+constexpr db::statement select_recording_ends{"tickets.select_recording_ends",
     "select show_id, until from tickets.v_home_items where user_id = $1 and kind = 'recording'"};
 
-constexpr db::statement select_is_visible{"tickets.is_visible_to",
+constexpr db::statement select_is_visible{"tickets.select_is_visible",
     "select 1 from tickets.shows s where show_id = $1 and tickets.is_visible_to(s, $2)"};
 
-constexpr db::statement select_ticket_type_offers{"tickets.offers_of", R"(
+constexpr db::statement select_ticket_type_offers{"tickets.select_ticket_type_offers", R"(
     select k.ticket_type_id, k.title, k.currency, k.amount,
         (select seats_left::int from billing.v_seats_left where product_id = k.ticket_type_id) as seats_left,
         exists (select from billing.v_listed_products where item_id = k.ticket_type_id and is_on_sale and can_be_paid)
@@ -36,7 +36,7 @@ constexpr db::statement select_ticket_type_offers{"tickets.offers_of", R"(
         and exists (select from tickets.v_listing_guests where item_id = k.ticket_type_id and user_id = $2))
     order by k.number)"};
 
-constexpr db::statement select_ticket_type_prices{"tickets.prices_of", R"(
+constexpr db::statement select_ticket_type_prices{"tickets.select_ticket_type_prices", R"(
     select k.ticket_type_id, k.title, k.currency, k.amount,
         (select seats_left::int from billing.v_seats_left where product_id = k.ticket_type_id) as seats_left,
         (select max(reserved_until) from billing.v_goods_sales where item_id = k.ticket_type_id and user_id = $2) as reserved_until,
@@ -45,9 +45,9 @@ constexpr db::statement select_ticket_type_prices{"tickets.prices_of", R"(
     from tickets.ticket_types k join tickets.shows e using (show_id)
     where k.show_id = $1 and k.is_enabled and not k.is_pass and not (e.is_live and tickets.is_ticket_type_expired(e, k)))"};
 
-constexpr db::statement select_count_held{"tickets.count_held_tickets",
+constexpr db::statement select_count_held{"tickets.select_count_held",
     "select count(*) as n from tickets.tickets where holder_id = $2 and show_id = $1 and state = 'valid'"};
-constexpr db::statement select_admission{"tickets.admission_of", R"(
+constexpr db::statement select_admission{"tickets.select_admission", R"(
     select exists (select from tickets.v_admitted where show_id = $1 and user_id = $2) as is_admitted,
         case when s.is_live and s.state = 'announced' and tickets.is_still_watchable(s, r.days) then r.days end
             as recording_days,
@@ -57,7 +57,7 @@ constexpr db::statement select_admission{"tickets.admission_of", R"(
         from tickets.v_stream_rights where show_id = $1 and user_id = $2) r
     where s.show_id = $1)"};
 
-constexpr db::statement select_poster{"tickets.find_poster",
+constexpr db::statement select_poster{"tickets.select_poster",
     "select jpeg from tickets.posters join tickets.shows using (show_id) where show_id = $1 and poster_id = $2"};
 
 } // namespace

@@ -5,13 +5,13 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr db::statement select_shows_of_courses{"tickets.shows_of_courses", R"(
+constexpr db::statement select_shows_of_courses{"tickets.select_shows_of_courses", R"(
     select * from tickets.shows where $1::bigint[] is null or course_id = any ($1) and not tickets.is_of_former_author(show_id)
     order by case when ends_at > now() and state <> 'cancelled' then starts_at end, starts_at desc, show_id
     limit $2 offset $3)"};
 
 // billing does not know a draft, so a draft only learns whether its course has a seller.
-constexpr db::statement select_show_status{"tickets.status_of", R"(
+constexpr db::statement select_show_status{"tickets.select_show_status", R"(
     select t.*, case when s.state = 'cancelled' or s.ends_at <= now() then '{}' else array_remove(array[
             case when s.state = 'draft' then 'announcement' end,
             (select coalesce(p.missing, case when c.seller_id is null then 'seller' end)
@@ -30,7 +30,7 @@ constexpr db::statement select_show_status{"tickets.status_of", R"(
         not exists (select from tickets.ticket_types k where k.show_id = s.show_id and k.amount > 0) as is_free
     from tickets.shows s cross join tickets.show_totals(s.show_id) t where s.show_id = $1)"};
 
-constexpr db::statement select_refund_progress{"tickets.refund_progress_of", R"(
+constexpr db::statement select_refund_progress{"tickets.select_refund_progress", R"(
     select count(*) filter (where o.state <> 'paid' and o.refund_state = 'returned') as returned,
         count(*) filter (where o.state <> 'paid' and o.refund_state = 'in_progress') as in_progress,
         count(*) filter (where o.state = 'paid' and o.refund_state is distinct from 'stuck') as not_started,
@@ -38,7 +38,7 @@ constexpr db::statement select_refund_progress{"tickets.refund_progress_of", R"(
     from tickets.ticket_types k join billing.v_goods_sales o on o.item_id = k.ticket_type_id
     where k.show_id = $1 and o.total > 0 and not o.is_complimentary)"};
 
-constexpr db::statement select_last_currency{"tickets.last_currency_of", R"(
+constexpr db::statement select_last_currency{"tickets.select_last_currency", R"(
     select k.currency from tickets.shows s join tickets.ticket_types k using (show_id)
     where s.course_id = $1 and k.amount > 0 order by s.created_at desc limit 1)"};
 

@@ -32,7 +32,7 @@ constexpr db::statement select_show_quota{"tickets.select_show_quota", R"(
     select (select count(*) from tickets.shows where course_id = $1) as shows,
         exists (select from catalog.v_course_titles where course_id = $1) as has_course)"};
 
-constexpr db::statement upsert_show{"tickets.save_show", R"(
+constexpr db::statement upsert_show{"tickets.upsert_show", R"(
     insert into tickets.shows as s (show_id, course_id, title, description, starts_at, ends_at, time_zone, is_online, venue,
         join_url, capacity, audience, state, sequence, poster_id, is_live, recording_days, host)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18)
@@ -41,7 +41,7 @@ constexpr db::statement upsert_show{"tickets.save_show", R"(
         poster_id = $15, is_live = $16, recording_days = $17, host = $18, version = s.version + 1, updated_at = now()
     where s.course_id = $2 returning *)"};
 
-constexpr db::statement upsert_ticket_type{"tickets.save_kind", R"(
+constexpr db::statement upsert_ticket_type{"tickets.upsert_ticket_type", R"(
     insert into tickets.ticket_types (ticket_type_id, show_id, course_id, number, title, currency, amount, capacity, is_enabled, admits_to,
         recording_days)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)
@@ -52,7 +52,7 @@ constexpr db::statement upsert_ticket_type{"tickets.save_kind", R"(
 constexpr db::statement delete_scans_before_opening{"tickets.delete_scans_before_opening", R"(
     delete from tickets.scans c using tickets.entrance_facts d
     where d.show_id = $1 and c.entrance_id = d.entrance_id and c.scanned_at < d.opens_at)"};
-constexpr db::statement delete_unsold_ticket_types{"tickets.delete_unsold_kinds",
+constexpr db::statement delete_unsold_ticket_types{"tickets.delete_unsold_ticket_types",
     "delete from tickets.ticket_types where show_id = $1 and not is_enabled and not is_pass"};
 
 // Paid units and those that an unpaid order holds: of one ticket type, or with a null $2 of all ticket types that take
@@ -66,13 +66,13 @@ constexpr db::statement select_included_channel{
     "tickets.select_included_channel", "select from telegram.v_show_channels where show_id = $1"};
 
 constexpr db::statement select_same_poster{
-    "tickets.same_poster", "select 1 from tickets.posters where show_id = $1 and jpeg = $2"};
-constexpr db::statement upsert_poster{"tickets.save_poster",
+    "tickets.select_same_poster", "select 1 from tickets.posters where show_id = $1 and jpeg = $2"};
+constexpr db::statement upsert_poster{"tickets.upsert_poster",
     "insert into tickets.posters (show_id, jpeg) values ($1, $2) on conflict (show_id) do update set jpeg = $2"};
 constexpr db::statement delete_poster{
     "tickets.delete_poster", "delete from tickets.posters where show_id = $1"};
 
-constexpr db::statement delete_draft_rows{"tickets.delete_draft", R"(
+constexpr db::statement delete_draft_rows{"tickets.delete_draft_rows", R"(
     with k as (delete from tickets.ticket_types where show_id = $1), d as (delete from tickets.entrances where show_id = $1)
     delete from tickets.shows where show_id = $1)"};
 

@@ -10,7 +10,7 @@ constexpr db::statement select_show_by_id{
     "tickets.select_show_by_id", "select * from tickets.shows where show_id = $1"};
 constexpr db::statement lock_show_by_id{
     "tickets.lock_show_by_id", "select * from tickets.shows where show_id = $1 for no key update"};
-constexpr db::statement select_ticket_types_of_show{"tickets.select_kinds_of_show",
+constexpr db::statement select_ticket_types_of_show{"tickets.select_ticket_types_of_show",
     "select * from tickets.ticket_types where show_id = $1 and not is_pass order by number"};
 constexpr db::statement select_organizer{"tickets.select_organizer", R"(
     select coalesce((select p.seller from tickets.ticket_types k join billing.v_listed_products p on p.item_id = k.ticket_type_id

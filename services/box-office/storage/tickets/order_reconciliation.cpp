@@ -24,7 +24,7 @@ constexpr db::statement select_unreconciled_of_all{"tickets.select_unreconciled_
       union select order_id from live join tickets.tickets using (show_id) where state = 'valid')))"};
 
 // The last change of each ticket: money for a show that is refunded creates a ticket, and returns it at once.
-constexpr db::statement call_reconcile_order{"tickets.reconcile_order", R"(
+constexpr db::statement call_reconcile_order{"tickets.call_reconcile_order", R"(
     select distinct on (changed) changed, what from tickets.reconcile_order($1) with ordinality
     order by changed, ordinality desc)"};
 

@@ -16,7 +16,7 @@ namespace {
 constexpr db::statement select_requested_ticket{
     "tickets.select_requested_ticket", "select from tickets.v_requested_tickets where ticket_id = $1"};
 
-constexpr db::statement select_return_terms{"tickets.return_terms",
+constexpr db::statement select_return_terms{"tickets.select_return_terms",
     "select currency, piece, percent, is_by_the_piece from billing.v_return_terms where order_id = $1"};
 
 constexpr db::statement update_returned{"tickets.update_returned", R"(
@@ -24,15 +24,15 @@ constexpr db::statement update_returned{"tickets.update_returned", R"(
       return_requested_by = $3, return_percent = $4, transfer_token_hash = null, request = ''
     where ticket_id = $1)"};
 
-constexpr db::statement update_request{"tickets.set_request",
+constexpr db::statement update_request{"tickets.update_request",
     "update tickets.tickets set request = $2, requested_at = coalesce(requested_at, now()) where ticket_id = $1"};
 
-constexpr db::statement select_requests{"tickets.requests", R"(
+constexpr db::statement select_requests{"tickets.select_requests", R"(
     select r.*, b.currency, b.piece from tickets.ticket_requests r join billing.v_return_terms b using (order_id)
     where r.show_id = $1 order by r.requested_at)"};
 
-constexpr db::statement select_waiting_request{
-    "tickets.waiting_request", "select * from tickets.ticket_requests where ticket_id = $1 and show_id = $2"};
+constexpr db::statement select_waiting_request{"tickets.select_waiting_request",
+    "select * from tickets.ticket_requests where ticket_id = $1 and show_id = $2"};
 
 constexpr db::statement select_refund_approvers{"tickets.select_refund_approvers", R"(
     select distinct user_id from accounts.v_staff_permissions where can_edit @> '{sales,refunds}'
@@ -40,7 +40,7 @@ constexpr db::statement select_refund_approvers{"tickets.select_refund_approvers
         else course_id = $1 end)"};
 
 // The orders that are paid count, so that the count is right also before their tickets are issued.
-constexpr db::statement select_returns{"tickets.count_returns", R"(
+constexpr db::statement select_returns{"tickets.select_returns", R"(
     select b.currency, sum(p.unit_count) as unit_count, count(*) as orders,
       coalesce(sum(b.rest * p.unit_count / (g.quantity - g.returned)) filter (where b.is_alone), 0)::bigint as amount
     from tickets.ticket_types k join billing.v_bought_goods g on g.item_id = k.ticket_type_id
@@ -50,20 +50,20 @@ constexpr db::statement select_returns{"tickets.count_returns", R"(
     where k.show_id = $1 and p.unit_count > 0 group by b.currency order by b.currency)"};
 
 constexpr db::statement select_returned_show{
-    "tickets.is_show_returned", "select from tickets.refunded_shows where show_id = $1"};
+    "tickets.select_returned_show", "select from tickets.refunded_shows where show_id = $1"};
 
-constexpr db::statement insert_returned_show{"tickets.return_show",
+constexpr db::statement insert_returned_show{"tickets.insert_returned_show",
     "insert into tickets.refunded_shows (show_id, requested_by) values ($1, $2) on conflict do nothing"};
 
 // A ticket that is being issued at this moment is left to the sweep.
-constexpr db::statement update_all_returned{"tickets.return_all", R"(
+constexpr db::statement update_all_returned{"tickets.update_all_returned", R"(
     update tickets.tickets set state = 'returned', returned_at = clock_timestamp(), returned_by = 'staff',
       return_requested_by = $2, transfer_token_hash = null, request = ''
     where ticket_id in (select ticket_id from tickets.tickets where show_id = $1 and state = 'valid'
       order by ticket_id for update))"};
 
 constexpr db::statement select_course_of_show{
-    "tickets.course_of_show", "select course_id from tickets.shows where show_id = $1"};
+    "tickets.select_course_of_show", "select course_id from tickets.shows where show_id = $1"};
 
 base::money unit_price(const pqxx::row& row)
 {

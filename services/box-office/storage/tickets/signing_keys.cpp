@@ -17,27 +17,27 @@ namespace {
 constexpr int max_key_number = 255;
 
 // coursegate-ctl discard-secrets empties a private key. Its public key still verifies tickets.
-constexpr db::statement select_last_key{"tickets.last_key", R"(
+constexpr db::statement select_last_key{"tickets.select_last_key", R"(
     select coalesce(max(number), 0) as number,
       coalesce(bool_or(compromised_at is null and private_key_ciphertext <> ''), false) as can_sign from tickets.keys)"};
 
 // An offline scanner may not know a new key, so a ticket keeps the key that it was issued with.
-constexpr db::statement select_key_at_issue_time{"tickets.key_of_day", R"(
+constexpr db::statement select_key_at_issue_time{"tickets.select_key_at_issue_time", R"(
     select number, private_key_ciphertext from tickets.keys where compromised_at is null and private_key_ciphertext <> ''
     order by case when created_at <= $1 then number end desc nulls last, number limit 1)"};
 
-constexpr db::statement select_accepted_keys{"tickets.public_keys",
+constexpr db::statement select_accepted_keys{"tickets.select_accepted_keys",
     "select number, public_key from tickets.keys where compromised_at is null order by number"};
 
 // Of two transactions that make the same number, the second one takes the key of the first.
-constexpr db::statement insert_signing_key{"tickets.add_key",
+constexpr db::statement insert_signing_key{"tickets.insert_signing_key",
     "insert into tickets.keys (number, public_key, private_key_ciphertext) values ($1, $2, $3) on conflict do nothing"};
 
 constexpr db::statement update_compromised_keys{"tickets.update_compromised_keys",
     "update tickets.keys set compromised_at = now() where number < $1 and compromised_at is null"};
 
 constexpr db::statement select_ticket_by_number{
-    "tickets.ticket_by_number", "select * from tickets.ticket_facts where number = $1::bigint"};
+    "tickets.select_ticket_by_number", "select * from tickets.ticket_facts where number = $1::bigint"};
 
 void add_signing_key(db::transaction& tx, const base::keyring& keys, int number)
 {

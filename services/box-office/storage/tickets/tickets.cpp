@@ -8,16 +8,16 @@ namespace coursegate::box_office {
 namespace {
 
 constexpr db::statement select_one_ticket{
-    "tickets.find_ticket", "select * from tickets.ticket_facts where ticket_id = $1"};
+    "tickets.select_one_ticket", "select * from tickets.ticket_facts where ticket_id = $1"};
 
-constexpr db::statement select_tickets_of_person{"tickets.tickets_of",
+constexpr db::statement select_tickets_of_person{"tickets.select_tickets_of_person",
     "select * from tickets.ticket_facts where holder_id = $1 or buyer_id = $1 order by starts_at, show_id, number"};
 
 // `for update` also waits for a transaction that is adding a scan of the ticket.
 constexpr db::statement lock_held_ticket{"tickets.lock_held_ticket",
     "select from tickets.tickets where ticket_id = $1 and holder_id = $2 for update"};
 
-constexpr db::statement update_merged_tickets{"tickets.join_tickets", R"(
+constexpr db::statement update_merged_tickets{"tickets.update_merged_tickets", R"(
     update tickets.tickets set buyer_id = case when buyer_id = $1 then $2 else buyer_id end,
       holder_id = case when holder_id = $1 then $2 else holder_id end,
       transfer_token_hash = case when holder_id is distinct from $1 then transfer_token_hash end

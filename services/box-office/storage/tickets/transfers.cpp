@@ -13,16 +13,16 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr db::statement update_transfer_link{"tickets.set_offer",
+constexpr db::statement update_transfer_link{"tickets.update_transfer_link",
     "update tickets.tickets set transfer_token_hash = $2, offered_at = now() where ticket_id = $1"};
 
-constexpr db::statement update_claim_link{"tickets.set_claim_link", R"(
+constexpr db::statement update_claim_link{"tickets.update_claim_link", R"(
     update tickets.tickets set transfer_token_hash = $2, offered_at = null where ticket_id = $1 and holder_id = buyer_id)"};
 
 constexpr db::statement lock_offered_ticket{
-    "tickets.lock_offer", "select from tickets.tickets where transfer_token_hash = $1 for update"};
+    "tickets.lock_offered_ticket", "select from tickets.tickets where transfer_token_hash = $1 for update"};
 
-constexpr db::statement select_offered_ticket{"tickets.find_offer", R"(
+constexpr db::statement select_offered_ticket{"tickets.select_offered_ticket", R"(
     select f.* from tickets.tickets t join tickets.ticket_facts f using (ticket_id)
     where t.transfer_token_hash = $1 and (f.has_pending_transfer or t.offered_at is null and f.can_transfer))"};
 
@@ -32,7 +32,7 @@ constexpr db::statement update_holder{"tickets.update_holder", R"(
     where ticket_id = $1)"};
 
 constexpr db::statement update_holder_name{
-    "tickets.name_ticket", "update tickets.tickets set holder_name = $2 where ticket_id = $1"};
+    "tickets.update_holder_name", "update tickets.tickets set holder_name = $2 where ticket_id = $1"};
 
 } // namespace
 

@@ -13,14 +13,15 @@
 namespace coursegate::box_office {
 namespace {
 
-constexpr db::statement select_awaited_tickets{"tickets.awaited_tickets", R"(
+constexpr db::statement select_awaited_tickets{"tickets.select_awaited_tickets", R"(
     select distinct s.title from billing.v_bought_goods b
     join tickets.ticket_types k on k.ticket_type_id = b.item_id join tickets.shows s using (show_id)
     where b.user_id = $1 and not exists (select from tickets.tickets t where t.order_id = b.order_id and t.ticket_type_id = k.ticket_type_id))"};
 
-constexpr db::statement select_name_of_school{"tickets.name_of_school", "select name from catalog.v_school"};
+constexpr db::statement select_name_of_school{
+    "tickets.select_name_of_school", "select name from catalog.v_school"};
 
-constexpr db::statement select_calendar_link{"tickets.calendar_link",
+constexpr db::statement select_calendar_link{"tickets.select_calendar_link",
     "select from tickets.calendar_links where user_id = $1 and not tickets.is_link_revoked(user_id, created_at)"};
 
 constexpr db::statement upsert_calendar_link{"tickets.upsert_calendar_link", R"(
@@ -28,17 +29,17 @@ constexpr db::statement upsert_calendar_link{"tickets.upsert_calendar_link", R"(
     on conflict (user_id) do update set token_hash = excluded.token_hash, created_at = now())"};
 
 constexpr db::statement delete_calendar_link{
-    "tickets.drop_calendar_link", "delete from tickets.calendar_links where user_id = $1"};
+    "tickets.delete_calendar_link", "delete from tickets.calendar_links where user_id = $1"};
 
 constexpr db::statement select_author_issued_session{"tickets.select_author_issued_session", R"(
     select from accounts.v_delegated_sessions where session_id = $1 and ($2::bigint is null or $2 <> all (courses)))"};
 
-constexpr db::statement select_calendar_owner{"tickets.calendar_owner", R"(
+constexpr db::statement select_calendar_owner{"tickets.select_calendar_owner", R"(
     select l.user_id, s.locale, s.time_zone from tickets.calendar_links l join accounts.v_students s using (user_id)
     where l.token_hash = $1 and not tickets.is_link_revoked(l.user_id, l.created_at))"};
 
 // A cancelled show stays after its refund, so that a calendar shows the cancellation and not just a gap.
-constexpr db::statement select_calendar_shows{"tickets.calendar_shows", R"(
+constexpr db::statement select_calendar_shows{"tickets.select_calendar_shows", R"(
     select s.* from tickets.shows s
     where s.state <> 'draft' and s.ends_at > now() - interval '1 year' and s.show_id in (
         select t.show_id from tickets.tickets t join tickets.shows c using (show_id)

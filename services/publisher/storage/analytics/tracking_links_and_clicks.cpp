@@ -12,7 +12,7 @@ namespace {
 constexpr db::statement select_post_of_link{
     "posts.select_post_of_link", "select post_id from posts.links where code = $1"};
 
-constexpr db::statement call_count_click{"posts.count_click", "select posts.count_click($1, $2)"};
+constexpr db::statement call_count_click{"posts.call_count_click", "select posts.count_click($1, $2)"};
 
 constexpr db::statement purge_old_clicks{"posts.purge_old_clicks", R"(
     with marks as (delete from posts.click_fingerprints where hour < now() - interval '25 hours'),

@@ -14,18 +14,18 @@ BOOST_DESCRIBE_STRUCT(claimed_draft, (),
 
 namespace {
 
-constexpr db::statement lock_draft_budget{"drafts.lock_budget", R"(
+constexpr db::statement lock_draft_budget{"drafts.lock_draft_budget", R"(
     select pg_advisory_xact_lock(hashtext('posts.drafts')))"};
 
-constexpr db::statement select_draft_quota{"drafts.share", R"(
+constexpr db::statement select_draft_quota{"drafts.select_draft_quota", R"(
     select draft_tokens_left($1, $2) as tokens_left,
       (select count(*) from drafts_in_quota($1) where state in ('waiting', 'running')) as open)"};
 
-constexpr db::statement insert_draft{"drafts.insert", R"(
+constexpr db::statement insert_draft{"drafts.insert_draft", R"(
     insert into drafts (post_id, course_id, kind, prompt, requested_by, tokens) values ($1, $2, $3, $4, $5, $6)
     returning *)"};
 
-constexpr db::statement select_drafts{"drafts.of_post", R"(
+constexpr db::statement select_drafts{"drafts.select_drafts", R"(
     select draft_id, kind, prompt, state, text, failure, calls, tokens, requested_at from drafts
     where post_id = $1 and ($2::uuid is null or draft_id = $2)
     order by state in ('waiting', 'running') desc, requested_at desc limit 10)"};
@@ -33,12 +33,12 @@ constexpr db::statement select_drafts{"drafts.of_post", R"(
 constexpr db::statement select_draft_image{"drafts.select_draft_image", R"(
     select picture from drafts where post_id = $1 and draft_id = $2 and picture is not null)"};
 
-constexpr db::statement select_subject_description{"drafts.description", R"(
+constexpr db::statement select_subject_description{"drafts.select_subject_description", R"(
     select left(description, 1500) as description from tickets.v_shows where $1 = 'show' and show_id::text = $2
     union all
     select left(description, 1500) from billing.v_product_descriptions where $1 = 'product' and product_id::text = $2)"};
 
-constexpr db::statement update_due_draft{"drafts.claim", R"(
+constexpr db::statement update_due_draft{"drafts.update_due_draft", R"(
     with due as (
       select draft_id, state = 'running' as was_lost from drafts
       where state in ('waiting', 'running') and due_at <= now() order by due_at limit 1 for update skip locked)
@@ -47,17 +47,17 @@ constexpr db::statement update_due_draft{"drafts.claim", R"(
     from due where d.draft_id = due.draft_id
     returning d.draft_id, post_id, course_id, kind, prompt, calls, rejected_answer, validation_feedback, was_lost)"};
 
-constexpr db::statement update_called_draft{"drafts.settle", R"(
+constexpr db::statement update_called_draft{"drafts.update_called_draft", R"(
     update drafts set state = $3, tokens = tokens + $4, text = $5, picture = $6, failure = $7,
       rejected_answer = coalesce(left($8, 5000), rejected_answer), validation_feedback = coalesce($9, validation_feedback),
       due_at = now() + $10 * interval '1 millisecond', finished_at = case when $3 <> 'waiting' then now() end
     where draft_id = $1 and calls = $2 and state = 'running'
     returning coalesce(failure, state) as outcome)"};
 
-constexpr db::statement delete_old_drafts{"drafts.purge", R"(
+constexpr db::statement delete_old_drafts{"drafts.delete_old_drafts", R"(
     delete from drafts where requested_at < now() - interval '7 days')"};
 
-constexpr db::statement update_draft_people{"drafts.move_people", R"(
+constexpr db::statement update_draft_people{"drafts.update_draft_people", R"(
     update drafts set requested_by = $2, prompt = case when $2::uuid is null then '' else prompt end where requested_by = $1)"};
 
 // Holds the lock of the budget until the transaction ends.

@@ -13,9 +13,10 @@ BOOST_DESCRIBE_STRUCT(post_subject, (), (kind, id, course_id, title, course))
 
 namespace {
 
-constexpr db::statement select_subject_facts{"posts.facts_of", "select facts_of($1, $2, $3) as facts"};
+constexpr db::statement select_subject_facts{
+    "posts.select_subject_facts", "select facts_of($1, $2, $3) as facts"};
 
-constexpr db::statement select_post_subjects{"posts.subjects_of", R"(
+constexpr db::statement select_post_subjects{"posts.select_post_subjects", R"(
     with products as (
         select course_id, product_id, title, is_course from advertised_products()
         where $1::bigint[] is null or course_id = any ($1))

@@ -76,7 +76,7 @@ constexpr db::statement select_attempt_questions{"rewards.select_attempt_questio
     where s.attempt_id = $1 order by q.rank)"};
 
 // Uses each question's current lesson, so one that the author adds later also helps those who have already failed.
-constexpr db::statement select_lesson_results{"rewards.lesson_results", R"(
+constexpr db::statement select_lesson_results{"rewards.select_lesson_results", R"(
     select coalesce(l.lesson_id, 0) as lesson_id, coalesce(l.lesson_title, '') as title, count(*) as asked,
         count(*) filter (where a.is_correct is not true) as missed
     from rewards.exam_attempts s
@@ -90,7 +90,7 @@ constexpr db::statement select_lesson_results{"rewards.lesson_results", R"(
 constexpr db::statement lock_attempt_question{"rewards.lock_attempt_question", R"(
     select questions -> $3::integer as asked from rewards.exam_attempts where attempt_id = $1 and user_id = $2 for no key update)"};
 
-constexpr db::statement upsert_answer{"rewards.save_answer", R"(
+constexpr db::statement upsert_answer{"rewards.upsert_answer", R"(
     with written as (
         insert into rewards.answers as a (attempt_id, ordinal, question_id, given, version) values ($1, $2, $3, $4, $5)
         on conflict (attempt_id, ordinal) do update set given = excluded.given, version = excluded.version, answered_at = now()

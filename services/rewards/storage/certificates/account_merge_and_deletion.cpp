@@ -20,7 +20,7 @@ constexpr db::statement erase_younger_certificates{"rewards.erase_younger_certif
 constexpr db::statement move_certificates{
     "rewards.move_certificates", "update rewards.certificates set user_id = $2 where user_id = $1"};
 
-constexpr db::statement erase_certificates_of_user{"rewards.erase_certificates", R"(
+constexpr db::statement erase_certificates_of_user{"rewards.erase_certificates_of_user", R"(
     select rewards.erase_certificates(array(select certificate_id from rewards.certificates
       where user_id = $1)))"};
 

@@ -24,29 +24,29 @@ namespace {
 
 constexpr int max_certificate_versions = 50;
 
-constexpr db::statement select_certificate_by_id{"rewards.certificate", R"(
+constexpr db::statement select_certificate_by_id{"rewards.select_certificate_by_id", R"(
     select c.*, i.document, i.jws from rewards.certificates c left join rewards.certificate_versions i using (certificate_id, version)
     where certificate_id = $1)"};
 
-constexpr db::statement select_certificate_by_code{"rewards.certificate_by_code", R"(
+constexpr db::statement select_certificate_by_code{"rewards.select_certificate_by_code", R"(
     select c.*, i.document, i.jws from rewards.certificates c left join rewards.certificate_versions i using (certificate_id, version)
     where c.code = $1)"};
 
-constexpr db::statement select_certificates_of_user{"rewards.certificates_of_user", R"(
+constexpr db::statement select_certificates_of_user{"rewards.select_certificates_of_user", R"(
     select c.*, i.document, i.jws from rewards.certificates c left join rewards.certificate_versions i using (certificate_id, version)
     where c.user_id = $1 and c.code in (select code from rewards.v_certificates where user_id = $1)
     order by c.earned_at desc, certificate_id desc)"};
 
 constexpr db::statement select_erased_code{
-    "rewards.erased_code", "select was_revoked from rewards.erased_codes where code = $1"};
+    "rewards.select_erased_code", "select was_revoked from rewards.erased_codes where code = $1"};
 
-constexpr db::statement lock_one_certificate{"rewards.lock_certificate",
+constexpr db::statement lock_one_certificate{"rewards.lock_one_certificate",
     "select 1 from rewards.certificates where certificate_id = $1 for no key update"};
 
-constexpr db::statement update_certificate_shared{"rewards.share_certificate",
+constexpr db::statement update_certificate_shared{"rewards.update_certificate_shared",
     "update rewards.certificates set shared_at = case when $2 then now() end where certificate_id = $1"};
 
-constexpr db::statement update_certificate_name{"rewards.name_certificate",
+constexpr db::statement update_certificate_name{"rewards.update_certificate_name",
     "update rewards.certificates set name = $2, is_name_corrected = is_name_corrected or $3 where certificate_id = $1"};
 
 certificate certificate_from_row(const pqxx::row& row)

@@ -12,7 +12,7 @@ BOOST_DESCRIBE_STRUCT(issuance_state, (),
 
 namespace {
 
-constexpr db::statement select_template_lessons{"rewards.lessons_of_template", R"(
+constexpr db::statement select_template_lessons{"rewards.select_template_lessons", R"(
     select c.course_id, coalesce(h.title, '') as title, s.lesson_id, s.gradable_steps, s.is_removed
     from unnest($1::bigint[]) with ordinality as c (course_id, ordinal)
     left join catalog.v_course_titles h using (course_id) left join learning.v_structure s using (course_id)
@@ -23,7 +23,7 @@ constexpr db::statement select_template_lessons{"rewards.lessons_of_template", R
 // finished. An order counts, too, while billing and this daemon follow a merged account at different moments. A Stepik
 // account can be unlinked and linked to a friend's account, so a student whose passes have earned another account's
 // valid certificate is excluded.
-constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
+constexpr db::statement select_issuance_states{"rewards.select_issuance_states", R"(
     with people as (
       select user_id, stepik_user_id from accounts.v_students where user_id = any($6::uuid[])
       union
@@ -66,7 +66,7 @@ constexpr db::statement select_issuance_states{"rewards.certificate_cases", R"(
       order by percent desc, s.submitted_at limit 1) x on true)"};
 
 // The names of the students who may still earn the template's certificate.
-constexpr db::statement select_student_names{"rewards.names_of_students", R"(
+constexpr db::statement select_student_names{"rewards.select_student_names", R"(
     select distinct n.first_name || ' ' || n.last_name as name
     from accounts.v_user_enrollments e join accounts.v_names n using (user_id)
     where e.course_id = any($2::bigint[]) and (e.stepik_user_id in (select * from rewards.excluded_users($2))) is not true

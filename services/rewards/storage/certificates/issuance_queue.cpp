@@ -46,7 +46,7 @@ constexpr db::statement claim_due_rows{"rewards.claim_due_rows", R"(
       exists (select from accounts.v_closed_accounts j join rewards.certificates c using (user_id)
         where j.merged_into = u.user_id and c.template_id = u.template_id) as awaits_join)"};
 
-constexpr db::statement select_due_lag{"rewards.due_lag",
+constexpr db::statement select_due_lag{"rewards.select_due_lag",
     "select (date_part('epoch', now() - min(since)) * 1000000)::bigint as microseconds from rewards.issuance_queue"};
 
 void wake_worker_if_enqueued(db::transaction& tx, const pqxx::result& marked)

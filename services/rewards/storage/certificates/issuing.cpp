@@ -15,7 +15,7 @@
 namespace coursegate::rewards {
 namespace {
 
-constexpr db::statement lock_certificates_of_people{"rewards.lock_certificates", R"(
+constexpr db::statement lock_certificates_of_people{"rewards.lock_certificates_of_people", R"(
     select 1 from rewards.certificates where template_id = $1 and user_id = any($2::uuid[])
     order by certificate_id for no key update)"};
 
@@ -29,10 +29,10 @@ constexpr db::statement upsert_earned_certificate{"rewards.upsert_earned_certifi
       stepik_user_id = case when c.courses = excluded.courses then c.stepik_user_id else excluded.stepik_user_id end
     returning certificate_id)"};
 
-constexpr db::statement delete_earned_certificate{
-    "rewards.drop_earned", "delete from rewards.certificates where certificate_id = $1 and state = 'earned'"};
+constexpr db::statement delete_earned_certificate{"rewards.delete_earned_certificate",
+    "delete from rewards.certificates where certificate_id = $1 and state = 'earned'"};
 
-constexpr db::statement insert_signed_version{"rewards.add_version", R"(
+constexpr db::statement insert_signed_version{"rewards.insert_signed_version", R"(
     with added as (
       insert into rewards.certificate_versions (certificate_id, version, document, credential_id, key_number, jws)
       values ($1, $2, $3, $4, $5, $6))
@@ -46,11 +46,11 @@ constexpr db::statement select_holder_time_zone{
 constexpr db::statement update_certificate_order{"rewards.update_certificate_order",
     "update rewards.certificates set order_id = $2 where certificate_id = $1"};
 
-constexpr db::statement update_revoked{"rewards.withdraw_certificate", R"(
+constexpr db::statement update_revoked{"rewards.update_revoked", R"(
     update rewards.certificates set state = 'withdrawn', revoked_at = now(), revoked_by = $2, revocation_reason = $3
     where certificate_id = $1)"};
 
-constexpr db::statement update_restored{"rewards.restore_certificate", R"(
+constexpr db::statement update_restored{"rewards.update_restored", R"(
     update rewards.certificates set state = 'issued', revoked_at = null, revoked_by = null, revocation_reason = null
     where certificate_id = $1)"};
 

@@ -16,14 +16,14 @@ BOOST_DESCRIBE_STRUCT(public_key, (), (number, public_pem, created_at, compromis
 
 namespace {
 
-constexpr db::statement select_newest_key{"rewards.newest_key",
+constexpr db::statement select_newest_key{"rewards.select_newest_key",
     "select number, private_key_ciphertext from rewards.keys order by number desc limit 1"};
 
-constexpr db::statement select_public_keys{"rewards.public_keys",
+constexpr db::statement select_public_keys{"rewards.select_public_keys",
     "select number, public_pem, created_at, compromised_at from rewards.keys order by number desc"};
 
 // Of two transactions that make the same number, the second one takes the key of the first.
-constexpr db::statement insert_key{"rewards.add_key",
+constexpr db::statement insert_key{"rewards.insert_key",
     "insert into rewards.keys (number, public_pem, private_key_ciphertext) values ($1, $2, $3) on conflict do nothing"};
 
 constexpr db::statement update_compromised_keys{"rewards.update_compromised_keys",

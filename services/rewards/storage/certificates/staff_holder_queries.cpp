@@ -10,7 +10,7 @@ BOOST_DESCRIBE_STRUCT(holder_counts, (), (template_id, issued, earned, withdrawn
 
 namespace {
 
-constexpr db::statement select_holders{"rewards.holders", R"(
+constexpr db::statement select_holders{"rewards.select_holders", R"(
     select c.*, d.courses, coalesce(i.document ->> 'title', d.title) as title, e.email,
       c.shared_at is not null as is_shared, shown.name, coalesce((i.document ->> 'date')::timestamptz, c.earned_at) as completed_at,
       coalesce(i.document ->> 'time_zone', (select s.time_zone from accounts.v_students s where s.user_id = c.user_id), 'UTC') as time_zone
@@ -33,7 +33,7 @@ constexpr db::statement select_holders{"rewards.holders", R"(
     order by c.earned_at desc, c.certificate_id desc limit $10)",
     db::keep_plan({1, 3, 5, 6, 7, 10})};
 
-constexpr db::statement select_holder_counts{"rewards.holder_counts", R"(
+constexpr db::statement select_holder_counts{"rewards.select_holder_counts", R"(
     select template_id, count(*) filter (where c.state = 'issued') as issued,
       count(*) filter (where c.state = 'earned') as earned,
       count(*) filter (where c.state = 'withdrawn') as withdrawn,

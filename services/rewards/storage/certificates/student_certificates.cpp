@@ -14,7 +14,7 @@
 namespace coursegate::rewards {
 namespace {
 
-constexpr db::statement select_pending_certificates{"holdings.unearned", R"(
+constexpr db::statement select_pending_certificates{"holdings.select_pending_certificates", R"(
     select d.template_id, c.code from certificate_templates d
     left join certificates c on c.template_id = d.template_id and c.user_id = $1
     where d.is_enabled and (c.state = 'earned' or c.state is null and exists (
@@ -23,10 +23,10 @@ constexpr db::statement select_pending_certificates{"holdings.unearned", R"(
     order by c.code is null, d.created_at, d.template_id)"};
 
 constexpr db::statement select_sales_page{
-    "holdings.sales_page", "select path from catalog.v_sales_pages where course_id = $1 limit 1"};
+    "holdings.select_sales_page", "select path from catalog.v_sales_pages where course_id = $1 limit 1"};
 
 constexpr db::statement select_signature_png{
-    "holdings.signature", "select png from signature_pictures where sha256 = $1"};
+    "holdings.select_signature_png", "select png from signature_pictures where sha256 = $1"};
 
 } // namespace
 

@@ -30,15 +30,15 @@ constexpr std::int64_t max_templates_per_course = 20;
 constexpr db::statement lock_template_row{"rewards.lock_template_row",
     "select from rewards.certificate_templates where template_id = $1 for no key update"};
 
-constexpr db::statement select_full_course{"rewards.course_full_of_templates", R"(
+constexpr db::statement select_full_course{"rewards.select_full_course", R"(
     select from rewards.certificate_templates d, unnest(d.courses) as course
     where d.template_id <> $1 and course = any ($2::bigint[]) group by course having count(*) >= $3 limit 1)"};
 
-constexpr db::statement select_courses_with_sold_template{"rewards.courses_with_sold_template", R"(
+constexpr db::statement select_courses_with_sold_template{"rewards.select_courses_with_sold_template", R"(
     select distinct course_id from rewards.certificate_templates, unnest(courses) as course_id
     where is_sold and course_id = any ($1::bigint[]))"};
 
-constexpr db::statement upsert_template{"rewards.save_template", R"(
+constexpr db::statement upsert_template{"rewards.upsert_template", R"(
     insert into rewards.certificate_templates (template_id, courses, exam_id, language, title, text, signer, signer_role, is_sold)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9)
     on conflict (template_id) do update set courses = excluded.courses, exam_id = excluded.exam_id,
@@ -49,20 +49,20 @@ constexpr db::statement upsert_template{"rewards.save_template", R"(
 constexpr db::statement restart_template{"rewards.restart_template",
     "update rewards.certificate_templates set since = now(), notifies_past_graduates = $2 where template_id = $1"};
 
-constexpr db::statement insert_signature{"rewards.add_signature",
+constexpr db::statement insert_signature{"rewards.insert_signature",
     "insert into rewards.signature_pictures (sha256, png) values ($1, decode($2, 'hex')) on conflict do nothing"};
-constexpr db::statement update_signature{"rewards.set_signature",
+constexpr db::statement update_signature{"rewards.update_signature",
     "update rewards.certificate_templates set signature = $2 where template_id = $1"};
-constexpr db::statement delete_unused_signature{"rewards.drop_signature", R"(
+constexpr db::statement delete_unused_signature{"rewards.delete_unused_signature", R"(
     delete from rewards.signature_pictures where sha256 = $1
       and not exists (select from rewards.certificate_templates where signature = $1)
       and not exists (select from rewards.certificate_versions where document ->> 'signature' = $1))"};
 
-constexpr db::statement select_template_use{"rewards.template_use", R"(
+constexpr db::statement select_template_use{"rewards.select_template_use", R"(
     select from rewards.certificates where template_id = $1 and state <> 'earned'
     union all select from accounts.v_bought_goods where item_id = $1 limit 1)"};
 
-constexpr db::statement delete_template_rows{"rewards.delete_template", R"(
+constexpr db::statement delete_template_rows{"rewards.delete_template_rows", R"(
     with earned as (delete from rewards.certificates where template_id = $1 and state = 'earned')
     delete from rewards.certificate_templates where template_id = $1)"};
 

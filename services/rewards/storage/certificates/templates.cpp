@@ -16,16 +16,16 @@ BOOST_DESCRIBE_STRUCT(certificate_template, (),
 namespace {
 
 constexpr db::statement select_one_template{
-    "rewards.certificate_template", "select * from rewards.certificate_templates where template_id = $1"};
+    "rewards.select_one_template", "select * from rewards.certificate_templates where template_id = $1"};
 
-constexpr db::statement select_all_templates{
-    "rewards.all_templates", "select * from rewards.certificate_templates order by created_at, template_id"};
+constexpr db::statement select_all_templates{"rewards.select_all_templates",
+    "select * from rewards.certificate_templates order by created_at, template_id"};
 
-constexpr db::statement update_template_on{"rewards.switch_template_on", R"(
+constexpr db::statement update_template_on{"rewards.update_template_on", R"(
     update rewards.certificate_templates set is_enabled = true, since = now(), notifies_past_graduates = $2
     where template_id = $1 and not is_enabled returning *)"};
 
-constexpr db::statement update_template_off{"rewards.switch_template_off",
+constexpr db::statement update_template_off{"rewards.update_template_off",
     "update rewards.certificate_templates set is_enabled = false where template_id = $1 and is_enabled returning *"};
 
 void audit_template_toggle(db::transaction& tx, const site::actor& by, const certificate_template& d)

@@ -18,10 +18,10 @@ BOOST_DESCRIBE_STRUCT(revocation, (), (credential_id, reason))
 
 namespace {
 
-constexpr db::statement select_signed_version{"rewards.signed_version", R"(
+constexpr db::statement select_signed_version{"rewards.select_signed_version", R"(
     select certificate_id, document from rewards.certificate_versions where credential_id = $1 and jws = $2)"};
 
-constexpr db::statement select_revocations{"rewards.revocations", R"(
+constexpr db::statement select_revocations{"rewards.select_revocations", R"(
     select credential_id, reason from rewards.revoked_versions
     union all select credential_id, reason from rewards.erased_credentials order by 1)"};
 

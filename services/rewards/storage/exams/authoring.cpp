@@ -26,25 +26,25 @@ constexpr db::statement lock_exam_to_change{
 constexpr db::statement lock_exam_to_delete{
     "rewards.lock_exam_to_delete", "select from rewards.exams where exam_id = $1 for update"};
 
-constexpr db::statement insert_exam{"rewards.make_exam", R"(
+constexpr db::statement insert_exam{"rewards.insert_exam", R"(
     insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes)
     select $1, course_id, $3, $4, $5, $6, $7, $8 from catalog.v_course_titles where course_id = $2)"};
 
-constexpr db::statement update_exam{"rewards.change_exam", R"(
+constexpr db::statement update_exam{"rewards.update_exam", R"(
     update rewards.exams set title = $2, questions_per_attempt = $3, minutes = $4, pass_percent = $5, attempt_count = $6, retake_wait_minutes = $7
     where exam_id = $1)"};
 
-constexpr db::statement select_exam_use{"rewards.exam_use", R"(
+constexpr db::statement select_exam_use{"rewards.select_exam_use", R"(
     select exists (select from rewards.certificate_templates where exam_id = $1) as is_required,
       exists (select from rewards.exam_attempts where exam_id = $1 and submitted_at is null and not is_preview) as is_sat)"};
 
 constexpr db::statement select_exam_products{
-    "rewards.exam_products", "select from catalog.v_item_offers where item_id = $1"};
+    "rewards.select_exam_products", "select from catalog.v_item_offers where item_id = $1"};
 
 constexpr db::statement delete_one_exam{
-    "rewards.delete_exam", "delete from rewards.exams where exam_id = $1"};
+    "rewards.delete_one_exam", "delete from rewards.exams where exam_id = $1"};
 
-constexpr db::statement insert_questions{"rewards.add_questions", R"(
+constexpr db::statement insert_questions{"rewards.insert_questions", R"(
     insert into rewards.questions
       (question_id, exam_id, kind, text, options, step_id, option_order, is_case_sensitive, lesson_id)
     select (q ->> 'question_id')::uuid, $1, q ->> 'kind', q ->> 'text', q -> 'options', (q ->> 'step_id')::bigint,
@@ -52,7 +52,7 @@ constexpr db::statement insert_questions{"rewards.add_questions", R"(
     from jsonb_array_elements($2::jsonb) with ordinality as given (q, n) order by n)"};
 
 // Another lesson alone does not reset the question's statistics.
-constexpr db::statement update_question{"rewards.change_question", R"(
+constexpr db::statement update_question{"rewards.update_question", R"(
     update rewards.questions set kind = $2, text = $3, options = $4::jsonb, option_order = $5, is_case_sensitive = $6,
       lesson_id = $7, updated_at = case
         when (kind, text, options, option_order, is_case_sensitive) = ($2, $3, $4::jsonb, $5, $6) then updated_at else now() end
@@ -60,7 +60,7 @@ constexpr db::statement update_question{"rewards.change_question", R"(
       and (kind, text, options, option_order, is_case_sensitive, lesson_id) is distinct from ($2, $3, $4::jsonb, $5, $6, $7::bigint))"};
 
 constexpr db::statement delete_one_question{
-    "rewards.delete_question", "delete from rewards.questions where question_id = $1"};
+    "rewards.delete_one_question", "delete from rewards.questions where question_id = $1"};
 
 site::request_error exam_conflict_error(
     std::string_view slug, const input::error_message& why, std::string field)

@@ -14,18 +14,18 @@
 namespace coursegate::rewards {
 namespace {
 
-constexpr db::statement select_one_exam{"rewards.find_exam", R"(
+constexpr db::statement select_one_exam{"rewards.select_one_exam", R"(
     select e.*, (select count(*) from rewards.questions q where q.exam_id = e.exam_id) as question_count
     from rewards.exams e where e.exam_id = $1)"};
 
-constexpr db::statement select_exams_of_courses{"rewards.exams_of", R"(
+constexpr db::statement select_exams_of_courses{"rewards.select_exams_of_courses", R"(
     select e.*, (select count(*) from rewards.questions q where q.exam_id = e.exam_id) as question_count
     from rewards.exams e where $1::bigint[] is null or e.course_id = any ($1) order by e.created_at, e.exam_id)"};
 
-constexpr db::statement select_questions_of_exam{"rewards.questions_of",
+constexpr db::statement select_questions_of_exam{"rewards.select_questions_of_exam",
     "select to_jsonb(q)::text as question from rewards.questions q where exam_id = $1 order by position"};
 
-constexpr db::statement select_exam_lessons{"rewards.exam_lessons", R"(
+constexpr db::statement select_exam_lessons{"rewards.select_exam_lessons", R"(
     select lesson_id, format('%s.%s %s', module_position, lesson_position, lesson_title) as title
     from learning.v_structure where course_id = $1 and not is_removed order by module_position, lesson_position)"};
 

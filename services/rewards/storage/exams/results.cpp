@@ -22,7 +22,7 @@ using texts::say;
 
 // `rest` is the share of correct answers to the attempt's other questions. Of typed answers only the wrong ones that
 // three people gave are read, so that nobody's own words are shown.
-constexpr db::statement select_question_results{"rewards.question_results", R"(
+constexpr db::statement select_question_results{"rewards.select_question_results", R"(
     with met as materialized (
       select distinct on (q.question_id, s.user_id) q.question_id, d.drawn -> 'options' as options, a.given,
         coalesce(a.is_correct, false)::int as is_correct,
@@ -46,7 +46,7 @@ constexpr db::statement select_question_results{"rewards.question_results", R"(
     left join (select question_id, jsonb_object_agg(text, n) as chosen from chosen where text <> '' group by 1) c
       using (question_id))"};
 
-constexpr db::statement select_exam_totals{"rewards.exam_totals", R"(
+constexpr db::statement select_exam_totals{"rewards.select_exam_totals", R"(
     select count(distinct user_id) as participants, count(distinct user_id) filter (where is_passed) as passed
     from rewards.exam_attempts where exam_id = $1 and not is_preview)"};
 

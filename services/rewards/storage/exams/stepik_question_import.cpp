@@ -18,13 +18,13 @@ BOOST_DESCRIBE_STRUCT(importable_steps, (), (state, read_at))
 
 namespace {
 
-constexpr db::statement select_step_request{"rewards.step_request", R"(
+constexpr db::statement select_step_request{"rewards.select_step_request", R"(
     select coalesce(r.outcome, case when q.requested_at > now() - interval '2 minutes' then 'waiting' else 'failed' end)
       as state, r.read_at
     from rewards.step_requests q left join learning.v_step_readings r using (course_id, request_id)
     where q.course_id = $1)"};
 
-constexpr db::statement select_step_sources{"rewards.step_sources", R"(
+constexpr db::statement select_step_sources{"rewards.select_step_sources", R"(
     select step_id, block, lesson_id, lesson_title, position from learning.v_step_sources where course_id = $1
     order by module_position, lesson_position, position)"};
 

@@ -7,10 +7,10 @@ namespace {
 
 // Waits for purchases that are being made, which may name the account.
 constexpr db::statement lock_all_bots{
-    "gifts.lock_bots", "select from rewards.gift_bots order by bot for no key update"};
+    "gifts.lock_all_bots", "select from rewards.gift_bots order by bot for no key update"};
 
 // If both accounts were served for one occasion, the purchase of $2 goes on holding it.
-constexpr db::statement move_gifts{"gifts.join_accounts", R"(
+constexpr db::statement move_gifts{"gifts.move_gifts", R"(
     with rules as (update rewards.gift_rules set author_id = $2 where author_id = $1),
     watchers as (
         insert into rewards.gift_watchers (bot, user_id) select bot, $2 from rewards.gift_watchers where user_id = $1

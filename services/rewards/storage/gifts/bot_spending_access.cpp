@@ -13,20 +13,20 @@ BOOST_DESCRIBE_STRUCT(bot, (), (name, username, courses))
 
 namespace {
 
-constexpr db::statement select_bots{"gifts.bots", R"(
+constexpr db::statement select_bots{"gifts.select_bots", R"(
     select b.name, coalesce(nullif(b.username, ''), b.name) as username,
         coalesce(nullif(b.courses, '{}'), array(select course_id from catalog.v_course_titles order by 1)) as courses
     from telegram.v_bots b
     order by b.last_configured_at < now() - interval '25 minutes', b.courses = '{}', b.name)"};
 
 constexpr db::statement select_spender_roles{
-    "gifts.roles", "select role, course_id from accounts.v_roles where user_id = $1"};
+    "gifts.select_spender_roles", "select role, course_id from accounts.v_roles where user_id = $1"};
 
 constexpr db::statement insert_bot{
-    "gifts.add_bot", "insert into rewards.gift_bots (bot) values ($1) on conflict do nothing"};
+    "gifts.insert_bot", "insert into rewards.gift_bots (bot) values ($1) on conflict do nothing"};
 
 constexpr db::statement select_bot_locked{
-    "gifts.lock_bot", "select from rewards.gift_bots where bot = $1 for no key update"};
+    "gifts.select_bot_locked", "select from rewards.gift_bots where bot = $1 for no key update"};
 
 } // namespace
 

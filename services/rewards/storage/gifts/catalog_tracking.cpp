@@ -6,7 +6,7 @@
 namespace coursegate::rewards::gifts {
 namespace {
 
-constexpr db::statement select_catalog{"gifts.catalogue", R"(
+constexpr db::statement select_catalog{"gifts.select_catalog", R"(
     select g.gift_id, coalesce(nullif(g.emoji, ''), '🎁') as emoji, g.stars, g.remaining, g.total
     from telegram.v_gift_lists l,
         jsonb_to_recordset(l.gifts) as g (gift_id text, emoji text, stars bigint, remaining bigint, total bigint)
@@ -40,19 +40,19 @@ constexpr db::statement delete_old_catalog_changes{"gifts.delete_old_catalog_cha
             and n.change_id > s.change_id and n.seen_at < now() - interval '90 days'))"};
 
 constexpr db::statement select_sticker_names{
-    "gifts.sticker_names", "select gift_id, kind, sha256 from telegram.v_gift_stickers"};
+    "gifts.select_sticker_names", "select gift_id, kind, sha256 from telegram.v_gift_stickers"};
 
-constexpr db::statement select_sticker{
-    "gifts.sticker", "select content_type, content from telegram.v_gift_stickers where sha256 = $1 limit 1"};
+constexpr db::statement select_sticker{"gifts.select_sticker",
+    "select content_type, content from telegram.v_gift_stickers where sha256 = $1 limit 1"};
 
 constexpr db::statement select_watchers{
-    "gifts.watchers", "select user_id from rewards.gift_watchers where bot = $1"};
+    "gifts.select_watchers", "select user_id from rewards.gift_watchers where bot = $1"};
 
-constexpr db::statement insert_watcher{
-    "gifts.watch", "insert into rewards.gift_watchers (bot, user_id) values ($1, $2) on conflict do nothing"};
+constexpr db::statement insert_watcher{"gifts.insert_watcher",
+    "insert into rewards.gift_watchers (bot, user_id) values ($1, $2) on conflict do nothing"};
 
 constexpr db::statement delete_watcher{
-    "gifts.unwatch", "delete from rewards.gift_watchers where bot = $1 and user_id = $2"};
+    "gifts.delete_watcher", "delete from rewards.gift_watchers where bot = $1 and user_id = $2"};
 
 } // namespace
 

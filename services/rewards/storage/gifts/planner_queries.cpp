@@ -45,7 +45,7 @@ constexpr db::statement select_expenses{"gifts.select_expenses", R"(
 // makes no further one. A purchase for a deleted account closes the occasion with the same time, so that leaving and
 // coming back earns no second gift. The courses are the certificate's, because a template's can change. Passes that a
 // course's first sweep found bear the time of that sweep, and may be years old.
-constexpr db::statement select_occasions{"gifts.occasions", R"(
+constexpr db::statement select_occasions{"gifts.select_occasions", R"(
     with finishers as (
         select distinct on (c.user_id, k.courses) c.certificate_id::text as id, c.earned_at as at, c.user_id, c.name,
             k.courses, c.is_past_graduate

@@ -22,7 +22,7 @@ BOOST_DESCRIBE_STRUCT(purchase_outcome, (), (rule_id, state, reason, was_asked))
 
 namespace {
 
-constexpr db::statement select_purchases{"gifts.purchases", R"(
+constexpr db::statement select_purchases{"gifts.select_purchases", R"(
     select p.*, coalesce(nullif(trim(concat_ws(' ', n.first_name, n.last_name)), ''),
         (select max(c.name) from rewards.certificates c join rewards.certificate_templates d using (template_id)
          where c.user_id = p.user_id and d.courses <@ p.courses), '') as name
@@ -30,7 +30,7 @@ constexpr db::statement select_purchases{"gifts.purchases", R"(
     where p.bot = $1 and ($2 or p.courses <@ $3) and ($4::uuid is null or p.purchase_id < $4)
     order by p.purchase_id desc limit $5)"};
 
-constexpr db::statement insert_purchase{"gifts.add_purchase", R"(
+constexpr db::statement insert_purchase{"gifts.insert_purchase", R"(
     insert into rewards.gift_purchases (purchase_id, bot, rule_id, user_id, courses, new_gift_id, triggered_at, channel,
         gift_id, emoji, stars, state)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12) on conflict do nothing returning purchase_id)"};

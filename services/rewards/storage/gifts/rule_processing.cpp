@@ -21,18 +21,18 @@ using texts::say;
 constexpr std::int64_t low_balance_gift_count = 3; // the Stars run out when a rule can afford fewer gifts
 
 // No row unless the last three responses since the rule was changed are failures.
-constexpr db::statement select_third_refusal{"gifts.third_refusal", R"(
+constexpr db::statement select_third_refusal{"gifts.select_third_refusal", R"(
     select (array_agg(coalesce(reason, 'refused_by_telegram') order by answered_at desc))[1] as reason from (
         select p.state, p.reason, p.answered_at from rewards.gift_purchases p join rewards.gift_rules r using (rule_id)
         where rule_id = $1 and p.requested_at >= r.updated_at and p.answered_at is not null
         order by p.answered_at desc limit 3) last
     having count(*) filter (where state in ('refused', 'not_completed')) = 3)"};
 
-constexpr db::statement update_stopped{"gifts.stop_rule", R"(
+constexpr db::statement update_stopped{"gifts.update_stopped", R"(
     update rewards.gift_rules set stop_reason = $2, updated_at = now()
     where rule_id = $1 and stop_reason is null returning author_id)"};
 
-constexpr db::statement select_busy_rules{"gifts.busy_rules", R"(
+constexpr db::statement select_busy_rules{"gifts.select_busy_rules", R"(
     select distinct rule_id from rewards.gift_purchases where bot = $1 and state = 'requested' and rule_id is not null)"};
 
 constexpr db::statement update_low_balance{"gifts.update_low_balance", R"(

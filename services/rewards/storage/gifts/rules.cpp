@@ -19,12 +19,13 @@ namespace {
 
 using texts::say;
 
-constexpr db::statement select_rules{"gifts.rules",
+constexpr db::statement select_rules{"gifts.select_rules",
     "select * from rewards.gift_rules where bot = $1 order by requires_approval, since, rule_id"};
 
-constexpr db::statement select_rule{"gifts.rule", "select * from rewards.gift_rules where rule_id = $1"};
+constexpr db::statement select_rule{
+    "gifts.select_rule", "select * from rewards.gift_rules where rule_id = $1"};
 
-constexpr db::statement upsert_rule{"gifts.save_rule", R"(
+constexpr db::statement upsert_rule{"gifts.upsert_rule", R"(
     insert into rewards.gift_rules as r (rule_id, bot, occasion, course_id, gift_id, min_price_stars, max_price_stars, min_supply,
         max_supply, channel, text, max_stars_per_day, max_gifts_per_person, max_total_stars, author_id)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15)
@@ -39,7 +40,7 @@ constexpr db::statement update_asking{"gifts.update_asking", R"(
     update rewards.gift_rules set requires_approval = $2, author_id = $3, stop_reason = null, updated_at = now()
     where rule_id = $1 returning *)"};
 
-constexpr db::statement remove_rule{"gifts.delete_rule", "delete from rewards.gift_rules where rule_id = $1"};
+constexpr db::statement remove_rule{"gifts.remove_rule", "delete from rewards.gift_rules where rule_id = $1"};
 
 constexpr db::statement delete_orphans{"gifts.delete_orphans",
     "delete from rewards.gift_rules where bot not in (select name from telegram.v_bots)"};

@@ -17,14 +17,14 @@ namespace {
 constexpr db::statement count_ranked{"leaderboards.count_ranked", R"(
     select (select count(*) from rewards.month_ranking($1)) as ranked_student_count from rewards.ranked_courses where course_id = $1)"};
 
-constexpr db::statement insert_ranked_course{"leaderboards.switch_on",
+constexpr db::statement insert_ranked_course{"leaderboards.insert_ranked_course",
     "insert into rewards.ranked_courses (course_id) values ($1) on conflict do nothing"};
 
 constexpr db::statement delete_ranked_course{
-    "leaderboards.switch_off", "delete from rewards.ranked_courses where course_id = $1"};
+    "leaderboards.delete_ranked_course", "delete from rewards.ranked_courses where course_id = $1"};
 
 // The student's own points are counted now, so they are right also while the cache is empty.
-constexpr db::statement select_own_points{"leaderboards.own_points", R"(
+constexpr db::statement select_own_points{"leaderboards.select_own_points", R"(
     select r.course_id, coalesce(nullif(h.title, ''), r.course_id::text) as title, c.stepik_user_id, p.points, p.month_points,
       exists (select from rewards.leaderboard_opt_outs x where x.user_id = $1 and x.course_id = r.course_id) as is_hidden,
       array(select min(s.module_title) from learning.v_structure s left join learning.v_lesson_state l
@@ -35,18 +35,18 @@ constexpr db::statement select_own_points{"leaderboards.own_points", R"(
       rewards.leaderboard_participants(r.course_id) c, rewards.count_points(r.course_id, array[c.stepik_user_id]) p
     where c.user_id = $1 order by 2, 1)"};
 
-constexpr db::statement select_nearby_ranks{"leaderboards.lines_around", R"(
+constexpr db::statement select_nearby_ranks{"leaderboards.select_nearby_ranks", R"(
     with ranking as (select * from rewards.month_ranking($1))
     select rank, points, stepik_user_id = $2 as is_me from ranking
     where abs(rank - (select rank from ranking where stepik_user_id = $2)) <= 5 order by rank)"};
 
-constexpr db::statement insert_hidden{"leaderboards.hide",
+constexpr db::statement insert_hidden{"leaderboards.insert_hidden",
     "insert into rewards.leaderboard_opt_outs (user_id, course_id) values ($1, $2) on conflict do nothing"};
 
-constexpr db::statement delete_hidden{
-    "leaderboards.unhide", "delete from rewards.leaderboard_opt_outs where user_id = $1 and course_id = $2"};
+constexpr db::statement delete_hidden{"leaderboards.delete_hidden",
+    "delete from rewards.leaderboard_opt_outs where user_id = $1 and course_id = $2"};
 
-constexpr db::statement copy_hidden{"leaderboards.join_hidden", R"(
+constexpr db::statement copy_hidden{"leaderboards.copy_hidden", R"(
     insert into rewards.leaderboard_opt_outs (user_id, course_id) select $2, course_id from rewards.leaderboard_opt_outs where user_id = $1
     on conflict do nothing)"};
 

@@ -6,8 +6,8 @@ namespace coursegate::rewards {
 namespace {
 
 // Serializes the recalculations of a course. Otherwise one that had read older data could commit last.
-constexpr db::statement lock_ranked_course{
-    "leaderboards.lock_course", "select from rewards.ranked_courses where course_id = $1 for no key update"};
+constexpr db::statement lock_ranked_course{"leaderboards.lock_ranked_course",
+    "select from rewards.ranked_courses where course_id = $1 for no key update"};
 
 constexpr db::statement delete_scores{"leaderboards.delete_scores",
     "delete from rewards.leaderboard_entries where course_id = $1 and stepik_user_id = any ($2)"};

@@ -9,7 +9,7 @@ BOOST_DESCRIBE_STRUCT(item_offer, (), (item_id, is_sellable, product_id, is_on_s
 
 namespace {
 
-constexpr db::statement select_item_offer{"sales.offer_of", R"(
+constexpr db::statement select_item_offer{"sales.select_item_offer", R"(
     select item_id, true as is_sellable, t.is_paused, o.product_id, coalesce(o.state = 'on_sale', false) as is_on_sale,
       coalesce(o.can_be_paid, false) as can_be_paid
     from rewards.v_goods_terms t left join catalog.v_item_offers o using (item_id)

@@ -8,7 +8,7 @@
 namespace coursegate::stage {
 namespace {
 
-constexpr db::statement select_audience_totals{"numbers.audience", R"(
+constexpr db::statement select_audience_totals{"numbers.select_audience_totals", R"(
     select count(*) as eligible_viewer_count, count(since) as total_viewer_count, count(*) filter (where live_seconds > 0) as live_viewer_count,
         count(*) filter (where has_replayed) as recording_viewer_count, coalesce(sum(live_seconds), 0)::bigint as live_seconds,
         coalesce(sum(recording_seconds), 0)::bigint as recording_seconds, count(*) filter (where has_seen_offer) as offer_viewer_count,
@@ -16,7 +16,7 @@ constexpr db::statement select_audience_totals{"numbers.audience", R"(
     from stage.viewer_stats($1))"};
 
 // A show lasts 14 days at most, so a stream that nobody ends is cut there.
-constexpr db::statement select_stream_minutes{"numbers.minutes", R"(
+constexpr db::statement select_stream_minutes{"numbers.select_stream_minutes", R"(
     with v as materialized (select minute, count(*) as viewers from stage.viewed_minutes where show_id = $1 group by minute)
     select minute, to_char(minute at time zone $2, 'HH24:MI') as clock, coalesce(v.viewers, 0) as viewers,
         coalesce((select title from stage.offer_spans o where o.show_id = $1 and minute between first_minute and last_minute
@@ -25,30 +25,30 @@ constexpr db::statement select_stream_minutes{"numbers.minutes", R"(
         least(coalesce($4, now()), $3::timestamptz + interval '14 days'), interval '1 minute') minute
     left join v using (minute) order by minute)"};
 
-constexpr db::statement select_previous_stream{"numbers.previous_stream", R"(
+constexpr db::statement select_previous_stream{"numbers.select_previous_stream", R"(
     select show_id, title, started_at, ended_at from stage.streams join tickets.v_shows using (show_id)
     where course_id = $1 and started_at < $2 and not is_of_former_author
     order by started_at desc limit 1)"};
 
-constexpr db::statement select_offer_analytics{"numbers.offers", R"(
+constexpr db::statement select_offer_analytics{"numbers.select_offer_analytics", R"(
     with v as materialized (select offer_id, count(*) as viewers
         from (select distinct offer_id, user_id from stage.offer_sightings where show_id = $1) s group by offer_id)
     select offer_id, title, shown_at, hidden_at, to_char(shown_at at time zone $2, 'HH24:MI') as clock,
         coalesce(v.viewers, 0) as viewers
     from stage.offers left join v using (offer_id) where show_id = $1 order by offer_id)"};
 
-constexpr db::statement select_unrefunded_orders{"numbers.orders", R"(
+constexpr db::statement select_unrefunded_orders{"numbers.select_unrefunded_orders", R"(
     select date_trunc('minute', paid_at) as minute, offer_id, is_tip, currency, sum(amount)::bigint as amount, count(*) as orders
     from stage.unrefunded_orders($1) group by 1, 2, 3, 4 order by currency)"};
 
-constexpr db::statement count_ratings_by_stars{"numbers.stars", R"(
+constexpr db::statement count_ratings_by_stars{"numbers.count_ratings_by_stars", R"(
     select count(r.user_id) as ratings from generate_series(1, 5) n left join stage.ratings r on r.show_id = $1 and r.stars = n
     group by n order by n)"};
 
-constexpr db::statement select_last_comments{"numbers.comments",
+constexpr db::statement select_last_comments{"numbers.select_last_comments",
     "select stars::int, comment from stage.ratings where show_id = $1 and comment <> '' order by rated_at desc limit 20"};
 
-constexpr db::statement select_listed_viewers{"numbers.viewers", R"(
+constexpr db::statement select_listed_viewers{"numbers.select_listed_viewers", R"(
     select case when p.since is not null then trim(concat_ws(' ', n.first_name, n.last_name))
         else accounts.visible_name(p.user_id, array(select course_id from tickets.v_shows where show_id = $1::uuid), '') end as name,
         coalesce(e.email, '') as email, p.since, p.live_seconds,

@@ -12,16 +12,16 @@ namespace coursegate::stage {
 namespace {
 
 constexpr db::statement select_has_watched{
-    "ratings.is_watcher", "select from stage.v_watchers where show_id = $1 and user_id = $2"};
+    "ratings.select_has_watched", "select from stage.v_watchers where show_id = $1 and user_id = $2"};
 
-constexpr db::statement select_own_rating{
-    "ratings.find", "select stars::int, comment from stage.ratings where show_id = $1 and user_id = $2"};
+constexpr db::statement select_own_rating{"ratings.select_own_rating",
+    "select stars::int, comment from stage.ratings where show_id = $1 and user_id = $2"};
 
-constexpr db::statement upsert_rating{"ratings.save", R"(
+constexpr db::statement upsert_rating{"ratings.upsert_rating", R"(
     insert into stage.ratings (show_id, user_id, stars, comment) values ($1, $2, $3, $4)
     on conflict (show_id, user_id) do update set stars = $3, comment = $4, rated_at = now())"};
 
-constexpr db::statement move_ratings_and_replays{"ratings.join", R"(
+constexpr db::statement move_ratings_and_replays{"ratings.move_ratings_and_replays", R"(
     with rated as (delete from stage.ratings where user_id = $1 returning *),
     played as (delete from stage.replays where user_id = $1 returning *),
     moved as (
@@ -38,9 +38,9 @@ constexpr db::statement delete_ratings_and_replays{"ratings.delete_ratings_and_r
     "with r as (delete from stage.ratings where user_id = $1) delete from stage.replays where user_id = $1"};
 
 constexpr db::statement delete_old_ratings{
-    "ratings.purge", "delete from stage.ratings where rated_at < now() - interval '400 days'"};
+    "ratings.delete_old_ratings", "delete from stage.ratings where rated_at < now() - interval '400 days'"};
 constexpr db::statement delete_old_replays{
-    "ratings.purge_replays", "delete from stage.replays where counted_at < now() - interval '400 days'"};
+    "ratings.delete_old_replays", "delete from stage.replays where counted_at < now() - interval '400 days'"};
 
 } // namespace
 

@@ -18,11 +18,11 @@ namespace {
 constexpr db::statement call_post_chat_message{
     "stage.call_post_chat_message", "select * from stage.post_chat_message($1, $2, $3, $4, $5, $6)"};
 constexpr db::statement call_add_tip_message{
-    "stage.call_add_tips_message", "select stage.add_tip_message($1, $2, $3, $4, $5, $6, $7)"};
+    "stage.call_add_tip_message", "select stage.add_tip_message($1, $2, $3, $4, $5, $6, $7)"};
 constexpr db::statement call_add_reactions{
-    "stage.call_tap", "select stage.add_reactions($1, $2, $3, $4) as refusal"};
+    "stage.call_add_reactions", "select stage.add_reactions($1, $2, $3, $4) as refusal"};
 constexpr db::statement call_poll_chat_batch{
-    "stage.call_batch_from", "select * from stage.poll_chat_batch($1, $2)"};
+    "stage.call_poll_chat_batch", "select * from stage.poll_chat_batch($1, $2)"};
 constexpr db::statement select_chat{"stage.select_chat", R"(
     select jsonb_build_object('rules', stage.chat_rules($1), 'reactions', stage.reaction_totals($1),
         'pinned', stage.pinned_message($1),

@@ -17,7 +17,7 @@ constexpr db::statement update_chat_rules{"stage.update_chat_rules",
     "update stage.chats set slow_mode_seconds = $2, is_questions_only = $3 where show_id = $1"};
 constexpr db::statement update_pinned_message{"stage.update_pinned_message", R"(
     update stage.chats set pinned_number = $2, has_unbatched_changes = true where show_id = $1 and pinned_number is distinct from $2)"};
-constexpr db::statement select_sender{"stage.select_writer",
+constexpr db::statement select_sender{"stage.select_sender",
     "select user_id, is_staff, hidden_in_batch from stage.messages where show_id = $1 and number = $2::bigint"};
 constexpr db::statement select_named_sender{"stage.select_named_sender", R"(
     select user_id from stage.messages

@@ -13,17 +13,17 @@ BOOST_DESCRIBE_STRUCT(token_decision, (), (verdict, other_device))
 namespace {
 
 constexpr db::statement select_viewer_access{
-    "stage.select_admission", "select * from stage.viewer_access($1, $2)"};
-constexpr db::statement call_issue_playback_token{
-    "stage.issue_playback_token", "select * from stage.issue_playback_token($1, $2, $3, $4, $5, $6, $7)"};
+    "stage.select_viewer_access", "select * from stage.viewer_access($1, $2)"};
+constexpr db::statement call_issue_playback_token{"stage.call_issue_playback_token",
+    "select * from stage.issue_playback_token($1, $2, $3, $4, $5, $6, $7)"};
 constexpr db::statement select_other_device{"stage.select_other_device", R"(
     select 'elsewhere' as verdict, w.device as other_device from stage.viewer_access($1, $2) a,
         stage.viewings_to_evict($1, $2, $3, stage.device_limit(a.is_staff, a.ticket_count, $4)) w
     where w.is_elsewhere)"};
 constexpr db::statement call_end_invalid_viewings{
-    "stage.end_invalid_viewings", "select stage.end_invalid_viewings($1, $2)"};
+    "stage.call_end_invalid_viewings", "select stage.end_invalid_viewings($1, $2)"};
 constexpr db::statement call_authorize_edge_requests{
-    "stage.authorize_edge_requests", "select * from stage.authorize_edge_requests($1, $2, $3, $4, $5)"};
+    "stage.call_authorize_edge_requests", "select * from stage.authorize_edge_requests($1, $2, $3, $4, $5)"};
 
 constexpr db::statement move_viewed_minutes{"stage.move_viewed_minutes", R"(
     with gone as (delete from stage.viewed_minutes where user_id = $1 returning *)

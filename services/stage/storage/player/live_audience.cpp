@@ -19,7 +19,7 @@ namespace {
 constexpr db::statement select_is_hidden{"stage.select_is_hidden", R"(
     select from tickets.v_shows where show_id = $1 and audience = 'course'
         and not exists (select from tickets.v_show_insiders where show_id = $1 and user_id = $2))"};
-constexpr db::statement select_viewer_streams{"stage.select_streams_of_guest", R"(
+constexpr db::statement select_viewer_streams{"stage.select_viewer_streams", R"(
     select s.* from stage.live_guests g join stage.live_shows() s using (show_id)
     where g.user_id = $1 and s.state <> 'ended' order by s.starts_at, s.number)"};
 constexpr db::statement select_viewer_recordings{"stage.select_viewer_recordings", R"(

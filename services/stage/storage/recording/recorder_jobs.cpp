@@ -24,16 +24,16 @@ namespace {
 using texts::say;
 
 constexpr db::statement select_recorder_status{
-    "stage.poll_recorder_status", "select * from stage.poll_recorder_status($1, $2, $3)"};
+    "stage.select_recorder_status", "select * from stage.poll_recorder_status($1, $2, $3)"};
 constexpr db::statement select_times_to_record{
-    "stage.times_to_record", "select * from stage.times_to_record($1)"};
+    "stage.select_times_to_record", "select * from stage.times_to_record($1)"};
 
 constexpr db::statement select_recordings_to_clean_up{"stage.select_recordings_to_clean_up",
     "select show_id, version from stage.recordings where not is_cleaned_up"};
 constexpr db::statement update_recording_cleaned_up{"stage.update_recording_cleaned_up",
     "update stage.recordings set is_cleaned_up = true where show_id = $1 and version is not distinct from $2"};
 
-constexpr db::statement update_recording_joining{"stage.begin_joining", R"(
+constexpr db::statement update_recording_joining{"stage.update_recording_joining", R"(
     update stage.recordings set state = 'joining', problem = null, retry_at = null, attempt_count = attempt_count + 1,
         next_version = gen_random_uuid(), is_cleaned_up = false
     where show_id = (select show_id from stage.recordings where state in ('pending', 'joining') or retry_at <= now()
@@ -57,7 +57,7 @@ constexpr db::statement select_unannounced_recording{"stage.select_unannounced_r
     "select show_id, version, last_notified_user_id from stage.recordings where state = 'ready' and not is_notified limit 1 for update"};
 // Viewers are notified each time the stream ends. From the third end on, these notifications count against the
 // author's limit.
-constexpr db::statement select_recording_viewers{"stage.recording_holders", R"(
+constexpr db::statement select_recording_viewers{"stage.select_recording_viewers", R"(
     select r.user_id, stage.recording_until(false, max(r.recording_days), s.ended_at) as until,
         not exists (select from tickets.v_requested_tickets t where t.show_id = $1 and t.user_id = r.user_id and t.is_valid)
             or (select count(*) > 2 from stage.stream_states where show_id = $1 and state = 'ended') as is_unasked
@@ -73,7 +73,7 @@ constexpr db::statement select_recording_staff{"stage.select_recording_staff", R
 
 // `due_at` is later than `delete_at` if access was granted or extended since the last check. A reopened stream has no
 // end, and is checked a day later.
-constexpr db::statement update_recordings_expiring{"stage.expire_recordings", R"(
+constexpr db::statement update_recordings_expiring{"stage.update_recordings_expiring", R"(
     with due as (
         select show_id, deletion_warned_at is not null as was_warned, greatest(delete_at,
             coalesce(stage.recording_access_end(show_id) + make_interval(days => $1), now() + interval '8 days')) as due_at
@@ -86,8 +86,8 @@ constexpr db::statement update_recordings_expiring{"stage.expire_recordings", R"
         r.deletion_warned_at is not null and r.problem is distinct from 'nothing' as is_near)"};
 
 constexpr db::statement update_uploads_left{
-    "stage.end_left_uploads", "update stage.uploads set ended_at = now() where ended_at is null"};
-constexpr db::statement insert_upload{"stage.begin_upload", R"(
+    "stage.update_uploads_left", "update stage.uploads set ended_at = now() where ended_at is null"};
+constexpr db::statement insert_upload{"stage.insert_upload", R"(
     with new as (
         insert into stage.uploads (upload_id) select upload_id from catalog.v_uploads c
         where upload_url is not null and not exists (select from stage.uploads u where u.upload_id = c.upload_id)
@@ -95,7 +95,7 @@ constexpr db::statement insert_upload{"stage.begin_upload", R"(
     select show_id, r.version, c.upload_url
     from new join catalog.v_uploads c using (upload_id) left join stage.recordings r using (show_id))"};
 
-constexpr db::statement delete_old_recording_rows{"stage.purge_recording_rows", R"(
+constexpr db::statement delete_old_recording_rows{"stage.delete_old_recording_rows", R"(
     with pauses as (delete from stage.recording_pauses where ended_at < now() - interval '1 year')
     delete from stage.uploads u where ended_at is not null
         and not exists (select from catalog.v_uploads c where c.upload_id = u.upload_id))"};

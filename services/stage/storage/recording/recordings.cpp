@@ -22,18 +22,18 @@ constexpr db::statement select_recording{"stage.select_recording", R"(
     left join stage.recordings r on r.show_id = $1
     left join catalog.v_uploads c on c.show_id = $1 left join stage.uploads u using (upload_id))"};
 
-constexpr db::statement select_lesson_options{"stage.select_lessons_to_choose", R"(
+constexpr db::statement select_lesson_options{"stage.select_lesson_options", R"(
     select lesson_id, module_position || '.' || lesson_position || ' ' || lesson_title as title
     from learning.v_structure where course_id = $1 and not is_removed order by module_position, lesson_position)"};
 
-constexpr db::statement update_recording_wanted{"stage.retry_recording", R"(
+constexpr db::statement update_recording_wanted{"stage.update_recording_wanted", R"(
     update stage.recordings set state = 'pending', problem = null, retry_at = null where show_id = $1 and state = 'failed')"};
 
 constexpr db::statement update_recording_retention{"stage.update_recording_retention", R"(
     update stage.recordings set delete_at = now() + make_interval(days => $2), deletion_warned_at = null
     where show_id = $1 and state <> 'deleted' and delete_at < now() + make_interval(days => $2 - 1))"};
 
-constexpr db::statement update_recording_deleted{"stage.delete_recording", R"(
+constexpr db::statement update_recording_deleted{"stage.update_recording_deleted", R"(
     update stage.recordings set state = 'deleted', problem = null, retry_at = null, version = null, is_cleaned_up = false,
         concatenated_until = stream_ended_at, seconds = 0, bytes = 0, skipped_segment_count = 0, reencoded_segment_count = 0, paused_seconds = 0, last_notified_user_id = null
     where show_id = $1 and state <> 'deleted')"};

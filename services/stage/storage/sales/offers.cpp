@@ -31,12 +31,12 @@ constexpr db::statement select_offerable{"stage.select_offerable", R"(
     order by 3 desc, $2 = any (w.courses) desc nulls last, cardinality(w.courses), w.created_at, product_id)"};
 
 // Also bounds the table.
-constexpr db::statement update_offer_hidden{"stage.hide_offer", R"(
+constexpr db::statement update_offer_hidden{"stage.update_offer_hidden", R"(
     with dropped as (delete from stage.offers where offer_id in (select offer_id from stage.offers
       where show_id = $1 and hidden_at is not null order by offer_id desc offset $2::int - 2))
     update stage.offers set hidden_at = clock_timestamp() where show_id = $1 and hidden_at is null)"};
 
-constexpr db::statement select_code_state{"stage.select_offer_code_state", R"(
+constexpr db::statement select_code_state{"stage.select_code_state", R"(
     select coalesce((select case when stage.is_code_pending(o) then 'pending' else 'set' end from stage.offers o
       where show_id = $1 and hidden_at is null and code_id is not null), 'none') as state)"};
 

@@ -14,13 +14,13 @@
 namespace coursegate::stage {
 namespace {
 
-constexpr db::statement select_tip_product{"stage.select_tips_item", R"(
+constexpr db::statement select_tip_product{"stage.select_tip_product", R"(
     select item_id as product_id, is_enabled, array(select currency from billing.v_open_amounts a
       where a.item_id = i.item_id and is_enabled and not is_cancelled and sells_until > now()) as currencies
     from stage.tip_items i where show_id = $1)"};
 
 // $1 maps a language to the product title. A show that is no longer streamed here counts as cancelled.
-constexpr db::statement upsert_tip_products{"stage.upsert_tip_items", R"(
+constexpr db::statement upsert_tip_products{"stage.upsert_tip_products", R"(
     with shows as (select show_id, course_id, title, is_cancelled, greatest(ends_at, ended_at) + interval '14 days' as sells_until
         from stage.live_shows() where greatest(ends_at, ended_at) > now() - interval '15 days'),
       wanted as (select show_id, course_id, coalesce($1::jsonb ->> (select n.locale from accounts.v_roles r
@@ -38,7 +38,7 @@ constexpr db::statement upsert_tip_products{"stage.upsert_tip_items", R"(
         where sells_until > now() and not is_cancelled and show_id not in (select show_id from shows) returning course_id)
     select course_id from saved union select course_id from gone)"};
 
-constexpr db::statement update_tips_enabled{"stage.update_tips_switch",
+constexpr db::statement update_tips_enabled{"stage.update_tips_enabled",
     "update stage.tip_items set is_enabled = $2 where show_id = $1 and is_enabled <> $2"};
 
 constexpr db::statement select_tip_restrictions{"stage.select_tip_restrictions",

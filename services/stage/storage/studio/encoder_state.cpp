@@ -23,14 +23,13 @@ constexpr db::statement update_encoder_connected{"stage.update_encoder_connected
     update stage.streams set encoder_id = $2, encoder_connected_at = now(), state = stage.state_with_encoder(state)
     where show_id = $1)"};
 constexpr db::statement delete_encoder_stats{
-    "stage.delete_arrival", "delete from stage.encoder_statistics where show_id = $1"};
-constexpr db::statement update_encoder_disconnected{"stage.update_encoder_gone", R"(
+    "stage.delete_encoder_stats", "delete from stage.encoder_statistics where show_id = $1"};
+constexpr db::statement update_encoder_disconnected{"stage.update_encoder_disconnected", R"(
     update stage.streams set encoder_id = null, state = stage.state_without_encoder(state)
     where show_id = $1 and encoder_id = $2)"};
-constexpr db::statement select_advance{
-    "stage.advance_stream_states", "select stage.advance_stream_states(), now()"};
-constexpr db::statement select_current_streams{
-    "stage.select_near_streams", "select state, count(*) as n from stage.current_streams() group by state"};
+constexpr db::statement select_advance{"stage.select_advance", "select stage.advance_stream_states(), now()"};
+constexpr db::statement select_current_streams{"stage.select_current_streams",
+    "select state, count(*) as n from stage.current_streams() group by state"};
 constexpr db::statement select_encoders{"stage.select_encoders", R"(
     select show_id, encoder_connected_at, encoder_id, keyframe_seconds, coalesce(lag_seconds, 0) as lag_seconds,
         is_slow is true as is_slow, coalesce(last_segment_ms, 0) as last_segment_ms
@@ -44,11 +43,11 @@ constexpr db::statement mark_signal_loss_notified{"stage.mark_signal_loss_notifi
     from told t join stage.live_shows() s using (show_id) cross join lateral (
         select distinct user_id from accounts.v_staff_permissions where course_id = s.course_id and can_edit @> '{sales}') p)"};
 constexpr db::statement call_reconcile_with_origin{
-    "stage.reconcile_with_origin", "select name, client_id from stage.reconcile_with_origin($1, $2)"};
+    "stage.call_reconcile_with_origin", "select name, client_id from stage.reconcile_with_origin($1, $2)"};
 constexpr db::statement call_record_origin_outage{
-    "stage.record_origin_outage", "select stage.record_origin_outage()"};
+    "stage.call_record_origin_outage", "select stage.record_origin_outage()"};
 constexpr db::statement call_record_origin_worker{
-    "stage.record_origin_worker", "select stage.record_origin_worker($1, $2, $3)"};
+    "stage.call_record_origin_worker", "select stage.record_origin_worker($1, $2, $3)"};
 constexpr db::statement update_key_accepted{
     "stage.update_key_accepted", "update stage.streams set key_accepted_at = now() where show_id = $1"};
 constexpr db::statement delete_old_crashes{"stage.delete_old_crashes",

@@ -32,7 +32,7 @@ constexpr db::statement update_keys_of_former_staff{"stage.update_keys_of_former
         select distinct user_id from accounts.v_staff_permissions where course_id = s.course_id and can_edit @> '{sales}') p
     where s.state <> 'waiting' or s.ends_at > now())"};
 
-constexpr db::statement move_key_reader_row{"stage.move_key_reader", R"(
+constexpr db::statement move_key_reader_row{"stage.move_key_reader_row", R"(
     with gone as (delete from stage.stream_key_viewers where user_id = $1 returning *)
     insert into stage.stream_key_viewers (show_id, user_id, key_salt)
     select show_id, coalesce($2, gen_random_uuid()), key_salt from gone on conflict do nothing)"};

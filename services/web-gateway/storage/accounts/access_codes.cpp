@@ -8,20 +8,20 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement lock_code{"accounts.hold_first_code",
-    "select 1 from accounts.users where id = $1 and initial_code_hmac = $2 for share"};
+constexpr db::statement lock_code{
+    "accounts.lock_code", "select 1 from accounts.users where id = $1 and initial_code_hmac = $2 for share"};
 
-constexpr db::statement select_has_code{"accounts.has_first_code",
+constexpr db::statement select_has_code{"accounts.select_has_code",
     "select 1 from accounts.users where id = $1 and initial_code_hmac is not null"
     " and coalesce(initial_code_expires_at > now(), true)"};
 
 // The newest first: a code that its creator chose opens that account, and is no guess at an older one.
-constexpr db::statement select_access_codes{"accounts.first_codes_of_email", R"(
+constexpr db::statement select_access_codes{"accounts.select_access_codes", R"(
     select u.id, coalesce(u.initial_code_hmac, '') as kept from (select) one left join accounts.users u
       on lower(u.email) = lower($1) and coalesce(u.initial_code_expires_at > now(), true) order by u.id desc)"};
 
 // Courses with the same authors count as one.
-constexpr db::statement select_needs_more{"accounts.needs_more_than_code", R"(
+constexpr db::statement select_needs_more{"accounts.select_needs_more", R"(
     with me as (select id, created_by from accounts.users where id = $1),
       theirs as (select course_id from accounts.courses_of_student($1))
     select exists (select from accounts.user_roles r join me on r.user_id = me.id)
@@ -31,7 +31,7 @@ constexpr db::statement select_needs_more{"accounts.needs_more_than_code", R"(
         (select from accounts.user_roles r where 'user/' || r.user_id = me.created_by
           and (r.role = 'admin' or r.course_id = t.course_id))) as needs_more)"};
 
-constexpr db::statement clear_code{"accounts.end_first_code",
+constexpr db::statement clear_code{"accounts.clear_code",
     "update accounts.users set initial_code_hmac = null, initial_code_expires_at = null"
     " where id = $1 and initial_code_hmac is not null"};
 

@@ -10,12 +10,12 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_account_recipient{"accounts.find_reader", R"(
+constexpr db::statement select_account_recipient{"accounts.select_account_recipient", R"(
     select coalesce($3, email) as email, coalesce($4, locale) as language from accounts.users
     where id = $1 and (deleted_at is null or $2::boolean) and coalesce($3, email) not like '%.invalid')"};
 
 constexpr db::statement select_email{
-    "accounts.email_of_reader", "select email from accounts.users where id = $1"};
+    "accounts.select_email", "select email from accounts.users where id = $1"};
 
 constexpr std::chrono::hours link_email_ttl{1};
 

@@ -21,27 +21,27 @@ namespace {
 
 // Locks the owner, so that the second of two concurrent calls counts the key that the first created.
 constexpr db::statement lock_owner{
-    "accounts.lock_api_key_owner", "select 1 from accounts.users where id = $1 for update"};
+    "accounts.lock_owner", "select 1 from accounts.users where id = $1 for update"};
 
 constexpr db::statement count_keys{
-    "accounts.count_api_keys", "select count(*) as keys from accounts.api_keys where user_id = $1"};
+    "accounts.count_keys", "select count(*) as keys from accounts.api_keys where user_id = $1"};
 
-constexpr db::statement insert_key{"accounts.create_api_key",
+constexpr db::statement insert_key{"accounts.insert_key",
     "insert into accounts.api_keys (key_id, user_id, name, hint, key_hash, scopes, expires_at)"
     " values ($1, $2, $3, $4, $5, $6, now() + make_interval(days => $7))"};
 
-constexpr db::statement select_own_api_keys{"accounts.api_keys_of", R"(
+constexpr db::statement select_own_api_keys{"accounts.select_own_api_keys", R"(
     select key_id, name, hint, scopes, created_at, expires_at, last_used_at,
       coalesce(expires_at <= now(), false) as expired
     from accounts.api_keys where user_id = $1 order by key_id desc)"};
 
-constexpr db::statement delete_key{"accounts.revoke_api_key",
-    "delete from accounts.api_keys where key_id = $1 and user_id = $2 returning name"};
+constexpr db::statement delete_key{
+    "accounts.delete_key", "delete from accounts.api_keys where key_id = $1 and user_id = $2 returning name"};
 
 constexpr db::statement delete_keys_of{
-    "accounts.delete_api_keys_of", "delete from accounts.api_keys where user_id = $1"};
+    "accounts.delete_keys_of", "delete from accounts.api_keys where user_id = $1"};
 
-constexpr db::statement select_owner{"accounts.find_api_key", R"(
+constexpr db::statement select_owner{"accounts.select_owner", R"(
     select k.key_id, k.scopes, u.*,
       k.last_used_at is null or k.last_used_at < statement_timestamp() - interval '5 minutes' as news
     from accounts.api_keys k join accounts.known_people u using (user_id)
@@ -51,12 +51,12 @@ constexpr db::statement update_used{"accounts.update_used",
     "update accounts.api_keys set last_used_at = now() where key_id = $1"
     " and (last_used_at is null or last_used_at < now() - interval '5 minutes')"};
 
-constexpr db::statement mark_expiring{"accounts.api_keys_that_end", R"(
+constexpr db::statement mark_expiring{"accounts.mark_expiring", R"(
     update accounts.api_keys set is_expiry_notified = true
     where not is_expiry_notified and expires_at between now() and now() + interval '7 days' and last_used_at > now() - interval '7 days'
     returning key_id, user_id, name, expires_at)"};
 
-constexpr db::statement count_expiring{"accounts.count_ending_api_keys", R"(
+constexpr db::statement count_expiring{"accounts.count_expiring", R"(
     select count(*) as keys from accounts.api_keys
     where expires_at between now() and now() + interval '3 days' and last_used_at > now() - interval '1 day')"};
 

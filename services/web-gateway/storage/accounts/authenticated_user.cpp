@@ -11,7 +11,7 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
-constexpr db::statement select_person{"accounts.find_person", R"(
+constexpr db::statement select_person{"accounts.select_person", R"(
     select u.*, exists (select from accounts.v_locked_staff l where l.user_id = u.user_id) as is_locked,
       exists (select from accounts.v_students s where s.user_id = u.user_id and s.telegram_id is not null) as has_telegram
     from accounts.known_people u where u.user_id = $1 and u.deleted_at is null)"};

@@ -8,7 +8,7 @@ BOOST_DESCRIBE_STRUCT(message_sender, (), (courses, people, is_refused, is_of_le
 
 namespace {
 
-constexpr db::statement select_blocked{"accounts.sender_of_token", R"(
+constexpr db::statement select_blocked{"accounts.select_blocked", R"(
     select is_refused, is_of_letter,
       (select coalesce(string_agg(c.title, ', ' order by c.title), '') from catalog.courses c
         where 'course/' || c.course_id = any (t.senders) and c.title <> '') as courses,
@@ -38,7 +38,7 @@ constexpr db::statement select_blocked_courses{"accounts.select_blocked_courses"
     left join catalog.courses c on 'course/' || c.course_id = r.sender
     where r.sender like 'course/%' order by 2, 1)"};
 
-constexpr db::statement select_accounts_of_mailbox{"accounts.accounts_of_own_mailbox", R"(
+constexpr db::statement select_accounts_of_mailbox{"accounts.select_accounts_of_mailbox", R"(
     select o.id from accounts.users u join accounts.users o using (delivery_mailbox_id)
     where u.id = $1 and (o.id = u.id or u.email_verified_at is not null) order by o.id)"};
 
@@ -47,7 +47,7 @@ constexpr db::statement allow_invitations{"accounts.allow_invitations", R"(
       and mailbox_id = (select delivery_mailbox_id from accounts.users where id = $1 and email_verified_at is not null))"};
 
 // An author belongs to a course by having the role now, or by having been blocked together with the course.
-constexpr db::statement delete_blocked{"accounts.allow_sender", R"(
+constexpr db::statement delete_blocked{"accounts.delete_blocked", R"(
     delete from accounts.blocked_senders r where r.user_id = $1 and (r.sender = $2 or r.sender like 'user/%' and not exists (
       select from accounts.blocked_senders c where c.user_id = $1 and c.sender like 'course/%' and c.sender <> $2
         and (c.refused_at = r.refused_at or exists (select from accounts.user_roles a

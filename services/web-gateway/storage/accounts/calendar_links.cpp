@@ -14,12 +14,12 @@ constexpr db::statement upsert_calendar_link{"accounts.upsert_calendar_link", R"
     on conflict (user_id) do update set token_hash = excluded.token_hash, created_at = now())"};
 
 constexpr db::statement delete_calendar_link{
-    "accounts.drop_calendar_link", "delete from accounts.calendar_links where user_id = $1"};
+    "accounts.delete_calendar_link", "delete from accounts.calendar_links where user_id = $1"};
 
 constexpr db::statement select_calendar_link{
-    "accounts.calendar_link_of", "select created_at from accounts.calendar_links where user_id = $1"};
+    "accounts.select_calendar_link", "select created_at from accounts.calendar_links where user_id = $1"};
 
-constexpr db::statement select_calendar_owner{"accounts.owner_of_calendar_link",
+constexpr db::statement select_calendar_owner{"accounts.select_calendar_owner",
     "select u.* from accounts.calendar_links l join accounts.known_people u using (user_id) where l.token_hash = $1"};
 
 } // namespace

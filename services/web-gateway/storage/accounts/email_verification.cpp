@@ -11,7 +11,7 @@ constexpr db::statement insert_verification_link{"accounts.insert_verification_l
     "insert into accounts.email_links (token_hash, user_id, email, expires_at)"
     " values ($1, $2, $3, now() + make_interval(mins => $4))"};
 
-constexpr db::statement select_verification_link{"accounts.email_of_link",
+constexpr db::statement select_verification_link{"accounts.select_verification_link",
     "select email from accounts.email_links where token_hash = $1 and user_id = $2 and expires_at > now()"};
 
 constexpr db::statement consume_verification_link{"accounts.consume_verification_link",
@@ -19,9 +19,9 @@ constexpr db::statement consume_verification_link{"accounts.consume_verification
     " returning email"};
 
 constexpr db::statement delete_verification_links{
-    "accounts.delete_email_links", "delete from accounts.email_links where user_id = $1"};
+    "accounts.delete_verification_links", "delete from accounts.email_links where user_id = $1"};
 
-constexpr db::statement delete_old_verification_links{"accounts.purge_email_links",
+constexpr db::statement delete_old_verification_links{"accounts.delete_old_verification_links",
     "delete from accounts.email_links where token_hash in"
     " (select token_hash from accounts.email_links where expires_at < now() limit $1)"};
 
@@ -36,17 +36,17 @@ constexpr db::statement select_recipient{"accounts.select_recipient", R"(
       and ($2::uuid is null or u.id = $2)
     order by u.email_verified_at is null, u.has_duplicate_email, u.email_sign_in_disabled_at is not null, u.id limit 1)"};
 
-constexpr db::statement select_firm_holder{"accounts.firm_holder_of_email", R"(
+constexpr db::statement select_firm_holder{"accounts.select_firm_holder", R"(
     select from accounts.users u where lower(email) = lower($1) and not has_duplicate_email and id is distinct from $2
       and (email_verified_at is not null or exists (select from accounts.v_roles r where r.user_id = u.id)
         or (email_sign_in_disabled_at is null and not accounts.acts_as_author(created_by))))"};
 
-constexpr db::statement update_released{"accounts.release_email",
+constexpr db::statement update_released{"accounts.update_released",
     "update accounts.users set has_duplicate_email = true"
     " where lower(email) = lower($1) and not has_duplicate_email and id is distinct from $2 and email_verified_at is null"};
 
 // The first proof's time stays: an ordinary sign-in by email accepts no invitation that was made since.
-constexpr db::statement update_verified{"accounts.prove_email", R"(
+constexpr db::statement update_verified{"accounts.update_verified", R"(
     update accounts.users u set email_verified_at = coalesce(email_verified_at, now()), email_sign_in_disabled_at = null,
       email_last_verified_at = now(),
       notify_by_email = notify_by_email or (email_sign_in_disabled_at is not null and accounts.acts_as_author(created_by)),
@@ -55,7 +55,7 @@ constexpr db::statement update_verified{"accounts.prove_email", R"(
     where id = $1)"};
 
 // Notifications to an address that an author wrote would tell the author what the owner learns and buys elsewhere.
-constexpr db::statement update_closed{"accounts.close_email", R"(
+constexpr db::statement update_closed{"accounts.update_closed", R"(
     update accounts.users set email_verified_at = null, email_sign_in_disabled_at = now(),
       notify_by_email = notify_by_email and not accounts.acts_as_author(created_by)
     where id = $1 and email_sign_in_disabled_at is null and email not like '%.invalid')"};

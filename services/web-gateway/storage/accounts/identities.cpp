@@ -31,31 +31,31 @@ constexpr db::statement lock_identity{
 // Locks the row: a concurrent unlink either is visible here, or finds and ends the session that this
 // transaction starts.
 constexpr db::statement select_google{
-    "accounts.user_by_google", "select id from accounts.users where google_sub = $1 for share"};
-constexpr db::statement select_telegram{"accounts.user_by_telegram",
+    "accounts.select_google", "select id from accounts.users where google_sub = $1 for share"};
+constexpr db::statement select_telegram{"accounts.select_telegram",
     "select id from accounts.users where telegram_id = $1::bigint and telegram_verified_at is not null for share"};
 constexpr db::statement select_stepik{
-    "accounts.user_by_stepik", "select id from accounts.users where stepik_user_id = $1::bigint for share"};
+    "accounts.select_stepik", "select id from accounts.users where stepik_user_id = $1::bigint for share"};
 
-constexpr db::statement select_linked{"accounts.linked_of", R"(
+constexpr db::statement select_linked{"accounts.select_linked", R"(
     select google_sub, google_email, telegram_id, telegram_username, stepik_user_id,
       stepik_verified_at is not null as is_stepik_verified, telegram_verified_at is not null as is_telegram_verified,
       exists (select from accounts.password_hashes p where p.user_id = u.id) as has_password
     from accounts.users u where id = $1)"};
 
-constexpr db::statement select_linked_for_change{"accounts.linked_for_change", R"(
+constexpr db::statement select_linked_for_change{"accounts.select_linked_for_change", R"(
     select google_sub, google_email, telegram_id, telegram_username, stepik_user_id,
       stepik_verified_at is not null as is_stepik_verified, telegram_verified_at is not null as is_telegram_verified,
       exists (select from accounts.password_hashes p where p.user_id = u.id) as has_password
     from accounts.users u where id = $1 for update)"};
 
 // NULL takes the link away.
-constexpr db::statement update_google{"accounts.set_google",
+constexpr db::statement update_google{"accounts.update_google",
     "update accounts.users set google_sub = $2, google_email = $3, updated_at = now() where id = $1"};
-constexpr db::statement update_telegram{"accounts.set_telegram",
+constexpr db::statement update_telegram{"accounts.update_telegram",
     "update accounts.users set telegram_id = $2::bigint, telegram_username = $3,"
     " telegram_verified_at = case when $2::bigint is not null then now() end, updated_at = now() where id = $1"};
-constexpr db::statement update_stepik{"accounts.set_stepik",
+constexpr db::statement update_stepik{"accounts.update_stepik",
     "update accounts.users set stepik_user_id = $2::bigint, stepik_id_scope_course_ids = null, pending_stepik_user_id = null,"
     " stepik_verified_at = case when $2::bigint is not null then now() end, updated_at = now() where id = $1"};
 

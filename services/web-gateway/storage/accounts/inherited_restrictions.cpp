@@ -7,7 +7,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement insert_retained_restrictions{"accounts.retain_restrictions", R"(
+constexpr db::statement insert_retained_restrictions{"accounts.insert_retained_restrictions", R"(
     insert into accounts.retained_restrictions (user_id, course_id, lesson_id, access_until)
     select $1::uuid, * from accounts.restrictions_of($1))"};
 
@@ -37,11 +37,11 @@ constexpr db::statement copy_restrictions{"accounts.copy_restrictions", R"(
     except select course_id, lesson_id from access.v_lesson_decision
       where user_id = $1 and reason in ('locked_manually', 'granted_manually'))"};
 
-constexpr db::statement delete_former_identities{"accounts.purge_former_identities", R"(
+constexpr db::statement delete_former_identities{"accounts.delete_former_identities", R"(
     delete from accounts.former_identities where ctid = any (array(
       select ctid from accounts.former_identities where released_at < now() - interval '1 year' limit $1)))"};
 
-constexpr db::statement delete_retained_restrictions{"accounts.purge_retained_restrictions", R"(
+constexpr db::statement delete_retained_restrictions{"accounts.delete_retained_restrictions", R"(
     delete from accounts.retained_restrictions where ctid = any (array(
       select ctid from accounts.retained_restrictions where erased_at < now() - interval '1 year' limit $1)))"};
 

@@ -25,7 +25,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement lock_both{"accounts.lock_for_merge",
+constexpr db::statement lock_both{"accounts.lock_both",
     "select id from accounts.users where id in ($1, $2) and deleted_at is null order by id for update"};
 
 constexpr db::statement select_credentials{"accounts.select_credentials", R"(
@@ -40,7 +40,7 @@ constexpr db::statement select_credentials{"accounts.select_credentials", R"(
     from accounts.users u where id = $1)"};
 
 // Lessons that were bought, given or won are moved by the slice that owns the entitlement.
-constexpr db::statement select_open{"accounts.open_in_other", R"(
+constexpr db::statement select_open{"accounts.select_open", R"(
     select distinct course_id, lesson_id from access.v_grants g where user_id = $2 and state <> 'revoked' and revoked_by is null
       and entitled_by is null
       and not exists (select from accounts.requests r where (r.user_id, r.course_id, r.lesson_id) = ($2, g.course_id, g.lesson_id)
@@ -49,7 +49,7 @@ constexpr db::statement select_open{"accounts.open_in_other", R"(
         and o.lesson_id = g.lesson_id and not o.has_lapsed)
     order by 1, 2)"};
 
-constexpr db::statement select_closed{"accounts.closed_in_other", R"(
+constexpr db::statement select_closed{"accounts.select_closed", R"(
     select course_id, lesson_id from access.v_lesson_decision d where user_id = $2 and reason = 'locked_manually'
       and not exists (select from access.v_grants o where o.user_id = $1 and o.course_id = d.course_id
         and o.lesson_id = d.lesson_id and not o.has_lapsed)

@@ -42,7 +42,7 @@ BOOST_DESCRIBE_STRUCT(ownership, (),
     (email, email_verified_at, has_owner, has_role, is_by_staff, is_by_author, has_rivals, signed_in_by,
         since, delegated_by))
 
-constexpr db::statement select_ownership{"accounts.ownership", R"(
+constexpr db::statement select_ownership{"accounts.select_ownership", R"(
     select u.email, u.email_verified_at,
       u.google_sub is not null or coalesce(u.email_verified_at, u.stepik_verified_at, u.telegram_verified_at) is not null as has_owner,
       exists (select from accounts.v_roles r where r.user_id = u.id) as has_role,
@@ -55,24 +55,24 @@ constexpr db::statement select_ownership{"accounts.ownership", R"(
     where u.id = $1 and u.deleted_at is null)"};
 
 // In the next five statements, methods added since $2 are kept; null keeps none.
-constexpr db::statement end_google{"accounts.end_others_google", R"(
+constexpr db::statement end_google{"accounts.end_google", R"(
     update accounts.users u set google_sub = null, google_email = '', updated_at = now()
     where id = $1 and google_sub is not null and not exists (select from accounts.audit_log a
       where a.target = 'user/' || u.id and a.action = 'identity.link' and a.after->>'method' = 'google' and a.at >= $2))"};
 
-constexpr db::statement end_telegram{"accounts.end_others_telegram", R"(
+constexpr db::statement end_telegram{"accounts.end_telegram", R"(
     update accounts.users set telegram_id = null, telegram_username = '', telegram_verified_at = null, updated_at = now()
     where id = $1 and telegram_verified_at < coalesce($2::timestamptz, 'infinity'))"};
 
 // The ID stays as unverified, so that its progress still counts.
-constexpr db::statement end_stepik{"accounts.end_others_stepik", R"(
+constexpr db::statement end_stepik{"accounts.end_stepik", R"(
     update accounts.users set stepik_verified_at = null, updated_at = now()
     where id = $1 and stepik_verified_at < coalesce($2::timestamptz, 'infinity'))"};
 
 constexpr db::statement end_password{"accounts.end_password",
     "delete from accounts.password_hashes where user_id = $1 and set_at < coalesce($2::timestamptz, 'infinity')"};
 
-constexpr db::statement end_keys{"accounts.end_others_keys",
+constexpr db::statement end_keys{"accounts.end_keys",
     "delete from accounts.api_keys where user_id = $1 and created_at < coalesce($2::timestamptz, 'infinity')"};
 
 // The holder of a delegated session may be its issuer, who must not get the ID's other courses.
@@ -81,17 +81,17 @@ constexpr db::statement restrict_delegated_stepik_id{"accounts.restrict_delegate
     where id = $1 and stepik_user_id is not null and stepik_id_scope_course_ids is null returning stepik_user_id)"};
 
 // $2: also the links that the earlier owner made.
-constexpr db::statement end_links{"accounts.end_others_links", R"(
+constexpr db::statement end_links{"accounts.end_links", R"(
     with invitations as (delete from accounts.telegram_links where user_id = $1 and ($2 or issued_by is not null)),
       emails as (delete from accounts.email_links where user_id = $1 and $2)
     delete from accounts.sign_in_links where user_id = $1 and ($2 or signed_in_by = 'staff_link'))"};
 
 // Delegated sessions always end. $3: all others, too. $4: those that any code or link of staff began.
-constexpr db::statement end_sessions{"accounts.end_others_sessions", R"(
+constexpr db::statement end_sessions{"accounts.end_sessions", R"(
     delete from accounts.sessions where user_id = $1 and session_id is distinct from $2
       and (delegated_by is not null or $3 or ($4 and signed_in_by in ('code', 'staff_link'))))"};
 
-constexpr db::statement own_session{"accounts.make_session_own",
+constexpr db::statement own_session{"accounts.own_session",
     "update accounts.sessions set delegated_by = null where session_id = $1 and delegated_by is not null"};
 
 constexpr db::statement select_session_issuer{"accounts.select_session_issuer",

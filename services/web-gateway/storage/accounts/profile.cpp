@@ -23,20 +23,20 @@ BOOST_DESCRIBE_STRUCT(user_profile, (), (first_name, last_name, time_zone))
 
 namespace {
 
-constexpr db::statement select_profile{"accounts.own_profile",
+constexpr db::statement select_profile{"accounts.select_profile",
     "select first_name, last_name, locale, time_zone from accounts.users where id = $1 and deleted_at is "
     "null"};
 
-constexpr db::statement update_profile{"accounts.change_own_profile", R"(
+constexpr db::statement update_profile{"accounts.update_profile", R"(
     update accounts.users set first_name = $2, last_name = $3, locale = $4, time_zone = $5, updated_at = now(),
       is_locale_chosen = is_locale_chosen or locale <> $4,
       is_locale_known = is_locale_known or locale <> $4, is_time_zone_known = is_time_zone_known or time_zone <> $5
     where id = $1)"};
 
 constexpr db::statement select_language{
-    "accounts.own_language", "select locale from accounts.users where id = $1 for update"};
+    "accounts.select_language", "select locale from accounts.users where id = $1 for update"};
 
-constexpr db::statement update_language{"accounts.change_own_language",
+constexpr db::statement update_language{"accounts.update_language",
     "update accounts.users set locale = $2, is_locale_known = true, is_locale_chosen = true,"
     " updated_at = now() where id = $1"};
 
@@ -47,11 +47,11 @@ constexpr db::statement select_notifications{"accounts.select_notifications", R"
         where o.user_id = $1 and o.given_at > coalesce(marketing_consent_changed_at, '-infinity') order by 1) as sellers
     from accounts.users where id = $1)"};
 
-constexpr db::statement update_offers{"accounts.decide_on_offers",
+constexpr db::statement update_offers{"accounts.update_offers",
     "update accounts.users set marketing_consent_text = $2, marketing_consent_changed_at = now() where id = $1"};
 
 constexpr db::statement lock_user{
-    "accounts.lock_own_user", "select 1 from accounts.users where id = $1 for update"};
+    "accounts.lock_user", "select 1 from accounts.users where id = $1 for update"};
 
 constexpr db::statement update_notifications{"accounts.update_notifications",
     "update accounts.users set notify_by_telegram = $2, notify_by_email = $3, quiet_from = $4::time,"
@@ -59,7 +59,7 @@ constexpr db::statement update_notifications{"accounts.update_notifications",
 
 // $2, $3: the other slices and their keys in the file, even if they have no data. The actions of other
 // people are listed without their names and without their internal notes. '0' is the character after '/'.
-constexpr db::statement select_all{"accounts.all_about", R"(
+constexpr db::statement select_all{"accounts.select_all", R"(
     with me as (select * from accounts.users where id = $1)
     select jsonb_pretty((select coalesce(jsonb_object_agg(p.part, (select coalesce(jsonb_agg(d.data), '[]')
             from accounts.v_personal_data d where d.slice = p.slice and d.user_id = $1)), '{}')
@@ -133,14 +133,14 @@ constexpr db::statement select_all{"accounts.all_about", R"(
             or (a.target ~>=~ ('user/' || $1::text || '/') and a.target ~<~ ('user/' || $1::text || '0')))
     )) as all_about)"};
 
-constexpr db::statement select_for_deletion{
-    "accounts.user_to_delete", "select from accounts.users where id = $1 and deleted_at is null for update"};
+constexpr db::statement select_for_deletion{"accounts.select_for_deletion",
+    "select from accounts.users where id = $1 and deleted_at is null for update"};
 
-constexpr db::statement select_open_lessons{"accounts.lessons_to_close",
+constexpr db::statement select_open_lessons{"accounts.select_open_lessons",
     "select distinct course_id, lesson_id from access.v_grants where user_id = $1 and state <> 'revoked'"
     " order by course_id, lesson_id"};
 
-constexpr db::statement anonymize_user{"accounts.empty_user", R"(
+constexpr db::statement anonymize_user{"accounts.anonymize_user", R"(
     update accounts.users set email = 'deleted-' || id || '@deleted.invalid', first_name = '', last_name = '',
       boom_code_version = boom_code_version + 1, initial_code_hmac = null,
       initial_code_expires_at = null, telegram_verified_at = null, stepik_id_scope_course_ids = null, stepik_user_id = null,
@@ -152,7 +152,7 @@ constexpr db::statement anonymize_user{"accounts.empty_user", R"(
       muted_topics = '{}', updated_at = now(), deleted_at = now() where id = $1)"};
 
 // Text that is stored permanently must not name a person who has left.
-constexpr db::statement select_named_in{"accounts.named_in", R"(
+constexpr db::statement select_named_in{"accounts.select_named_in", R"(
     select from accounts.users, unnest(array[email, first_name, last_name, phone]) as name,
       regexp_split_to_table(lower(name collate "und-x-icu"), '\s+') as word
     where id = $1 and length(word) > 2 and word in (select btrim(said, '.-')
@@ -160,7 +160,7 @@ constexpr db::statement select_named_in{"accounts.named_in", R"(
 
 // The rows stay, so that an import still reports how many it had. What one author wrote to an account, another
 // may have written of somebody else: it empties only that author's rows.
-constexpr db::statement anonymize_import_rows{"accounts.empty_import_rows_of", R"(
+constexpr db::statement anonymize_import_rows{"accounts.anonymize_import_rows", R"(
     update accounts.import_rows r set email = '', first_name = '', last_name = '', phone = null, code_ciphertext = null,
       telegram_id = null, google_sub = null,
       outcome = case when r.outcome in ('new', 'fills') then 'known' else r.outcome end
@@ -171,7 +171,7 @@ constexpr db::statement anonymize_import_rows{"accounts.empty_import_rows_of", R
         or (u.stepik_verified_at is not null and r.stepik_user_id = u.stepik_user_id)))"};
 
 // Events hold reasons and messages to the student.
-constexpr db::statement delete_events{"accounts.delete_events_of",
+constexpr db::statement delete_events{"accounts.delete_events",
     "delete from accounts.event_log where user_id = any"
     " (array(select id from accounts.users where id = $1 or merged_into = $1))"}; // merged accounts, too
 
@@ -179,36 +179,36 @@ constexpr db::statement record_left_chat{"accounts.record_left_chat", R"(
     insert into accounts.unlinked_chats (telegram_id) select telegram_id from accounts.users
     where id = $1 and telegram_verified_at is not null on conflict (telegram_id) do update set left_at = now())"};
 
-constexpr db::statement delete_unlinked_chats{"accounts.purge_unlinked_chats",
+constexpr db::statement delete_unlinked_chats{"accounts.delete_unlinked_chats",
     "delete from accounts.unlinked_chats where telegram_id in (select telegram_id from accounts.unlinked_chats"
     " where left_at < now() - interval '1 day' limit $1)"};
 
 constexpr db::statement delete_app_sign_ins{
-    "accounts.delete_app_sign_ins_of", "delete from accounts.mini_app_sign_ins where user_id = $1"};
+    "accounts.delete_app_sign_ins", "delete from accounts.mini_app_sign_ins where user_id = $1"};
 
 constexpr db::statement delete_roles{
-    "accounts.delete_roles_of", "delete from accounts.user_roles where user_id = $1"};
+    "accounts.delete_roles", "delete from accounts.user_roles where user_id = $1"};
 
 constexpr db::statement delete_imports{
-    "accounts.delete_imports_of", "delete from accounts.imports where user_id = $1"};
+    "accounts.delete_imports", "delete from accounts.imports where user_id = $1"};
 
 constexpr db::statement delete_email_links{
-    "accounts.delete_email_links_of", "delete from accounts.email_links where user_id = $1"};
+    "accounts.delete_email_links", "delete from accounts.email_links where user_id = $1"};
 
 constexpr db::statement delete_stepik_matches{
-    "accounts.delete_stepik_matches_of", "delete from accounts.stepik_matches where user_id = $1"};
+    "accounts.delete_stepik_matches", "delete from accounts.stepik_matches where user_id = $1"};
 
 constexpr db::statement delete_emails{
     "accounts.delete_emails", "delete from accounts.mail_queue where user_id = $1"};
 
 constexpr db::statement delete_watched{
-    "accounts.delete_watched_of", "delete from accounts.lesson_views where user_id = $1"};
+    "accounts.delete_watched", "delete from accounts.lesson_views where user_id = $1"};
 
 constexpr db::statement delete_blocked_senders{
     "accounts.delete_blocked_senders", "delete from accounts.blocked_senders where user_id = $1"};
 
 constexpr db::statement delete_student_expiries{
-    "accounts.delete_student_expiries_of", "delete from accounts.student_expiries where user_id = $1"};
+    "accounts.delete_student_expiries", "delete from accounts.student_expiries where user_id = $1"};
 
 constexpr db::statement erase_contact_notes{
     "accounts.erase_contact_notes", "delete from accounts.contact_notes where user_id = $1"};
@@ -217,7 +217,7 @@ constexpr db::statement delete_attempts_of_user{
     "accounts.delete_attempts_of_user", "delete from accounts.playback_attempts where user_id = $1"};
 
 constexpr db::statement delete_watching{
-    "accounts.delete_watching_of", "delete from accounts.playback_positions where user_id = $1"};
+    "accounts.delete_watching", "delete from accounts.playback_positions where user_id = $1"};
 
 constexpr db::statement clear_reasons{"accounts.clear_reasons",
     "update accounts.requests set reason = '', message_to_student = null where user_id = $1"};
@@ -226,7 +226,7 @@ constexpr db::statement clear_reasons{"accounts.clear_reasons",
 // address of a row by an identity provider (`sign-in/google`), which is the person's own. No database login
 // may change the log; only this function does, and only for deleted accounts.
 constexpr db::statement anonymize_audit{
-    "accounts.empty_audit_of", "select accounts.erase_user_from_audit_log($1)"};
+    "accounts.anonymize_audit", "select accounts.erase_user_from_audit_log($1)"};
 
 nlohmann::json audit_json(const user_profile& p)
 {

@@ -15,7 +15,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 // The bot has the same rule (telegram.is_blank).
-constexpr db::statement select_provisional_account{"accounts.is_blank", R"(
+constexpr db::statement select_provisional_account{"accounts.select_provisional_account", R"(
     select from accounts.v_app_accounts where user_id = $1
       and not exists (select from access.v_grants where user_id = $1)
       and not exists (select from access.v_entitlements where user_id = $1)
@@ -24,7 +24,7 @@ constexpr db::statement select_provisional_account{"accounts.is_blank", R"(
 constexpr db::statement record_provisional_merged{
     "accounts.record_provisional_merged", "update accounts.users set merged_into = $2 where id = $1"};
 
-constexpr db::statement select_left_since{"accounts.has_left_since",
+constexpr db::statement select_left_since{"accounts.select_left_since",
     "select from accounts.unlinked_chats where telegram_id = $1 and left_at >= $2"};
 
 } // namespace

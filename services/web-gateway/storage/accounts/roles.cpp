@@ -25,7 +25,7 @@ constexpr db::statement delete_role{"accounts.delete_role",
     "delete from accounts.user_roles where user_id = $1 and role = $2"
     " and coalesce(course_id, 0) = coalesce($3::bigint, 0)"};
 
-constexpr db::statement select_roles{"accounts.roles_of",
+constexpr db::statement select_roles{"accounts.select_roles",
     "select role, course_id from accounts.v_roles where user_id = $1 order by role, course_id"};
 
 constexpr db::statement select_all_assignments{"accounts.select_all_assignments", R"(
@@ -33,14 +33,14 @@ constexpr db::statement select_all_assignments{"accounts.select_all_assignments"
       'given_at', given_at, 'user_id', user_id) order by r.role, course_id, email), '[]')::text as roles
     from accounts.user_roles r join accounts.users u on u.id = user_id where r.role <> 'member')"};
 
-constexpr db::statement select_admins{"accounts.lock_admins",
+constexpr db::statement select_admins{"accounts.select_admins",
     "select user_id from accounts.user_roles where role = 'admin' order by user_id for update"};
 
-constexpr db::statement select_author_made{"accounts.is_made_by_author",
+constexpr db::statement select_author_made{"accounts.select_author_made",
     "select 1 from accounts.users where id = $1 and accounts.acts_as_author(created_by)"};
 
 constexpr db::statement clear_google{
-    "accounts.unlink_google", "update accounts.users set google_sub = null, google_email = '' where id = $1"};
+    "accounts.clear_google", "update accounts.users set google_sub = null, google_email = '' where id = $1"};
 
 // The author got the account's code, and may have signed in with it and linked the author's own accounts.
 void revoke_sign_in_methods(

@@ -26,9 +26,9 @@ constexpr db::statement confirm_factor{"accounts.confirm_factor",
     "update accounts.second_factors set confirmed_at = now(), last_totp_step = $2 where user_id = $1"};
 
 constexpr db::statement delete_codes{
-    "accounts.delete_recovery_codes", "delete from accounts.recovery_codes where user_id = $1"};
+    "accounts.delete_codes", "delete from accounts.recovery_codes where user_id = $1"};
 
-constexpr db::statement insert_codes{"accounts.set_recovery_codes",
+constexpr db::statement insert_codes{"accounts.insert_codes",
     "insert into accounts.recovery_codes (user_id, code_hmac) select $1, unnest($2::bytea[])"};
 
 constexpr db::statement update_step{"accounts.update_step",
@@ -43,11 +43,11 @@ constexpr db::statement delete_factor{"accounts.delete_factor",
 constexpr db::statement update_session{"accounts.update_session",
     "update accounts.sessions set second_factor_verified_at = now() where session_id = $1"};
 
-constexpr db::statement select_session{"accounts.has_just_shown_factor",
+constexpr db::statement select_session{"accounts.select_session",
     "select 1 from accounts.sessions where session_id = $1 and second_factor_verified_at > now() - interval '1 minute'"};
 
 // What a second factor has opened ends with that factor, so the roles keep the time only for people without one.
-constexpr db::statement unlock_bot{"accounts.open_bots_staff_commands", R"(
+constexpr db::statement unlock_bot{"accounts.unlock_bot", R"(
     with by_factor as (update accounts.second_factors set bot_unlocked_until = now() + make_interval(hours => $2)
         where user_id = $1 and confirmed_at is not null returning user_id)
     update accounts.user_roles set bot_unlocked_until = now() + make_interval(hours => $2)

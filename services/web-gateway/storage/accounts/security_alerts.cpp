@@ -32,7 +32,7 @@ constexpr db::statement take_due{"accounts.take_due", R"(
       order by due_at limit 1 for update skip locked)
     returning notification_id, user_id, email, language, changes::text as changes)"};
 
-constexpr db::statement delete_old_security_alerts{"accounts.delete_old",
+constexpr db::statement delete_old_security_alerts{"accounts.delete_old_security_alerts",
     "delete from accounts.security_alerts where notification_id in (select notification_id from accounts.security_alerts"
     " where notified_at < now() - interval '1 day' limit $1)"};
 

@@ -8,13 +8,13 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_merge_target{"accounts.account_that_stays", R"(
+constexpr db::statement select_merge_target{"accounts.select_merge_target", R"(
     select id from accounts.users u where id in ($1, $2)
     order by not exists (select from accounts.user_roles r where r.user_id = u.id), accounts.acts_as_author(created_by),
       not exists (select from accounts.second_factors f where f.user_id = u.id and f.confirmed_at is not null), created_at, id
     limit 1)"};
 
-constexpr db::statement select_sign_in_valid{"accounts.sign_in_still_counts", R"(
+constexpr db::statement select_sign_in_valid{"accounts.select_sign_in_valid", R"(
     select from accounts.users u where id = $1 and deleted_at is null and not exists (select from accounts.audit_log a
       where a.target = 'user/' || u.id and a.at > 'epoch'::timestamptz + $2::bigint * interval '1 microsecond'
         and (a.action = 'identity.link' and a.before ->> 'subject' is not null

@@ -20,7 +20,7 @@ BOOST_DESCRIBE_STRUCT(
 namespace {
 
 // The account's creator counts as the issuer of its access code.
-constexpr db::statement insert_session{"accounts.start_session", R"(
+constexpr db::statement insert_session{"accounts.insert_session", R"(
     insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, user_agent, address,
         expires_at, second_factor_verified_at, delegated_by)
     values ($1, $2, $3, $4, $5, $6, now() + make_interval(hours => $7), $8,
@@ -32,7 +32,7 @@ constexpr db::statement delete_by_token{
 
 // The inner SELECT hides the list from the planner, which would otherwise plan again for each short list.
 // LIMIT gives each token the plan of a single look-up, instead of a join over whole tables.
-constexpr db::statement select_live{"accounts.find_session", R"(
+constexpr db::statement select_live{"accounts.select_live", R"(
     select t.ordinal, found.* from unnest((select $1::bytea[])) with ordinality as t (token_hash, ordinal), lateral (
       select s.session_id, s.signed_in_by, s.created_at, s.second_factor_verified_at, s.last_seen_at,
         statement_timestamp() as now, u.*
@@ -40,7 +40,7 @@ constexpr db::statement select_live{"accounts.find_session", R"(
       where s.expires_at > statement_timestamp() and s.token_hash = t.token_hash
         and (s.delegated_by is null or accounts.may_issue_sign_in(s.delegated_by, s.user_id)) limit 1) found)"};
 
-constexpr db::statement select_live_of_link{"accounts.find_app_session_of_link", R"(
+constexpr db::statement select_live_of_link{"accounts.select_live_of_link", R"(
     select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.second_factor_verified_at, s.last_seen_at,
       statement_timestamp() as now, u.*
     from accounts.sessions s join accounts.known_people u using (user_id)
@@ -65,19 +65,18 @@ constexpr db::statement init_time_zone{"accounts.init_time_zone", R"(
     update accounts.users set time_zone = $2, is_time_zone_known = true
     where id = (select user_id from accounts.sessions where session_id = $1) and not is_time_zone_known)"};
 
-constexpr db::statement select_own_sessions{"accounts.sessions_of", R"(
+constexpr db::statement select_own_sessions{"accounts.select_own_sessions", R"(
     select * from accounts.sessions where user_id = $1 and expires_at > now()
     order by last_seen_at desc, session_id desc)"};
 
-constexpr db::statement select_own_page{"accounts.page_of_sessions", R"(
+constexpr db::statement select_own_page{"accounts.select_own_page", R"(
     select * from accounts.sessions where user_id = $1 and expires_at > now()
       and ($2::uuid is null or session_id < $2) order by session_id desc limit $3)"};
 
-constexpr db::statement delete_one{"accounts.end_session",
+constexpr db::statement delete_one{"accounts.delete_one",
     "delete from accounts.sessions where session_id = $1 and user_id = $2 returning signed_in_by"};
 
-constexpr db::statement delete_all{
-    "accounts.end_all_sessions", "delete from accounts.sessions where user_id = $1"};
+constexpr db::statement delete_all{"accounts.delete_all", "delete from accounts.sessions where user_id = $1"};
 
 constexpr db::statement delete_by_method{"accounts.delete_by_method",
     "delete from accounts.sessions where user_id = $1 and ($3::uuid is null or session_id <> $3)"
@@ -86,19 +85,19 @@ constexpr db::statement delete_by_method{"accounts.delete_by_method",
 constexpr db::statement delete_sign_in_links{
     "accounts.delete_sign_in_links", "delete from accounts.sign_in_links where user_id = $1"};
 
-constexpr db::statement update_links_revoked{"accounts.revoke_secret_links", R"(
+constexpr db::statement update_links_revoked{"accounts.update_links_revoked", R"(
     with calendar as (delete from accounts.calendar_links where user_id = $1),
       transfers as (delete from catalog.transfers where author_id = $1),
       invitations as (delete from accounts.team_invitations where invited_by = $1 and not is_approved_by_owner)
     update accounts.users set links_revoked_at = clock_timestamp() where id = $1)"};
 
-constexpr db::statement purge_expired{"accounts.purge_sessions",
+constexpr db::statement purge_expired{"accounts.purge_expired",
     "delete from accounts.sessions where session_id in"
     " (select session_id from accounts.sessions where expires_at < now() limit $1)"};
 
 constexpr int max_sessions = 200; // of one person
 
-constexpr db::statement purge_surplus{"accounts.purge_surplus_sessions", R"(
+constexpr db::statement purge_surplus{"accounts.purge_surplus", R"(
     delete from accounts.sessions where session_id in (
       select old.session_id from (select user_id from accounts.sessions group by user_id having count(*) > $2::int) many,
         lateral (select session_id from accounts.sessions s where s.user_id = many.user_id

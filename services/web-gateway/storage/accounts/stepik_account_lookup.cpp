@@ -19,12 +19,12 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_verified{"accounts.is_verified_stepik_account",
+constexpr db::statement select_verified{"accounts.select_verified",
     "select 1 from accounts.users where stepik_user_id = $1 and stepik_verified_at is not null"};
 
 // What the person has verified comes first: the ID, then an address. Then what staff wrote: the ID, an address in
 // Stepik's order, and an ID that still waits.
-constexpr db::statement select_account{"accounts.account_of_stepik", R"(
+constexpr db::statement select_account{"accounts.select_account", R"(
     select u.id, u.email, u.stepik_user_id = $1 and u.stepik_verified_at is not null as is_verified,
       lower(u.email) = any ($2::text[]) as has_its_email,
       u.stepik_id_scope_course_ids is not null or u.stepik_user_id is distinct from $1 as is_authors_note,
@@ -36,24 +36,24 @@ constexpr db::statement select_account{"accounts.account_of_stepik", R"(
       lower(u.email) = any ($2::text[]) and u.email_verified_at is not null and u.stepik_verified_at is null desc,
       u.stepik_user_id is distinct from $1, array_position($2::text[], lower(u.email)), u.has_duplicate_email, u.id limit 1)"};
 
-constexpr db::statement claim_account{"accounts.claim_by_stepik", R"(
+constexpr db::statement claim_account{"accounts.claim_account", R"(
     update accounts.users set stepik_user_id = $2, stepik_verified_at = now(), stepik_id_scope_course_ids = null,
       pending_stepik_user_id = null, telegram_id = null, telegram_username = '', telegram_verified_at = null,
       first_name = case when first_name || last_name = '' then $3 else first_name end,
       last_name = case when first_name || last_name = '' then $4 else last_name end, updated_at = now()
     where id = $1)"};
 
-constexpr db::statement prove_account{"accounts.prove_new_stepik",
+constexpr db::statement prove_account{"accounts.prove_account",
     "update accounts.users set stepik_verified_at = now(), stepik_id_scope_course_ids = null where id = $1"};
 
-constexpr db::statement select_listed{"accounts.is_listed_on_stepik",
+constexpr db::statement select_listed{"accounts.select_listed",
     "select 1 from learning.v_enrollments where stepik_user_id = $1 and left_at is null"
     " limit 1"};
 
-constexpr db::statement select_awaited{"accounts.invited_email_among",
+constexpr db::statement select_awaited{"accounts.select_awaited",
     "select email from accounts.v_pending_invitations where email = any ($1::text[]) order by email limit 1"};
 
-constexpr db::statement select_unread{"accounts.courses_without_student", R"(
+constexpr db::statement select_unread{"accounts.select_unread", R"(
     select c.course_id from unnest($2::bigint[]) as c (course_id)
     where c.course_id in (select course_id from learning.v_token_courses) or not exists
       (select from learning.v_enrollments e where e.course_id = c.course_id
@@ -64,12 +64,12 @@ constexpr db::statement insert_proof{"accounts.insert_proof", R"(
         next, expires_at)
     values ($1, $2, $3, $4, $5, $6, $7, now() + make_interval(mins => $8)))"};
 
-constexpr db::statement select_proof{"accounts.find_stepik_proof",
+constexpr db::statement select_proof{"accounts.select_proof",
     "select * from accounts.pending_stepik_links where cookie_hash = $1 and expires_at > now()"};
 constexpr db::statement consume_proof{"accounts.consume_proof",
     "delete from accounts.pending_stepik_links where cookie_hash = $1 and expires_at > now() returning *"};
 
-constexpr db::statement purge_proofs{"accounts.purge_pending_stepik_links",
+constexpr db::statement purge_proofs{"accounts.purge_proofs",
     "delete from accounts.pending_stepik_links where cookie_hash in"
     " (select cookie_hash from accounts.pending_stepik_links where expires_at < now() limit $1)"};
 

@@ -6,7 +6,7 @@ namespace coursegate::web_gateway {
 
 namespace {
 
-constexpr db::statement upsert_connection{"accounts.save_stepik_connection", R"(
+constexpr db::statement upsert_connection{"accounts.upsert_connection", R"(
     insert into accounts.stepik_connections as c (stepik_user_id, connection_id, connected_at, access_token_ciphertext,
         refresh_token_ciphertext, expires_at)
     select $1, gen_random_uuid(), now(), $2, $3, now() + $4::bigint * interval '1 second'
@@ -16,11 +16,11 @@ constexpr db::statement upsert_connection{"accounts.save_stepik_connection", R"(
       refresh_token_ciphertext = excluded.refresh_token_ciphertext, expires_at = excluded.expires_at
     where c.connected_at < excluded.connected_at)"};
 
-constexpr db::statement select_token_courses{"learning.token_courses",
+constexpr db::statement select_token_courses{"learning.select_token_courses",
     "select array(select course_id from learning.v_token_courses"
     " except select course_id from catalog.courses where archived_at is not null order by 1) as ids"};
 
-constexpr db::statement delete_unused_connections{"accounts.purge_stepik_connections", R"(
+constexpr db::statement delete_unused_connections{"accounts.delete_unused_connections", R"(
     delete from accounts.stepik_connections where connection_id in (
       select connection_id from accounts.stepik_connections c where connected_at < now() - interval '1 hour'
         and not (exists (select from catalog.courses_needing_tokens)

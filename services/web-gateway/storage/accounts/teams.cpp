@@ -21,11 +21,11 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_team_seller{"accounts.seller_of_team", R"(
+constexpr db::statement select_team_seller{"accounts.select_team_seller", R"(
     select user_id from accounts.user_roles where role = 'author' and course_id = $1
     order by user_id is distinct from $2::uuid, given_at, user_id limit 1)"};
 
-constexpr db::statement select_team{"accounts.members_of_team", R"(
+constexpr db::statement select_team{"accounts.select_team", R"(
     select u.id, btrim(u.first_name || ' ' || u.last_name) as name, u.email, v.permissions, m.user_id is not null as has_joined,
       coalesce(m.permissions, '{}') || coalesce(s.permissions, '{}') as ticked
     from accounts.v_team_members v join accounts.users u on u.id = v.user_id
@@ -34,14 +34,14 @@ constexpr db::statement select_team{"accounts.members_of_team", R"(
     where v.course_id = $1 order by 2, u.email, u.id)"};
 
 constexpr db::statement select_any_team{
-    "accounts.is_in_a_team", "select from accounts.team_members where user_id = $1 limit 1"};
+    "accounts.select_any_team", "select from accounts.team_members where user_id = $1 limit 1"};
 
-constexpr db::statement select_works_in{"accounts.works_in_course", R"(
+constexpr db::statement select_works_in{"accounts.select_works_in", R"(
     select from accounts.team_members where course_id = $1 and user_id = $2
     union all select from accounts.user_roles where course_id = $1 and user_id = $2)"};
 
 constexpr db::statement lock_course_of_team{
-    "accounts.lock_team", "select from catalog.courses where course_id = $1 for no key update"};
+    "accounts.lock_course_of_team", "select from catalog.courses where course_id = $1 for no key update"};
 
 constexpr db::statement upsert_team_member{"accounts.upsert_team_member", R"(
     insert into accounts.team_members (course_id, user_id, permissions) values ($1, $2, $3)
@@ -67,7 +67,7 @@ constexpr db::statement delete_idle_seller_rights{"accounts.delete_idle_seller_r
       where m.user_id = $1 and a.user_id = s.seller_id and a.role = 'author'))"};
 
 constexpr db::statement select_former_member{
-    "accounts.find_former_member", "select * from accounts.known_people where user_id = $1"};
+    "accounts.select_former_member", "select * from accounts.known_people where user_id = $1"};
 
 constexpr db::statement delete_teams_of{"accounts.delete_teams_of", R"(
     with invitations as (delete from accounts.team_invitations where invited_by = $1 or accepted_by = $1),

@@ -22,7 +22,7 @@ constexpr db::statement delete_question{"accounts.delete_question", R"(
     select token_hash, id from taken, unnest(user_ids) with ordinality as named (id, ordinal) order by ordinal)"};
 
 // An author chooses their own name, so the address is shown beside it.
-constexpr db::statement select_offered{"accounts.offered_accounts", R"(
+constexpr db::statement select_offered{"accounts.select_offered", R"(
     select btrim(u.first_name || ' ' || u.last_name) as name,
       case when u.email like '%.invalid' then '' else u.email end as email,
       concat_ws(', ', nullif(btrim(m.first_name || ' ' || m.last_name), ''),
@@ -31,7 +31,7 @@ constexpr db::statement select_offered{"accounts.offered_accounts", R"(
     from unnest($1::uuid[]) with ordinality as named (id, ordinal) join accounts.users u using (id)
     left join accounts.users m on m.id = substring(u.created_by, '^user/([0-9a-f-]{36})$')::uuid order by ordinal)"};
 
-constexpr db::statement delete_old_confirmations{"accounts.purge_telegram_link_confirmations",
+constexpr db::statement delete_old_confirmations{"accounts.delete_old_confirmations",
     "delete from accounts.telegram_link_confirmations where telegram_id in"
     " (select telegram_id from accounts.telegram_link_confirmations where expires_at < now() limit $1)"};
 

@@ -18,11 +18,11 @@ namespace {
 constexpr db::statement delete_invitations{
     "accounts.delete_invitations", "delete from accounts.telegram_links where user_id = $1"};
 
-constexpr db::statement insert_invitation{"accounts.invite_to_telegram",
+constexpr db::statement insert_invitation{"accounts.insert_invitation",
     "insert into accounts.telegram_links (token_hash, user_id, is_for_first_sign_in, expires_at, issued_by)"
     " values ($1, $2, $3, now() + make_interval(mins => $4), $5)"};
 
-constexpr db::statement select_invitation{"accounts.find_telegram_invitation", R"(
+constexpr db::statement select_invitation{"accounts.select_invitation", R"(
     select l.* from accounts.telegram_links l join accounts.users u on u.id = l.user_id
     where l.token_hash = $1 and l.expires_at > now() and u.deleted_at is null
       and not (l.is_for_first_sign_in and accounts.has_signed_in(u.id)) and accounts.may_issue_sign_in(l.issued_by, u.id)
@@ -40,7 +40,7 @@ constexpr db::statement upsert_code{"accounts.upsert_code", R"(
       code_hmac = excluded.code_hmac, expires_at = excluded.expires_at, attempt_count = 0
     returning expires_at)"};
 
-constexpr db::statement count_attempt{"accounts.try_telegram_code", R"(
+constexpr db::statement count_attempt{"accounts.count_attempt", R"(
     update accounts.telegram_codes set attempt_count = attempt_count + 1
     where telegram_id = $1 and expires_at > now() and attempt_count < $3
     returning case when code_hmac = $2 then email end as email)"};
@@ -49,20 +49,20 @@ constexpr db::statement delete_code{
     "accounts.delete_code", "delete from accounts.telegram_codes where telegram_id = $1"};
 
 constexpr db::statement delete_link_codes{
-    "accounts.delete_codes", "delete from accounts.telegram_codes where user_id = $1"};
+    "accounts.delete_link_codes", "delete from accounts.telegram_codes where user_id = $1"};
 
-constexpr db::statement select_any_phone{"accounts.has_phones",
+constexpr db::statement select_any_phone{"accounts.select_any_phone",
     "select exists (select 1 from accounts.users where phone is not null) as there_are"};
 
-constexpr db::statement delete_old_telegram_links{"accounts.purge_telegram_links",
+constexpr db::statement delete_old_telegram_links{"accounts.delete_old_telegram_links",
     "delete from accounts.telegram_links where token_hash in"
     " (select token_hash from accounts.telegram_links where expires_at < now() limit $1)"};
 
-constexpr db::statement purge_codes{"accounts.purge_telegram_codes",
+constexpr db::statement purge_codes{"accounts.purge_codes",
     "delete from accounts.telegram_codes where telegram_id in"
     " (select telegram_id from accounts.telegram_codes where expires_at < now() limit $1)"};
 
-constexpr db::statement update_chat_language{"accounts.adopt_chat_language",
+constexpr db::statement update_chat_language{"accounts.update_chat_language",
     "update accounts.users set locale = $2, is_locale_known = true where id = $1 and not is_locale_chosen"};
 
 } // namespace

@@ -9,12 +9,12 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_is_unclaimed{"accounts.is_waiting_for_owner", R"(
+constexpr db::statement select_is_unclaimed{"accounts.select_is_unclaimed", R"(
     select from accounts.users u where id = $1 and deleted_at is null and not accounts.has_signed_in(id)
       and not exists (select from accounts.user_roles r where r.user_id = u.id))"};
 
 // Only one Stepik ID can stay, so an account with an active ID goes first.
-constexpr db::statement select_by_phone{"accounts.waiting_accounts_of_phone", R"(
+constexpr db::statement select_by_phone{"accounts.select_by_phone", R"(
     select id from (
       select id, stepik_user_id, created_by from accounts.users u
       where phone = $1 and deleted_at is null and not accounts.has_signed_in(id)
@@ -25,7 +25,7 @@ constexpr db::statement select_by_phone{"accounts.waiting_accounts_of_phone", R"
 // An address that another account holds and has verified brings its invitations there. Merging shows the owner to the
 // author. So an address that was verified before this transaction brings only those of authors who see the owner
 // anyway.
-constexpr db::statement select_invitations{"accounts.invitations_of_emails", R"(
+constexpr db::statement select_invitations{"accounts.select_invitations", R"(
     select u.id from accounts.users u
     where lower(u.email) = any (array(select lower(e) from unnest($2::text[]) as e)) and u.id <> $1
       and u.deleted_at is null and not accounts.has_signed_in(u.id)

@@ -28,7 +28,7 @@ constexpr db::statement select_verdicts{"accounts.select_verdicts", R"(
       where e.stepik_user_id = n.id and e.course_id = any (w.courses)) as courses) l)"};
 
 // If several authors entered the ID, the oldest entry wins.
-constexpr db::statement update_due{"accounts.count_waiting_stepik_ids", R"(
+constexpr db::statement update_due{"accounts.update_due", R"(
     update accounts.users u set stepik_user_id = u.pending_stepik_user_id, pending_stepik_user_id = null,
       stepik_id_scope_course_ids = accounts.author_course_scope(u.created_by), updated_at = now()
     from (select distinct on (w.pending_stepik_user_id) w.id, w.pending_stepik_user_id from accounts.users w

@@ -42,25 +42,25 @@ constexpr db::statement insert_user{"accounts.insert_user", R"(
     on conflict do nothing returning *, deleted_at is null as has_code)"};
 
 constexpr db::statement select_user{
-    "accounts.user_by_id", "select *, deleted_at is null as has_code from accounts.users where id = $1"};
+    "accounts.select_user", "select *, deleted_at is null as has_code from accounts.users where id = $1"};
 
-constexpr db::statement select_user_for_change{"accounts.user_for_change",
+constexpr db::statement select_user_for_change{"accounts.select_user_for_change",
     "select *, deleted_at is null as has_code from accounts.users where id = $1 for update"};
 
 // The caller's own account counts as visible. A hidden account takes the same path as a missing one.
-constexpr db::statement select_user_by_email{"accounts.seen_user_by_email", R"(
+constexpr db::statement select_user_by_email{"accounts.select_user_by_email", R"(
     select *, deleted_at is null as has_code from accounts.users u
     where lower(email) = lower($4) and id is distinct from $5 and ($1 or 'user/' || id = $3
       or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = u.id))
     order by has_duplicate_email, email_verified_at is null, id limit 1)"};
 
-constexpr db::statement select_scope{"accounts.scope_of_actor",
+constexpr db::statement select_scope{"accounts.select_scope",
     "select not accounts.is_only_author($1) as everybody, coalesce(accounts.author_course_scope($1), '{}') as courses"};
 
-constexpr db::statement select_user_by_stepik_id{"accounts.user_by_stepik_id",
+constexpr db::statement select_user_by_stepik_id{"accounts.select_user_by_stepik_id",
     "select *, deleted_at is null as has_code from accounts.users where stepik_user_id = $1"};
 
-constexpr db::statement select_user_by_telegram_id{"accounts.user_by_telegram_id",
+constexpr db::statement select_user_by_telegram_id{"accounts.select_user_by_telegram_id",
     "select *, deleted_at is null as has_code from accounts.users where telegram_id = $1"};
 
 // $11 as $13 of insert_user. An address entered by staff is unverified, whatever the earlier one was; $12: the owner
@@ -79,7 +79,7 @@ constexpr db::statement update_user{"accounts.update_user", R"(
       telegram_verified_at = case when telegram_id = $7 then telegram_verified_at end,
       telegram_id = $7, phone = $8, updated_at = now() where id = $1 returning *, deleted_at is null as has_code)"};
 
-constexpr db::statement select_holder{"accounts.holder_of_email",
+constexpr db::statement select_holder{"accounts.select_holder",
     "select from accounts.users where lower(email) = lower($1) and not has_duplicate_email and id is distinct from $2"};
 
 constexpr db::statement update_code{"accounts.update_code", R"(
@@ -94,10 +94,10 @@ constexpr db::statement restrict_stepik_id{"accounts.restrict_stepik_id", R"(
     update accounts.users set stepik_id_scope_course_ids = accounts.author_course_scope(created_by)
     where id = $1 and stepik_verified_at is null)"};
 
-constexpr db::statement select_counts{"accounts.stepik_counts_in",
+constexpr db::statement select_counts{"accounts.select_counts",
     "select 1 from accounts.users where id = $1 and (stepik_id_scope_course_ids is null or $2 = any (stepik_id_scope_course_ids))"};
 
-constexpr db::statement extend_stepik_ids{"accounts.widen_stepik_notes",
+constexpr db::statement extend_stepik_ids{"accounts.extend_stepik_ids",
     "update accounts.users set stepik_id_scope_course_ids = stepik_id_scope_course_ids || $2::bigint, updated_at = now()"
     " where created_by = 'user/' || $1::uuid and stepik_id_scope_course_ids is not null and $2 <> all (stepik_id_scope_course_ids)"
     " returning id, stepik_user_id"};

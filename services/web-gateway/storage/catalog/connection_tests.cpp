@@ -13,27 +13,27 @@ BOOST_DESCRIBE_STRUCT(claimed_probe, (), (course_id, lease_end, learner_email))
 
 namespace {
 
-constexpr db::statement select_probe{"catalog.probe_status", R"(
+constexpr db::statement select_probe{"catalog.select_probe", R"(
     select due_at is not null as is_running, report is not null as has_report, finished_at, verdicts::text
     from catalog.probes where course_id = $1)"};
 
 constexpr db::statement select_probe_report{
-    "catalog.probe_report", "select report from catalog.probes where course_id = $1"};
+    "catalog.select_probe_report", "select report from catalog.probes where course_id = $1"};
 
-constexpr db::statement upsert_probe_request{"catalog.request_probe", R"(
+constexpr db::statement upsert_probe_request{"catalog.upsert_probe_request", R"(
     insert into catalog.probes as p (course_id, due_at, learner_email) values ($1, now(), $2)
     on conflict (course_id) do update set due_at = greatest(now(), p.finished_at + interval '30 seconds'), learner_email = $2
     where p.due_at is null)"};
 
-constexpr db::statement update_probe_claimed{"catalog.claim_probe", R"(
+constexpr db::statement update_probe_claimed{"catalog.update_probe_claimed", R"(
     update catalog.probes set due_at = now() + $1::int * interval '1 second'
     where course_id = (select course_id from catalog.probes where due_at <= now() order by due_at limit 1 for update skip locked)
     returning course_id, due_at as lease_end, learner_email)"};
 
-constexpr db::statement update_probe_released{
-    "catalog.release_probe", "update catalog.probes set due_at = now() where course_id = $1 and due_at = $2"};
+constexpr db::statement update_probe_released{"catalog.update_probe_released",
+    "update catalog.probes set due_at = now() where course_id = $1 and due_at = $2"};
 
-constexpr db::statement update_probe_finished{"catalog.finish_probe", R"(
+constexpr db::statement update_probe_finished{"catalog.update_probe_finished", R"(
     update catalog.probes set due_at = null, learner_email = '', finished_at = now(),
         verdicts = catalog.merged_verdicts(verdicts, $3::jsonb), report = $4
     where course_id = $1 and due_at = $2)"};

@@ -8,7 +8,7 @@ BOOST_DESCRIBE_STRUCT(course_summary, (), (cover, lessons, students, synced_at))
 
 namespace {
 
-constexpr db::statement select_course_summary{"catalog.course_summary", R"(
+constexpr db::statement select_course_summary{"catalog.select_course_summary", R"(
     select coalesce((select '/covers/' || cover_id from learning.v_covers where course_id = $1),
         (select '/posters/' || poster_id from access.v_media join catalog.lesson_media using (course_id, boom_media)
           join learning.v_structure using (course_id, lesson_id) where course_id = $1 and poster_id is not null

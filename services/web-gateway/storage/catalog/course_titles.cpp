@@ -5,7 +5,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement update_missing_title{"catalog.set_missing_title",
+constexpr db::statement update_missing_title{"catalog.update_missing_title",
     "update catalog.courses set title = left($2, 200), updated_at = now() where course_id = $1 and title = ''"};
 
 } // namespace

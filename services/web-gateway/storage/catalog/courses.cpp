@@ -24,13 +24,13 @@ BOOST_DESCRIBE_STRUCT(course, (),
 
 namespace {
 
-constexpr db::statement select_courses{"catalog.list_courses", R"(
+constexpr db::statement select_courses{"catalog.select_courses", R"(
     select *, boomstream_api_key_ciphertext is not null as has_boomstream_key from catalog.courses order by course_id)"};
 
-constexpr db::statement select_course{"catalog.course", R"(
+constexpr db::statement select_course{"catalog.select_course", R"(
     select *, boomstream_api_key_ciphertext is not null as has_boomstream_key from catalog.courses where course_id = $1)"};
 
-constexpr db::statement select_course_for_change{"catalog.course_for_change", R"(
+constexpr db::statement select_course_for_change{"catalog.select_course_for_change", R"(
     select *, boomstream_api_key_ciphertext is not null as has_boomstream_key from catalog.courses
     where course_id = $1 for update)"};
 
@@ -52,7 +52,7 @@ constexpr db::statement update_course{"catalog.update_course", R"(
       sweep_interval_seconds = $10, stepik_keys_updated_at = $11, boomstream_key_updated_at = $12, contact = $13, updated_at = now()
     where course_id = $1 returning *, boomstream_api_key_ciphertext is not null as has_boomstream_key)"};
 
-constexpr db::statement count_open{"catalog.people_with_open_videos", R"(
+constexpr db::statement count_open{"catalog.count_open", R"(
     select count(distinct g.user_id)::int as people from access.v_grants g join catalog.courses c using (course_id)
     where course_id = $1 and g.state = 'confirmed' and coalesce(c.access_until > now(), true))"};
 
@@ -64,7 +64,7 @@ constexpr db::statement select_encrypted_keys{"catalog.select_encrypted_keys",
     "select stepik_client_secret_ciphertext, boomstream_api_key_ciphertext from catalog.courses where course_id = $1"};
 
 constexpr db::statement lock_course_row{
-    "catalog.lock_course", "select 1 from catalog.courses where course_id = $1 for update"};
+    "catalog.lock_course_row", "select 1 from catalog.courses where course_id = $1 for update"};
 
 constexpr db::statement update_archived{"catalog.update_archived", R"(
     update catalog.courses set archived_at = case when $2::boolean then now() end,

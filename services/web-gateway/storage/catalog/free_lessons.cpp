@@ -23,14 +23,14 @@ BOOST_DESCRIBE_STRUCT(free_video, (),
 
 namespace {
 
-constexpr db::statement select_free_status{"catalog.free_lesson_status", R"(
+constexpr db::statement select_free_status{"catalog.select_free_status", R"(
     select c.free_lessons_subscription_code as subscription_code,
       array(select lesson_id from catalog.free_lessons where course_id = $1 order by 1) as ticked,
       array(select lesson_id from access.v_free_lessons join catalog.free_lessons using (course_id, lesson_id)
         where course_id = $1 order by 1) as playing
     from catalog.courses c where c.course_id = $1)"};
 
-constexpr db::statement select_free_problems{"access.free_video_problems", R"(
+constexpr db::statement select_free_problems{"access.select_free_problems", R"(
     select lesson_id, boom_media, problem, detail from access.v_free_video_problems where course_id = $1 order by position)"};
 
 constexpr db::statement set_free_subscription{"catalog.set_free_subscription",
@@ -42,7 +42,7 @@ constexpr db::statement replace_free{"catalog.replace_free", R"(
     on conflict (course_id, lesson_id) do update set requested_at = now())"};
 
 // The catalog is asked, too, so that the page closes with the author's own commit.
-constexpr db::statement select_free_videos{"catalog.free_videos", R"(
+constexpr db::statement select_free_videos{"catalog.select_free_videos", R"(
     select c.title as course_title, coalesce(s.lesson_title, '') as lesson_title, m.title, m.part, m.boom_media, f.hash,
       v.poster_id, coalesce((select nullif(path, '') from access.v_reserved_courses r where r.course_id = $1
         order by since limit 1), '') as offer, coalesce(d.description, '') as description

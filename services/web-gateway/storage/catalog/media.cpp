@@ -69,7 +69,7 @@ std::string lesson_target(std::int64_t course_id, std::int64_t lesson_id)
     return "course/" + std::to_string(course_id) + "/lesson/" + std::to_string(lesson_id);
 }
 
-constexpr db::statement select_kinds{"catalog.subscription_kinds",
+constexpr db::statement select_kinds{"catalog.select_kinds",
     "select subscription_code, coalesce(kind, '') as kind from catalog.subscriptions where course_id = $1"};
 
 constexpr db::statement insert_subscriptions{"catalog.insert_subscriptions",
@@ -80,7 +80,7 @@ constexpr db::statement upsert_subscription{"catalog.upsert_subscription",
     "insert into catalog.subscriptions (course_id, subscription_code, kind) values ($1, $2, $3)"
     " on conflict (course_id, subscription_code) do update set kind = excluded.kind, set_at = now(), check_at = now()"};
 
-constexpr db::statement select_lessons_in_subscription{"catalog.lessons_in_subscription", R"(
+constexpr db::statement select_lessons_in_subscription{"catalog.select_lessons_in_subscription", R"(
     select lesson_id from catalog.lesson_media join catalog.courses using (course_id)
     where course_id = $1 and coalesce(subscription_code, default_subscription) = $2
     union

@@ -16,7 +16,7 @@ namespace {
 
 constexpr int people_batch_size = 2000;
 
-constexpr db::statement select_people_for_preview{"gains.people", R"(
+constexpr db::statement select_people_for_preview{"gains.select_people_for_preview", R"(
     with page as (select id, email,
         case when stepik_id_scope_course_ids is null or $1 = any (stepik_id_scope_course_ids) then stepik_user_id end as stepik_user_id
       from accounts.users
@@ -45,7 +45,7 @@ constexpr db::statement select_people_for_preview{"gains.people", R"(
     order by p.id)"};
 
 // $3, $4, $5: each lesson whose rule changes, with the scope of the former rule.
-constexpr db::statement select_video_sources{"gains.video_sources", R"(
+constexpr db::statement select_video_sources{"gains.select_video_sources", R"(
     with changed as (select l.lesson_id, r.set_at as rule_since
       from unnest($3::bigint[], $4::text[], $5::bigint[]) l (lesson_id, scope, scope_id)
       left join catalog.access_rules r on (r.course_id, r.scope, r.scope_id) = ($1, l.scope, l.scope_id)),

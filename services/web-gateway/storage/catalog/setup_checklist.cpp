@@ -14,7 +14,7 @@ BOOST_DESCRIBE_STRUCT(setup_checklist, (),
 
 namespace {
 
-constexpr db::statement select_steps{"catalog.first_steps", R"(
+constexpr db::statement select_steps{"catalog.select_steps", R"(
     select c.course_id, l.lessons, l.with_video, e.students, e.with_account, c.lesson_link_used_at is not null as has_used_link,
       exists (select from accounts.users u where u.id = $2 and u.telegram_verified_at is not null) as has_telegram
     from catalog.courses c

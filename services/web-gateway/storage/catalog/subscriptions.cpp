@@ -16,7 +16,7 @@ BOOST_DESCRIBE_STRUCT(subscription_dependents, (), (code, has_free_lessons, has_
 
 namespace {
 
-constexpr db::statement select_subscription_status{"catalog.subscription_status", R"(
+constexpr db::statement select_subscription_status{"catalog.select_subscription_status", R"(
     select array(select subscription_code from catalog.used_subscriptions where course_id = $1 and kind is null
         order by 1) as subscriptions_of_unknown_kind,
       (select count(*)::int from catalog.lesson_media where course_id = $1
@@ -43,7 +43,7 @@ constexpr db::statement take_type_check{"catalog.take_type_check", R"(
     returning course_id)"};
 
 // min() makes the planner use the index. With `exists`, it would read all buyers to find that a subscription has none.
-constexpr db::statement select_subscription_dependents{"catalog.subscription_dependents", R"(
+constexpr db::statement select_subscription_dependents{"catalog.select_subscription_dependents", R"(
     select subscription_code as code,
       exists (select from catalog.free_lessons join catalog.courses c using (course_id)
         where course_id = $1 and c.free_lessons_subscription_code = s.subscription_code) as has_free_lessons,
@@ -53,7 +53,7 @@ constexpr db::statement select_subscription_dependents{"catalog.subscription_dep
         where b.subscription_code >= s.subscription_code) as has_students
     from catalog.subscriptions s where course_id = $1)"};
 
-constexpr db::statement select_missing_subscriptions{"access.missing_subscriptions",
+constexpr db::statement select_missing_subscriptions{"access.select_missing_subscriptions",
     "select subscription_code from access.v_audit_findings where course_id = $1 and kind = 'subscription_gone' order by 1"};
 
 } // namespace

@@ -13,7 +13,7 @@ BOOST_DESCRIBE_STRUCT(feed_row, (), (event_id, event, type, course_id, stepik_us
 namespace {
 
 // Empty text and 0 stand for NULL in the arrays: none of these ids is ever 0.
-constexpr db::statement insert_feed{"accounts.append_feed", R"(
+constexpr db::statement insert_feed{"accounts.insert_feed", R"(
     insert into accounts.event_log (event_id, event, type, course_id, lesson_id, stepik_user_id, user_id)
     select event_id, event::jsonb, type, nullif(course_id, 0), nullif(lesson_id, 0),
       nullif(stepik_user_id, 0),
@@ -22,33 +22,33 @@ constexpr db::statement insert_feed{"accounts.append_feed", R"(
     with ordinality as new(event_id, event, type, course_id, lesson_id, stepik_user_id, user_id, ordinal)
     order by ordinal on conflict (event_id) do nothing)"};
 
-constexpr db::statement select_feed{"accounts.read_feed", R"(
+constexpr db::statement select_feed{"accounts.select_feed", R"(
     select xid, seq, event_id, event, type, course_id, stepik_user_id, user_id from accounts.event_log
     where (xid, seq) > ($1::xid8, $2::bigint) and xid < pg_snapshot_xmin(pg_current_snapshot())
     order by xid, seq limit $3)"};
 
-constexpr db::statement select_feed_up_to{"accounts.read_feed_up_to", R"(
+constexpr db::statement select_feed_up_to{"accounts.select_feed_up_to", R"(
     select xid, seq, event_id, event, type, course_id, stepik_user_id, user_id from accounts.event_log
     where (xid, seq) > ($1::xid8, $2::bigint) and (xid, seq) <= ($4::xid8, $5::bigint)
       and xid < pg_snapshot_xmin(pg_current_snapshot())
     order by xid, seq limit $3)"};
 
-constexpr db::statement select_unsettled{"accounts.feed_is_unsettled",
+constexpr db::statement select_unsettled{"accounts.select_unsettled",
     "select exists (select 1 from accounts.event_log where xid >= "
     "pg_snapshot_xmin(pg_current_snapshot())) as unsettled, $1::xid8 > pg_snapshot_xmin(pg_current_snapshot()) as is_ahead"};
 
-constexpr db::statement select_end{"accounts.feed_end", "select pg_current_snapshot()::text as snapshot"};
+constexpr db::statement select_end{"accounts.select_end", "select pg_current_snapshot()::text as snapshot"};
 
-constexpr db::statement select_feed_since{"accounts.feed_since",
+constexpr db::statement select_feed_since{"accounts.select_feed_since",
     "select xid, seq - 1 as seq from accounts.event_log where recorded_at >= $1 order by xid, seq limit 1"};
 
-constexpr db::statement select_events_about{"accounts.events_about", R"(
+constexpr db::statement select_events_about{"accounts.select_events_about", R"(
     select event_id, type, recorded_at from accounts.event_log
     where (stepik_user_id = $3::bigint or user_id = $4::uuid)
       and (course_id = $1 or course_id is null) and (lesson_id = $2 or lesson_id is null)
     order by seq desc limit $5)"};
 
-constexpr db::statement delete_old_feed{"accounts.purge_feed",
+constexpr db::statement delete_old_feed{"accounts.delete_old_feed",
     "delete from accounts.event_log where seq in (select seq from accounts.event_log"
     " where recorded_at < now() - interval '30 days' order by recorded_at limit $1)"};
 

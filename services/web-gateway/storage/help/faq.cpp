@@ -23,7 +23,7 @@ constexpr std::size_t max_faq_answer_length = 2000;
 
 // $1: the caller; $2: the courses that the caller may change, or null for an admin. An author's list is offered
 // from the second course on, and stays while it has entries.
-constexpr db::statement select_faq_lists{"accounts.faq_lists_of", R"(
+constexpr db::statement select_faq_lists{"accounts.select_faq_lists", R"(
     with authors as (select user_id, count(*) as courses from accounts.user_roles where role = 'author' group by 1)
     select list, title from (
       select 'author/' || u.id as list, case when u.id = $1 then 0 else 4 end as rank,
@@ -43,14 +43,14 @@ constexpr db::statement select_faq_lists{"accounts.faq_lists_of", R"(
 constexpr db::statement lock_faq_list{
     "accounts.lock_faq_list", "select pg_advisory_xact_lock(hashtextextended('faq/' || $1::text, 0))"};
 
-constexpr db::statement select_faq_entries{"accounts.faq_entries_of", R"(
+constexpr db::statement select_faq_entries{"accounts.select_faq_entries", R"(
     select entry_id, list, (row_number() over (order by position))::int as position, question, answer
     from accounts.faq_entries where list = $1 order by 3)"};
 
 constexpr db::statement select_list_of_entry{
-    "accounts.list_of_faq_entry", "select list from accounts.faq_entries where entry_id = $1"};
+    "accounts.select_list_of_entry", "select list from accounts.faq_entries where entry_id = $1"};
 
-constexpr db::statement select_shown_faq{"accounts.faq_for", R"(
+constexpr db::statement select_shown_faq{"accounts.select_shown_faq", R"(
     select question, answer, course from (
       select distinct on (f.entry_id) f.*,
         case when f.breadth = 0 and cardinality($1::bigint[]) > 1 then c.title else '' end as course
@@ -58,18 +58,18 @@ constexpr db::statement select_shown_faq{"accounts.faq_for", R"(
       where f.course_id is null or f.course_id = any ($1)) shown
     order by breadth desc, course, list, position limit $2)"};
 
-constexpr db::statement insert_faq_entry{"accounts.add_faq_entry", R"(
+constexpr db::statement insert_faq_entry{"accounts.insert_faq_entry", R"(
     insert into accounts.faq_entries (entry_id, list, position, question, answer)
     select $1, $2, coalesce(max(position), 0) + 1, $3, $4 from accounts.faq_entries where list = $2)"};
 
-constexpr db::statement update_faq_entry{"accounts.change_faq_entry",
+constexpr db::statement update_faq_entry{"accounts.update_faq_entry",
     "update accounts.faq_entries set question = $2, answer = $3 where entry_id = $1"};
 
-constexpr db::statement update_faq_order{"accounts.order_faq_entries",
+constexpr db::statement update_faq_order{"accounts.update_faq_order",
     "update accounts.faq_entries set position = array_position($1::uuid[], entry_id) where entry_id = any ($1)"};
 
 constexpr db::statement delete_faq_entry{
-    "accounts.remove_faq_entry", "delete from accounts.faq_entries where entry_id = $1"};
+    "accounts.delete_faq_entry", "delete from accounts.faq_entries where entry_id = $1"};
 
 // Changes of one list wait for each other, so that its limit and its order hold.
 std::vector<faq_entry> locked_faq_entries(

@@ -29,7 +29,7 @@ constexpr int max_questions_per_day = 5;
 constexpr int max_daily_question_messages = 20;
 constexpr int max_thread_messages = 40; // the staff may add ten more
 
-constexpr db::statement select_questions{"accounts.find_questions", R"(
+constexpr db::statement select_questions{"accounts.select_questions", R"(
     with found as (select * from accounts.questions
       where ($1::uuid is null or question_id = $1) and ($2::uuid is null or user_id = $2)
         and ($3::bigint[] is null or course_id = any ($3)) and ($4::boolean is null or (waiting_since is not null) = $4)
@@ -47,7 +47,7 @@ constexpr db::statement select_questions{"accounts.find_questions", R"(
     cross join accounts.course_progress(q.course_id, u.id, e.stepik_user_id) p
     order by q.waiting_since, q.last_at desc, q.question_id)"};
 
-constexpr db::statement select_question_messages{"accounts.question_messages", R"(
+constexpr db::statement select_question_messages{"accounts.select_question_messages", R"(
     select m.*, coalesce(trim(u.first_name || ' ' || u.last_name), '') as writer
     from accounts.question_messages m left join accounts.users u on u.id = m.written_by
     where m.question_id = any ($1::uuid[]) order by m.ordinal)"};
@@ -99,14 +99,14 @@ constexpr db::statement select_answerers{"accounts.select_answerers", R"(
     union select user_id from accounts.user_roles where role = 'admin' and not exists (select from own))"};
 
 constexpr db::statement update_asker{
-    "accounts.move_questions", "update accounts.questions set user_id = $1 where user_id = $2"};
+    "accounts.update_asker", "update accounts.questions set user_id = $1 where user_id = $2"};
 
 constexpr db::statement delete_questions_of{"accounts.delete_questions_of", R"(
     with asked as (delete from accounts.questions where user_id = $1),
       listed as (delete from accounts.faq_entries where list = 'author/' || $1)
     update accounts.question_messages set written_by = null where written_by = $1)"};
 
-constexpr db::statement delete_old_questions{"accounts.purge_questions", R"(
+constexpr db::statement delete_old_questions{"accounts.delete_old_questions", R"(
     delete from accounts.questions where question_id in (select question_id from accounts.questions
       where last_at < now() - interval '180 days' limit $1))"};
 

@@ -5,7 +5,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_ending_subscriptions{"catalog.count_ending_subscriptions", R"(
+constexpr db::statement select_ending_subscriptions{"catalog.select_ending_subscriptions", R"(
     select count(*) as n from catalog.v_transfer_obstacles join catalog.courses using (course_id)
     where course_id = $1 and reason = 'renewing' and archived_at is null)"};
 

@@ -70,7 +70,7 @@ constexpr db::statement update_transferred{"catalog.update_transferred", R"(
     guests as (update accounts.users set guest_course_ids = array_remove(guest_course_ids, $1) where $1 = any (guest_course_ids))
     select user_id from accounts.user_roles where course_id = $1 and user_id <> $2)"};
 
-constexpr db::statement delete_expired_transfers{"catalog.purge_transfers",
+constexpr db::statement delete_expired_transfers{"catalog.delete_expired_transfers",
     "delete from catalog.transfers where course_id in (select course_id from catalog.transfers where expires_at < now() limit $1)"};
 
 void require_transferable(

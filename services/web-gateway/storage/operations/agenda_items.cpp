@@ -12,7 +12,7 @@ BOOST_DESCRIBE_STRUCT(
 namespace {
 
 // A slice whose view forgets `since` must not stop the menu, and with the menu the readiness of the whole site.
-constexpr db::statement select_agenda_items{"accounts.rows_of_today", R"(
+constexpr db::statement select_agenda_items{"accounts.select_agenda_items", R"(
     select kind, courses, count(*) as n, coalesce(min(since), now()) as since,
       coalesce((array_agg(path order by since))[1], '') as path,
       coalesce((array_agg(title order by since))[1], '') as title,

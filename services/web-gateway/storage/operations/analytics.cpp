@@ -14,7 +14,7 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
-constexpr db::statement count_course_people{"learning.count_people", R"(
+constexpr db::statement count_course_people{"learning.count_course_people", R"(
     select count(*)::int as enrolled,
       count(*) filter (where last_viewed > now() - interval '7 days')::int as active,
       (select count(distinct user_id)::int from accounts.v_course_students s where course_id = $1 and not is_enrolled
@@ -23,7 +23,7 @@ constexpr db::statement count_course_people{"learning.count_people", R"(
     from learning.v_enrollments where course_id = $1 and left_at is null and not is_teacher)"};
 
 // Former students and teachers are not counted.
-constexpr db::statement select_lessons{"learning.count_lessons", R"(
+constexpr db::statement select_lessons{"learning.select_lessons", R"(
     with others as materialized (select e.stepik_user_id, u.id as user_id from learning.v_enrollments e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id
         and (e.is_teacher or not exists (select from accounts.v_course_students t where t.course_id = $1 and t.user_id = u.id))
@@ -46,7 +46,7 @@ constexpr db::statement select_lessons{"learning.count_lessons", R"(
 
 // Counts the same people. Nothing is open when access has ended. A student may have several grants of a lesson;
 // ORDER BY has them dropped in the order of the index, without a hash table.
-constexpr db::statement count_unlocked_lessons{"access.count_opened_lessons", R"(
+constexpr db::statement count_unlocked_lessons{"access.count_unlocked_lessons", R"(
     with others as materialized (select u.id as user_id from learning.v_enrollments e join accounts.users u using (stepik_user_id)
       where e.course_id = $1 and (e.left_at is not null or e.is_teacher)
         and (e.is_teacher or not exists (select from accounts.v_course_students t where t.course_id = $1 and t.user_id = u.id)))
@@ -56,12 +56,12 @@ constexpr db::statement count_unlocked_lessons{"access.count_opened_lessons", R"
     from learning.v_structure s where s.course_id = $1 and not s.is_removed
       and not exists (select from catalog.courses c where c.course_id = $1 and c.access_until <= now()))"};
 
-constexpr db::statement select_grants_per_day{"access.grants_per_day", R"(
+constexpr db::statement select_grants_per_day{"access.select_grants_per_day", R"(
     select width_bucket(confirmed_at, $2::timestamptz[]) as ordinal, count(*)::int as grants
     from access.v_grants where course_id = $1 and confirmed_at >= ($2::timestamptz[])[1] and confirmed_at < $3
     group by ordinal)"};
 
-constexpr db::statement select_enrolled{"learning.people_of_course", R"(
+constexpr db::statement select_enrolled{"learning.select_enrolled", R"(
     select e.stepik_user_id, null::timestamptz as latest_passed_at, e.date_joined, e.last_viewed, u.id as user_id,
       coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
     from learning.v_enrollments e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
@@ -80,7 +80,7 @@ constexpr db::statement select_passed{"learning.select_passed", R"(
     where s.course_id = $1 and s.lesson_id = $2 and s.passed and e.left_at is null and not coalesce(e.is_teacher, false)
       and ($3::bigint is null or s.stepik_user_id > $3) order by s.stepik_user_id limit $4)"};
 
-constexpr db::statement select_furthest{"learning.furthest_lessons", R"(
+constexpr db::statement select_furthest{"learning.select_furthest", R"(
     select lesson_id, count(*)::int as people, (count(*) filter (where is_gone))::int as inactive,
       (count(*) filter (where u.id is null))::int as without_account,
       (count(*) filter (where date_joined >= $3))::int as joined_now,

@@ -11,7 +11,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 // Other daemons log under a course what does not go with it in a transfer, such as its author's whole shop.
-constexpr db::statement select_audit_rows{"accounts.find_audit_rows", R"(
+constexpr db::statement select_audit_rows{"accounts.select_audit_rows", R"(
     select id, at, actor, on_behalf_of, action, target, course_id, before::text as before, after::text as after,
       reason, request_id, case when $1::bigint[] is null or actor = $2 then address end as address,
       api_key_id, via_daemon, daemon, received_at
@@ -31,12 +31,12 @@ constexpr db::statement select_audit_rows{"accounts.find_audit_rows", R"(
     order by id desc limit $10)",
     db::plan_each_call};
 
-constexpr db::statement select_id{"accounts.id_of_email",
+constexpr db::statement select_id{"accounts.select_id",
     "select 'user/' || id as target from accounts.users where lower(email) = lower($1)"
     " order by created_by is distinct from $2, has_duplicate_email, id limit 1"}; // $2 has made that one
 
 constexpr db::statement select_emails{
-    "accounts.emails_of", "select id::text as id, email from accounts.users where id = any ($1::uuid[])"};
+    "accounts.select_emails", "select id::text as id, email from accounts.users where id = any ($1::uuid[])"};
 
 // The id in "user/<id>" and "user/<id>/…"; nothing if the text names no user.
 std::optional<base::uuid> parse_user_target(const std::string& text)

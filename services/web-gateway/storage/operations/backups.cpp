@@ -5,7 +5,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_backups{"accounts.read_backups", R"(
+constexpr db::statement select_backups{"accounts.select_backups", R"(
     select kind, coalesce(extract(epoch from now() - succeeded_at), 1e9) as age, problem <> '' as has_failed
     from accounts.backups where kind <> 'archive'
     union all

@@ -9,14 +9,14 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
-constexpr db::statement look_up_part{"access.lacks_devices", R"(
+constexpr db::statement look_up_part{"access.look_up_part", R"(
     select exists (select from access.v_exhausted_activations d join catalog.lesson_media m on m.course_id = d.course_id
         join access.v_grants g on (g.user_id, g.course_id, g.lesson_id, g.subscription_code)
           = (d.user_id, m.course_id, m.lesson_id, d.subscription_code)
       where d.user_id = $1 and d.course_id = $2 and m.lesson_id = $3 and m.part = $4
         and g.state = 'confirmed' and coalesce(d.boom_media = m.boom_media, true)) as lacks)"};
 
-constexpr db::statement select_external{"access.external_buyers", R"(
+constexpr db::statement select_external{"access.select_external", R"(
     select f.external_buyer_id, f.email, f.subscription_code, f.ends_at, f.is_ignored, u.id as user_id,
       concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
       (select count(distinct m.lesson_id)::int from catalog.lesson_media m join catalog.courses c using (course_id)
@@ -32,7 +32,7 @@ constexpr db::statement select_external{"access.external_buyers", R"(
     where f.course_id = $1 and ($7::uuid is null or f.external_buyer_id = $7)
     order by u.id is null, lower(f.email), f.subscription_code offset $5 limit $6)"};
 
-constexpr db::statement count_external{"access.count_external_buyers", R"(
+constexpr db::statement count_external{"access.count_external", R"(
     select count(*)::int as n, count(u.id)::int as matched_student_count, (count(*) filter (where f.is_ignored))::int as is_ignored
     from access.v_external_buyers f left join accounts.students_in_scope($2, $3, $4) u on lower(u.email) = lower(f.email)
     where f.course_id = $1)"};

@@ -9,16 +9,16 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_pause{"accounts.find_write_pause", R"(
+constexpr db::statement select_pause{"accounts.select_pause", R"(
     select p.paused_at, coalesce(u.email, p.paused_by) as by, p.reason
     from accounts.boomstream_pause p left join accounts.users u on 'user/' || u.id = p.paused_by)"};
 
-constexpr db::statement insert_pause{"accounts.pause_writes",
+constexpr db::statement insert_pause{"accounts.insert_pause",
     "insert into accounts.boomstream_pause (paused_by, reason) values ($1, $2) on conflict do nothing"};
 
-constexpr db::statement delete_pause{"accounts.resume_writes", "delete from accounts.boomstream_pause"};
+constexpr db::statement delete_pause{"accounts.delete_pause", "delete from accounts.boomstream_pause"};
 
-constexpr db::statement count_waiting{"access.count_waiting_writes", R"(
+constexpr db::statement count_waiting{"access.count_waiting", R"(
     select coalesce(sum(unlock_count), 0)::bigint as unlock_count, coalesce(sum(lock_count), 0)::bigint as lock_count,
       coalesce(sum(update_count), 0)::bigint as update_count
     from access.v_waiting_calls where $1::bigint[] is null or course_id = any ($1))"};

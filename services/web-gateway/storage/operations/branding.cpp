@@ -9,15 +9,16 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_school{"catalog.school", "select name, accent, logo_id from catalog.school"};
+constexpr db::statement select_school{
+    "catalog.select_school", "select name, accent, logo_id from catalog.school"};
 
-constexpr db::statement select_has_content{"catalog.slice_opens_anything", R"(
+constexpr db::statement select_has_content{"catalog.select_has_content", R"(
     select exists (select from access.v_entitlements where slice = $1)
       or exists (select from access.v_reserved_courses where slice = $1)
       or exists (select from catalog.v_item_ids where owner = $1) as is_so)",
     db::keep_custom_plan};
 
-constexpr db::statement select_may_brand{"catalog.may_brand_school", R"(
+constexpr db::statement select_may_brand{"catalog.select_may_brand", R"(
     select exists (select from accounts.user_roles where user_id = $1 and role = 'admin')
       or coalesce((select bool_and(exists (select from accounts.user_roles r
         where r.user_id = $1 and r.role = 'author' and r.course_id = c.course_id)) from catalog.courses c), false) as is_so)"};
@@ -25,7 +26,7 @@ constexpr db::statement select_may_brand{"catalog.may_brand_school", R"(
 constexpr db::statement select_logo{
     "catalog.select_logo", "select logo from catalog.school where logo_id = $1"};
 
-constexpr db::statement upsert_school{"catalog.change_school", R"(
+constexpr db::statement upsert_school{"catalog.upsert_school", R"(
     insert into catalog.school as s (name, accent) values ($1, $2)
     on conflict (is_singleton) do update set name = excluded.name, accent = excluded.accent, updated_at = now())"};
 

@@ -10,13 +10,13 @@ BOOST_DESCRIBE_STRUCT(recent_unlock, (), (grant_id, user_id, email, lesson_title
 
 namespace {
 
-constexpr db::statement count_active{"accounts.count_active_students", R"(
+constexpr db::statement count_active{"accounts.count_active", R"(
     select (select count(distinct stepik_user_id)::int from learning.v_enrollments
         where course_id = any ($1::bigint[]) and last_viewed >= $2 and left_at is null and not is_teacher) as studied,
       (select count(distinct stepik_user_id)::int from accounts.fresh_passes
         where recorded_at >= $2 and course_id = any ($1)) as passed)"};
 
-constexpr db::statement select_enrollment_count{"learning.count_enrolled", R"(
+constexpr db::statement select_enrollment_count{"learning.select_enrollment_count", R"(
     select count(*) < 2000 as is_exact, case when count(*) < 2000 then count(distinct stepik_user_id)
       else greatest(count(*), (select sum(students) from learning.v_course_health where course_id = any ($1::bigint[])))
       end::bigint as people
@@ -24,7 +24,7 @@ constexpr db::statement select_enrollment_count{"learning.count_enrolled", R"(
       where course_id = any ($1::bigint[]) and left_at is null and not is_teacher limit 2000) e)",
     db::keep_plan()};
 
-constexpr db::statement select_days{"accounts.passes_per_day", R"(
+constexpr db::statement select_days{"accounts.select_days", R"(
     select width_bucket(recorded_at, $2::timestamptz[]) as ordinal, count(*)::int as passes from accounts.fresh_passes
     where recorded_at >= ($2::timestamptz[])[1] and course_id = any ($1::bigint[]) group by ordinal)"};
 

@@ -6,7 +6,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_database_size{
-    "accounts.database_size", "select pg_database_size(current_database()) as bytes"};
+    "accounts.select_database_size", "select pg_database_size(current_database()) as bytes"};
 
 } // namespace
 

@@ -19,7 +19,7 @@ constexpr db::statement select_handled{"accounts.select_handled", R"(
     where slice = $1 and (handler, message_id) in (select * from unnest($2::text[], $3::text[])))"};
 
 // All grants of the lesson must be confirmed: one lesson may have several.
-constexpr db::statement select_opened{"access.opened_all_the_same", R"(
+constexpr db::statement select_opened{"access.select_opened", R"(
     select m.ordinal from unnest($1::bigint[], $2::bigint[], $3::bigint[]) with ordinality
       m(stepik_user_id, course_id, lesson_id, ordinal) join accounts.users u using (stepik_user_id)
     where (select bool_and(g.state = 'confirmed') from access.v_grants g
@@ -44,7 +44,7 @@ constexpr db::statement insert_redrive{"accounts.insert_redrive", R"(
     with old as (delete from accounts.redrives where at < now() - interval '30 days')
     insert into accounts.redrives (redrive_id, queue, actor, requeued_message_ids, previously_processed) values ($1, $2, $3, $4, $5))"};
 
-constexpr db::statement select_redrive{"accounts.find_redrive",
+constexpr db::statement select_redrive{"accounts.select_redrive",
     "select redrive_id, queue, actor, at, requeued_message_ids, previously_processed from accounts.redrives where redrive_id = $1"};
 
 std::string queue_owner(const std::string& queue)

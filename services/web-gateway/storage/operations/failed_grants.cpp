@@ -8,7 +8,7 @@ BOOST_DESCRIBE_STRUCT(failed_grant, (), (user_id, email, lesson_id, lesson_title
 
 namespace {
 
-constexpr db::statement select_groups{"access.failures_by_cause", R"(
+constexpr db::statement select_groups{"access.select_groups", R"(
     select g.course_id, coalesce(c.title, '') as title, coalesce(g.provider_reason, '') as reason,
       g.next_attempt_at is null as needs_manual_action, count(*)::int as grants, count(distinct g.user_id)::int as people,
       min(g.updated_at) as since, min(g.next_attempt_at) as next_attempt_at
@@ -17,7 +17,7 @@ constexpr db::statement select_groups{"access.failures_by_cause", R"(
     group by g.course_id, c.title, 3, 4 order by grants desc, g.course_id, reason, needs_manual_action
       offset $2 limit $3)"};
 
-constexpr db::statement select_failed{"access.failures_of_cause", R"(
+constexpr db::statement select_failed{"access.select_failed", R"(
     select g.user_id, coalesce(u.email, '') as email,
       g.lesson_id, coalesce(s.lesson_title, '') as lesson_title, g.attempts, g.updated_at, g.next_attempt_at
     from access.v_grants g left join accounts.users u on u.id = g.user_id

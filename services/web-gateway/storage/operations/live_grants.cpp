@@ -17,7 +17,7 @@ namespace {
 // The newest first. With $11: these grants alone, the last changed first. "u.id is not null" makes a
 // search an inner join, which starts from the people if few match, and from the newest grants if many do.
 // Somebody who has not accepted a gift is found only by email.
-constexpr db::statement select_live_grants{"access.watch_grants", R"(
+constexpr db::statement select_live_grants{"access.select_live_grants", R"(
     select g.*, coalesce(u.email, '') as email,
       coalesce(c.title, '') as course_title, coalesce(s.lesson_title, '') as lesson_title,
       (select min(notified_at) from telegram.v_notifications n where n.user_id = g.user_id
@@ -43,7 +43,7 @@ constexpr db::statement select_live_grants{"access.watch_grants", R"(
     order by case when $11 is not null then g.updated_at end desc nulls last, g.grant_id desc limit $10)",
     db::keep_plan({1, 2, 3, 4, 5, 6, 7, 8, 10})};
 
-constexpr db::statement select_affected{"access.touched_grants", R"(
+constexpr db::statement select_affected{"access.select_affected", R"(
     select unnest($1::uuid[]) as grant_id
     union select g.grant_id from unnest($2::bigint[], $3::bigint[], $4::bigint[]) as p (course_id, lesson_id, stepik_user_id)
       join accounts.users u on u.stepik_user_id = p.stepik_user_id
@@ -52,7 +52,7 @@ constexpr db::statement select_affected{"access.touched_grants", R"(
       join access.v_grants g using (user_id, course_id, lesson_id))"};
 
 // $4 bounds the rows of each course and interval, so the cost does not grow with the school.
-constexpr db::statement select_unlock_times{"access.unlock_times", R"(
+constexpr db::statement select_unlock_times{"access.select_unlock_times", R"(
     with took as (select ordinal - 1 as bar, g.seconds, g.nth_latest
       from catalog.courses c cross join generate_series(1, cardinality($1::timestamptz[]) - 1) ordinal
       cross join lateral (select extract(epoch from confirmed_at - earliest_passed_at)::double precision as seconds,

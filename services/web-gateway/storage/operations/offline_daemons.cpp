@@ -6,13 +6,13 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_offline_daemons{"accounts.absent_daemons", R"(
+constexpr db::statement select_offline_daemons{"accounts.select_offline_daemons", R"(
     select service from unnest($1::text[]) as service
     where (service <> 'telegram-bot' or exists (select from telegram.v_bots))
     except select application_name from pg_stat_activity where datname = current_database() order by 1)"};
 
 constexpr db::statement select_missing_mail_server{
-    "telegram.missing_mail_server", "select from telegram.v_mail_setup where not has_server"};
+    "telegram.select_missing_mail_server", "select from telegram.v_mail_setup where not has_server"};
 
 } // namespace
 

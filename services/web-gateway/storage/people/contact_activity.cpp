@@ -15,7 +15,7 @@ BOOST_DESCRIBE_STRUCT(activity_row, (),
 
 namespace {
 
-constexpr db::statement select_contact_activity{"accounts.contact_activity",
+constexpr db::statement select_contact_activity{"accounts.select_contact_activity",
     "select * from accounts.v_contact_activity where user_id = $1 order by at desc, number desc, title"};
 
 } // namespace

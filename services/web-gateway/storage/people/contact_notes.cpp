@@ -21,24 +21,24 @@ namespace {
 constexpr std::size_t max_contact_note_length = 2000;
 constexpr int max_contact_notes = 100; // of one person in one course
 
-constexpr db::statement select_contact_notes{"accounts.contact_notes", R"(
+constexpr db::statement select_contact_notes{"accounts.select_contact_notes", R"(
     select n.*, coalesce(nullif(c.title, ''), n.course_id::text) as course_title,
       coalesce(nullif(trim(u.first_name || ' ' || u.last_name), ''), case when u.email not like '%.invalid' then u.email end, '') as writer
     from accounts.contact_notes n left join catalog.courses c using (course_id) left join accounts.users u on u.id = n.written_by
     where n.user_id = $1 and ($2::bigint[] is null or n.course_id = any ($2)) order by n.written_at desc, n.note_id)"};
 
-constexpr db::statement select_note_courses{"accounts.courses_for_note", R"(
+constexpr db::statement select_note_courses{"accounts.select_note_courses", R"(
     with allowed as materialized (select course_id, coalesce(nullif(title, ''), course_id::text) as title,
         exists (select from accounts.contacts_among(array[$1::uuid], false, array[course_id], '')) as is_contact
       from catalog.courses where $2::bigint[] is null or course_id = any ($2))
     select course_id, title from allowed where is_contact = (select bool_or(is_contact) from allowed) order by title, course_id)"};
 
-constexpr db::statement insert_contact_note{"accounts.add_contact_note", R"(
+constexpr db::statement insert_contact_note{"accounts.insert_contact_note", R"(
     insert into accounts.contact_notes (note_id, user_id, course_id, text, written_by) values ($1, $2, $3, $4, $5)
     on conflict do nothing
     returning (select count(*)::int from accounts.contact_notes where user_id = $2 and course_id = $3) as earlier)"};
 
-constexpr db::statement delete_one_note{"accounts.delete_contact_note", R"(
+constexpr db::statement delete_one_note{"accounts.delete_one_note", R"(
     delete from accounts.contact_notes where note_id = $1 and user_id = $2 and ($3::bigint[] is null or course_id = any ($3))
     returning course_id)"};
 

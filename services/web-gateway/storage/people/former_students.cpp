@@ -14,7 +14,7 @@ constexpr db::statement select_former_students{"learning.select_former_students"
     from accounts.former_student_lessons() l join accounts.users u on u.id = l.user_id
     where l.course_id = $1 group by u.id, l.left_at order by l.left_at desc, u.id limit $2)"};
 
-constexpr db::statement select_former_student_counts{"learning.select_counts", R"(
+constexpr db::statement select_former_student_counts{"learning.select_former_student_counts", R"(
     select course_id, count(distinct user_id)::int as people from accounts.former_student_lessons()
     where $1::bigint[] is null or course_id = any ($1) group by course_id)"};
 

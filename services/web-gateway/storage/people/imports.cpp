@@ -51,7 +51,7 @@ constexpr db::statement insert_rows{"accounts.insert_rows", R"(
         stepik_user_id, code_ciphertext, locale, outcome, error_column, error_reason, phone, error_message, fills))"};
 
 // As insert_rows. An ID is kept only for a new account, and only if nobody has verified it here.
-constexpr db::statement update_legacy_rows{"accounts.update_legacy_import_rows", R"(
+constexpr db::statement update_legacy_rows{"accounts.update_legacy_rows", R"(
     update accounts.import_rows r set access_until = nullif(t.access_until, '')::timestamptz, access_effect = t.access_effect,
       telegram_id = case when r.outcome = 'new' and not exists (select from accounts.users u
         where u.telegram_id = t.telegram_id and u.telegram_verified_at is not null) then nullif(t.telegram_id, 0) end,
@@ -61,31 +61,31 @@ constexpr db::statement update_legacy_rows{"accounts.update_legacy_import_rows",
       as t (line, access_until, access_effect, telegram_id, google_sub)
     where r.import_id = $1 and r.line = t.line and r.outcome <> 'refused')"};
 
-constexpr db::statement select_stepik_owners{"accounts.verified_stepik_owners",
+constexpr db::statement select_stepik_owners{"accounts.select_stepik_owners",
     "select stepik_user_id, email from accounts.users where stepik_user_id = any ($1::bigint[]) and stepik_verified_at is not null"};
 
 // A person who corrects a table uploads it several times, so the older previews are deleted.
 // Started imports stay for a day. The others are bounded by delete_left.
 constexpr std::int64_t max_started_rows = 100'000;
 
-constexpr db::statement count_started_rows{"accounts.count_started_import_rows", R"(
+constexpr db::statement count_started_rows{"accounts.count_started_rows", R"(
     select count(*) as started from accounts.imports i join accounts.import_rows using (import_id)
     where i.user_id = $1 and i.state <> 'previewed')"};
 
-constexpr db::statement delete_left{"accounts.drop_left_imports", R"(
+constexpr db::statement delete_left{"accounts.delete_left", R"(
     delete from accounts.imports where import_id in (select import_id from accounts.imports
       where user_id = $1 and state = 'previewed' order by import_id desc offset $2))"};
 
-constexpr db::statement select_import{
-    "accounts.find_import", "select * from accounts.import_summaries where user_id = $1 and import_id = $2"};
+constexpr db::statement select_import{"accounts.select_import",
+    "select * from accounts.import_summaries where user_id = $1 and import_id = $2"};
 
-constexpr db::statement select_own_imports{"accounts.imports_of", R"(
+constexpr db::statement select_own_imports{"accounts.select_own_imports", R"(
     select * from accounts.import_summaries where user_id = $1 and ($2::uuid is null or import_id < $2)
     order by import_id desc limit $3)"};
 
 // u: the account that the importer has made for the row. stepik_link_status: the status of the Stepik link; what was found out
 // before the account changed last says nothing about it.
-constexpr db::statement select_import_rows{"accounts.rows_of_import", R"(
+constexpr db::statement select_import_rows{"accounts.select_import_rows", R"(
     select r.*, u.id as user_id, s.stepik_link_status, array_remove(array[case when r.telegram_id is not null then 'telegram' end,
       case when r.google_sub is not null then 'google' end], null) as identities
     from accounts.imports i join accounts.import_rows r using (import_id)
@@ -103,35 +103,35 @@ constexpr db::statement select_import_rows{"accounts.rows_of_import", R"(
       and ($2 = '' or r.outcome = $2 or ($2 = 'not_linked' and s.stepik_link_status not in ('', 'linked')))
     order by r.line limit $4)"};
 
-constexpr db::statement select_staff_lines{"accounts.staff_of_import", R"(
+constexpr db::statement select_staff_lines{"accounts.select_staff_lines", R"(
     select distinct r.line from accounts.import_rows r join accounts.imports i using (import_id)
     join accounts.users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id
     join accounts.user_roles s on s.user_id = u.id where r.import_id = $1)"};
 
-constexpr db::statement update_started{"accounts.start_import",
+constexpr db::statement update_started{"accounts.update_started",
     "update accounts.imports set state = 'running', started_at = now(), request_id = $3, address = $4,"
     " is_started_by_operator = $5"
     " where user_id = $1 and import_id = $2 and state = 'previewed' returning file_name"};
 
-constexpr db::statement lock_running{"accounts.lock_running_import",
+constexpr db::statement lock_running{"accounts.lock_running",
     "select import_id, user_id, file_name, request_id, address, course_id, is_started_by_operator from accounts.imports"
     " where state = 'running' order by started_at limit 1 for update skip locked"};
 
-constexpr db::statement select_waiting_import_rows{"accounts.waiting_import_rows", R"(
+constexpr db::statement select_waiting_import_rows{"accounts.select_waiting_import_rows", R"(
     select line, email, first_name, last_name, stepik_user_id, code_ciphertext, locale, phone, outcome, error_column,
       error_reason, access_until, telegram_id, google_sub
     from accounts.import_rows
     where import_id = $1 and outcome in ('new', 'fills') order by line limit $2)"};
 
-constexpr db::statement update_row{"accounts.settle_import_row",
+constexpr db::statement update_row{"accounts.update_row",
     "update accounts.import_rows set outcome = $3, error_column = $4, error_reason = $5, code_ciphertext = $6,"
     " error_message = case when error_column = $4 then error_message end"
     " where import_id = $1 and line = $2"};
 
-constexpr db::statement update_done{"accounts.finish_import",
+constexpr db::statement update_done{"accounts.update_done",
     "update accounts.imports set state = 'done', finished_at = now() where import_id = $1"};
 
-constexpr db::statement delete_old_imports{"accounts.purge_imports",
+constexpr db::statement delete_old_imports{"accounts.delete_old_imports",
     "delete from accounts.imports where import_id in (select import_id from accounts.imports"
     " where created_at < now() - interval '1 day' and state <> 'running' limit $1)"};
 

@@ -13,7 +13,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 // Of several accounts with one address the importer's own comes first.
-constexpr db::statement select_accounts{"accounts.accounts_with_emails", R"(
+constexpr db::statement select_accounts{"accounts.select_accounts", R"(
     select distinct on (lower(u.email)) u.id, lower(u.email) as email, u.first_name, u.last_name,
       coalesce(u.stepik_user_id, u.pending_stepik_user_id) as stepik_user_id, u.phone,
       case when u.created_by = $3 and accounts.creator_has_access(u) then u.created_by else '' end as created_by,

@@ -26,10 +26,10 @@ constexpr db::statement insert_invitation_emails{"accounts.insert_invitation_ema
 constexpr db::statement count_waiting_invitations{"accounts.count_waiting_invitations",
     "select count(*) as n from accounts.invitation_emails where host_id = $1 and sent_at is null"};
 
-constexpr db::statement select_awaited_guest{"accounts.awaited_guest",
+constexpr db::statement select_awaited_guest{"accounts.select_awaited_guest",
     "select course_id from accounts.v_pending_invitations where invitation_id = $1"};
 
-constexpr db::statement count_invitations_of_import{"accounts.invitations_of_import", R"(
+constexpr db::statement count_invitations_of_import{"accounts.count_invitations_of_import", R"(
     select count(sent_at) as sent, count(*) - count(sent_at) as waiting
     from accounts.invitation_emails where import_id = $1)"};
 

@@ -9,7 +9,7 @@ namespace {
 
 // An author reads the outcome, so only the author's own accounts make it "unclear". An ID that was unlinked from the
 // account stays unlinked.
-constexpr db::statement select_found{"accounts.found_on_stepik", R"(
+constexpr db::statement select_found{"accounts.select_found", R"(
     select exists (select 1 from accounts.users o where o.stepik_user_id = $2) as is_taken,
       exists (select 1 from accounts.users o where lower(o.email) <> lower(u.email)
         and position(lower(u.email) in lower(o.email)) > 0

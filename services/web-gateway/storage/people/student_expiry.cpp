@@ -18,11 +18,11 @@ constexpr db::statement upsert_student_expiry{"accounts.upsert_student_expiry", 
     insert into accounts.student_expiries (user_id, course_id, access_until) values ($1, $2, $3)
     on conflict (user_id, course_id) do update set access_until = excluded.access_until)"};
 
-constexpr db::statement delete_student_expiry{"accounts.remove_student_end",
+constexpr db::statement delete_student_expiry{"accounts.delete_student_expiry",
     "delete from accounts.student_expiries where user_id = $1 and course_id = $2"};
 
 // Only the audit log knows that staff have removed an end. An end without an audit row came from another account.
-constexpr db::statement select_stored_expiries{"accounts.stored_student_expiries", R"(
+constexpr db::statement select_stored_expiries{"accounts.select_stored_expiries", R"(
     select u.id, e.access_until, coalesce((select a.after ->> 'imported' is null from accounts.audit_log a
         where a.target = 'user/' || u.id || '/course/' || $2::bigint and a.action in ('access_expiry.set', 'access_expiry.remove')
         order by a.id desc limit 1), e.access_until is not null) as is_decided_here

@@ -18,7 +18,7 @@ BOOST_DESCRIBE_STRUCT(stuck_student, (),
 namespace {
 
 // accounts.at_risk_students is at most a minute old. c: the course in which the student is stuck, or else was seen last.
-constexpr db::statement select_people{"accounts.list_people", R"(
+constexpr db::statement select_people{"accounts.select_people", R"(
     select u.id, u.email, u.name, u.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons,
       s.lesson_title, s.steps_passed, s.steps_total
     from (select u.id, u.email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
@@ -49,12 +49,12 @@ constexpr db::statement select_listed_emails{"accounts.select_listed_emails",
 constexpr db::statement select_test_accounts{
     "accounts.select_test_accounts", "select user_id from accounts.v_test_accounts"};
 
-constexpr db::statement count_stopped_strangers{"accounts.count_stopped_without_account", R"(
+constexpr db::statement count_stopped_strangers{"accounts.count_stopped_strangers", R"(
     select count(*)::int as n from accounts.stopped_students($1) s where s.lesson_id = $2 and not exists (
       select from accounts.v_user_enrollments e where e.course_id = $1 and e.stepik_user_id = s.stepik_user_id))",
     db::keep_plan({1})};
 
-constexpr db::statement select_without_account{"learning.people_without_account", R"(
+constexpr db::statement select_without_account{"learning.select_without_account", R"(
     select c.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons
     from (select distinct on (e.stepik_user_id) e.stepik_user_id, e.course_id, e.last_viewed
       from accounts.at_risk_students p
@@ -66,7 +66,7 @@ constexpr db::statement select_without_account{"learning.people_without_account"
     cross join accounts.course_progress(c.course_id, null, c.stepik_user_id) p
     order by c.stepik_user_id)"};
 
-constexpr db::statement select_student_counts{"accounts.count_people", R"(
+constexpr db::statement select_student_counts{"accounts.select_student_counts", R"(
     select (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students
         where risk_type = 'stuck' and course_id = any ($2::bigint[]) limit $1) x) as stuck,
       (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students
@@ -76,7 +76,7 @@ constexpr db::statement select_student_counts{"accounts.count_people", R"(
           where e.course_id = any ($2) and e.stepik_user_id = p.stepik_user_id and e.left_at is null and not e.is_teacher
             and e.last_viewed >= now() - interval '14 days') limit $1) x) as away)"};
 
-constexpr db::statement select_stuck{"accounts.stuck_students", R"(
+constexpr db::statement select_stuck{"accounts.select_stuck", R"(
     with stuck as materialized (select p.course_id, p.stepik_user_id, p.last_viewed from accounts.at_risk_students p
       where p.risk_type = 'stuck' and p.course_id = any ($2::bigint[]))
     select (select count(distinct stepik_user_id)::int from stuck) as people, u.id, u.email,
@@ -128,7 +128,7 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
     db::plan_each_call};
 
 constexpr db::statement select_all_courses{
-    "catalog.all_courses", "select course_id from catalog.courses order by course_id"};
+    "catalog.select_all_courses", "select course_id from catalog.courses order by course_id"};
 
 std::optional<progress_summary> read_progress_summary(const pqxx::row& r)
 {

@@ -11,7 +11,7 @@ BOOST_DESCRIBE_STRUCT(course_progress, (),
 namespace {
 
 // $1 and $2 have the nil uuid and 0 where a person has no account or no Stepik ID.
-constexpr db::statement select_course_progress{"accounts.progress_of_people", R"(
+constexpr db::statement select_course_progress{"accounts.select_course_progress", R"(
     select (p.ordinal - 1)::int as person, c.*, s.*, own.access_until as own_end,
       (select count(*)::int from access.v_lesson_decision d
         where d.user_id = p.user_id and d.course_id = c.course_id and d.open) as open_lessons

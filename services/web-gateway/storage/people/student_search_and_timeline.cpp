@@ -17,7 +17,7 @@ BOOST_DESCRIBE_STRUCT(timeline_item, (),
 namespace {
 
 // maker: created_by, unless it names the asking author and gives no permissions any more.
-constexpr db::statement select_matching{"accounts.search_students", R"(
+constexpr db::statement select_matching{"accounts.select_matching", R"(
     select u.*, u.deleted_at is null as has_code, u.telegram_verified_at is not null as has_linked_telegram,
       exists (select from accounts.user_roles r where r.user_id = u.id) as is_staff,
       accounts.has_signed_in(u.id) as has_signed_in, e.courses
@@ -39,7 +39,7 @@ constexpr db::statement select_matching{"accounts.search_students", R"(
     db::keep_plan({1, 4, 9})};
 
 // Courses with the same authors count as one.
-constexpr db::statement select_shared{"accounts.is_shared_student", R"(
+constexpr db::statement select_shared{"accounts.select_shared", R"(
     with theirs as (select course_id from accounts.courses_of_student($1))
     select case when $2::boolean then (select count(distinct array(select r.user_id from accounts.user_roles r
           where r.role = 'author' and r.course_id = t.course_id order by 1)) > 1 from theirs t)
@@ -48,7 +48,7 @@ constexpr db::statement select_shared{"accounts.is_shared_student", R"(
 
 // '0' is the character after '/'. The audit rows of sessions count as the person's own. For many lessons that were
 // unlocked or locked in one action the audit log has one row, and the events of the single lessons are left out.
-constexpr db::statement select_timeline{"accounts.timeline_of", R"(
+constexpr db::statement select_timeline{"accounts.select_timeline", R"(
     (select recorded_at as at, false as by_somebody, f.seq as id, type as action, '' as actor,
         coalesce(event->'data'->>'reason', '') as reason, f.course_id, f.lesson_id,
         coalesce(s.lesson_title, '') as lesson_title, 1 as lessons, null::timestamptz as access_until

@@ -16,11 +16,11 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement insert_team_invitation{"accounts.invite_to_team", R"(
+constexpr db::statement insert_team_invitation{"accounts.insert_team_invitation", R"(
     insert into accounts.team_invitations (invitation_id, course_id, token_hash, permissions, invited_by, expires_at)
     values ($1, $2, $3, $4, $5, now() + interval '2 days'))"};
 
-constexpr db::statement select_team_invitations{"accounts.find_team_invitations", R"(
+constexpr db::statement select_team_invitations{"accounts.select_team_invitations", R"(
     select i.*, btrim(u.first_name || ' ' || u.last_name) as name, u.email,
       case when u.email_verified_at is not null then u.email else u.google_email end as verified_email,
       case when u.telegram_verified_at is not null then u.telegram_username else '' end as telegram_username,
@@ -30,22 +30,22 @@ constexpr db::statement select_team_invitations{"accounts.find_team_invitations"
     order by i.invitation_id)"};
 
 // `reader`: the inviter, or the course's first author if the inviter may confirm no more.
-constexpr db::statement update_team_accepted{"accounts.accept_team_invitation", R"(
+constexpr db::statement update_team_accepted{"accounts.update_team_accepted", R"(
     update accounts.team_invitations i set accepted_by = $2, expires_at = now() + interval '7 days'
     where token_hash = $1 and accepted_by is null and expires_at > now()
     returning (select r.user_id from accounts.user_roles r
       where r.course_id = i.course_id or (r.role = 'admin' and r.user_id = i.invited_by)
       order by r.user_id is distinct from i.invited_by, r.given_at limit 1) as reader)"};
 
-constexpr db::statement update_team_confirmed{"accounts.confirm_team_invitation", R"(
+constexpr db::statement update_team_confirmed{"accounts.update_team_confirmed", R"(
     update accounts.team_invitations set is_approved_by_owner = true
     where course_id = $1 and invitation_id = $2 and accepted_by is not null and not is_approved_by_owner and expires_at > now()
     returning accepted_by, permissions)"};
 
-constexpr db::statement delete_team_invitation{"accounts.withdraw_team_invitation",
+constexpr db::statement delete_team_invitation{"accounts.delete_team_invitation",
     "delete from accounts.team_invitations where course_id = $1 and invitation_id = $2 and not is_approved_by_owner"};
 
-constexpr db::statement delete_ended_team_invitations{"accounts.purge_team_invitations", R"(
+constexpr db::statement delete_ended_team_invitations{"accounts.delete_ended_team_invitations", R"(
     delete from accounts.team_invitations where invitation_id in
       (select invitation_id from accounts.team_invitations where expires_at < now() limit $1))"};
 

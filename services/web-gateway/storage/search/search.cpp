@@ -16,7 +16,7 @@ BOOST_DESCRIBE_STRUCT(search_terms, (), (wanted, exact, spelling, prefix, is_one
 
 namespace {
 
-constexpr db::statement select_search_terms{"accounts.search_terms", R"(
+constexpr db::statement select_search_terms{"accounts.select_search_terms", R"(
     select accounts.search_terms_of($1, $2) as wanted, accounts.search_terms_of($1, 'exact') as exact,
       accounts.search_terms_of($1, 'spelling') as spelling, accounts.search_terms_of($1, 'prefix') as prefix,
       accounts.search_patterns($1, 2, 'exact') is null as is_one_word)",
@@ -27,7 +27,7 @@ constexpr db::statement select_search_terms{"accounts.search_terms", R"(
 
 // Two letters match thousands of people. So the branches go from the best matches to the worst, and the limit ends
 // them early, instead of sorting all. OFFSET keeps that order, and keeps the test of the scope a lookup.
-constexpr db::statement select_contacts{"accounts.search_contacts", R"(
+constexpr db::statement select_contacts{"accounts.select_contacts", R"(
     with identified as materialized (select id from accounts.users
       where id = any ($10::uuid[]) or id = any ((select accounts.find_by_stepik_id($11, $7, $8, $9))::uuid[])
         or id = any ((select accounts.find_by_phone($13, $7, $8, $9))::uuid[]))
@@ -51,7 +51,7 @@ constexpr db::statement select_contacts{"accounts.search_contacts", R"(
 
 // Each branch has one condition, which reaches the indexes behind the view. A null array of courses means all.
 // cardinality() skips a branch that has nothing to look for.
-constexpr db::statement select_rows{"accounts.search_rows", R"(
+constexpr db::statement select_rows{"accounts.select_rows", R"(
     select r.* from jsonb_to_recordset($7) k (kind text, viewable bigint[], editable bigint[])
     cross join lateral (
       with visible as not materialized (select * from accounts.v_search_results where kind = k.kind
@@ -72,14 +72,14 @@ constexpr db::statement select_rows{"accounts.search_rows", R"(
     order by rank, since desc nulls last, title)",
     db::keep_plan({5, 9, 12})};
 
-constexpr db::statement select_texts{"accounts.search_texts", R"(
+constexpr db::statement select_texts{"accounts.select_texts", R"(
     select ordinal::int - 1 as index, case when $6 then 4 else accounts.search_rank(key, $2, $3, $4) end as rank
     from unnest($7::text[]) with ordinality t (words, ordinal), accounts.search_key(words) key
     where accounts.matches_terms(key, $1, $5) order by rank, ordinal)",
     db::keep_plan()};
 
 constexpr db::statement select_subpages{
-    "accounts.staff_subpages", "select path, page_name from accounts.v_staff_pages"};
+    "accounts.select_subpages", "select path, page_name from accounts.v_staff_pages"};
 
 template <class... More>
 pqxx::result exec_search(

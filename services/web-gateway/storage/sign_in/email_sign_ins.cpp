@@ -14,30 +14,30 @@ constexpr db::statement insert_email_sign_in{"accounts.insert_email_sign_in", R"
     insert into accounts.email_sign_ins (sign_in_id, email, next, link_hash, code_hmac, browser_hash, code_expires_at, expires_at)
     values ($1, $2, $3, $4, $5, $6, now() + make_interval(mins => $7), now() + make_interval(mins => $8)))"};
 
-constexpr db::statement select_of_browser{"accounts.email_sign_in_of_browser", R"(
+constexpr db::statement select_of_browser{"accounts.select_of_browser", R"(
     select sign_in_id, email, next from accounts.email_sign_ins
     where sign_in_id = $1 and browser_hash = $2 and used_at is null and expires_at > now())"};
 
-constexpr db::statement select_of_link{"accounts.email_sign_in_of_link", R"(
+constexpr db::statement select_of_link{"accounts.select_of_link", R"(
     select sign_in_id, email, next from accounts.email_sign_ins
     where link_hash = $1 and used_at is null and expires_at > now() for update)"};
 
 constexpr db::statement select_next_of_link{
-    "accounts.next_of_email_link", "select next from accounts.email_sign_ins where link_hash = $1"};
+    "accounts.select_next_of_link", "select next from accounts.email_sign_ins where link_hash = $1"};
 
 // The row locks make concurrent guesses count one after the other.
-constexpr db::statement select_open_codes{"accounts.open_email_codes", R"(
+constexpr db::statement select_open_codes{"accounts.select_open_codes", R"(
     select sign_in_id, email, next, code_hmac = $3 as fits, failed_attempts from accounts.email_sign_ins
     where lower(email) = lower($1) and browser_hash = $2 and used_at is null and code_expires_at > now() and failed_attempts < $4
     order by sign_in_id for update)"};
 
-constexpr db::statement count_wrong_code{"accounts.count_wrong_email_code",
+constexpr db::statement count_wrong_code{"accounts.count_wrong_code",
     "update accounts.email_sign_ins set failed_attempts = failed_attempts + 1 where sign_in_id = $1"};
 
 constexpr db::statement mark_email_used{
-    "accounts.use_email_sign_in", "update accounts.email_sign_ins set used_at = now() where sign_in_id = $1"};
+    "accounts.mark_email_used", "update accounts.email_sign_ins set used_at = now() where sign_in_id = $1"};
 
-constexpr db::statement purge_expired_emails{"accounts.purge_email_sign_ins",
+constexpr db::statement purge_expired_emails{"accounts.purge_expired_emails",
     "delete from accounts.email_sign_ins where sign_in_id in"
     " (select sign_in_id from accounts.email_sign_ins where expires_at < now() limit $1)"};
 

@@ -10,20 +10,20 @@ namespace {
 // One extra hour: Telegram's clock may be ahead of ours, and the lifetime starts by Telegram's clock.
 constexpr std::chrono::hours launch_retention = init_data_ttl + std::chrono::hours(1);
 
-constexpr db::statement select_launch{"accounts.find_app_sign_in", R"(
+constexpr db::statement select_launch{"accounts.select_launch", R"(
     select a.user_id = $2 and exists (select 1 from accounts.sessions s where s.session_id = a.session_id
         and s.user_id = $2 and s.expires_at > now()) as is_alive
     from accounts.mini_app_sign_ins a where a.proof_hash = $1)"};
 
-constexpr db::statement insert_launch{"accounts.add_app_sign_in",
+constexpr db::statement insert_launch{"accounts.insert_launch",
     "insert into accounts.mini_app_sign_ins (proof_hash, user_id, session_id, purge_at)"
     " values ($1, $2, $3, now() + make_interval(hours => $4))"};
 
-constexpr db::statement select_device{"accounts.device_of_app_session", R"(
+constexpr db::statement select_device{"accounts.select_device", R"(
     select s.user_agent, s.address, u.locale from accounts.sessions s join accounts.users u on u.id = s.user_id
     where s.token_hash = $1 and s.signed_in_by = 'mini_app' and s.expires_at > now())"};
 
-constexpr db::statement purge_old{"accounts.purge_app_sign_ins",
+constexpr db::statement purge_old{"accounts.purge_old",
     "delete from accounts.mini_app_sign_ins where proof_hash in"
     " (select proof_hash from accounts.mini_app_sign_ins where purge_at < now() limit $1)"};
 

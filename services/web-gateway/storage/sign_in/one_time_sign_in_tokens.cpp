@@ -35,7 +35,7 @@ constexpr db::statement select_sign_in_link{"accounts.select_sign_in_link",
     "select 1 from accounts.sign_in_links where token_hash = $1 and used_at is null and expires_at > now()"
     " and accounts.may_issue_sign_in(issued_by, user_id)"};
 
-constexpr db::statement mark_sign_in_link_used{"accounts.use_link",
+constexpr db::statement mark_sign_in_link_used{"accounts.mark_sign_in_link_used",
     "update accounts.sign_in_links set used_at = now()"
     " where token_hash = $1 and used_at is null and expires_at > now() and accounts.may_issue_sign_in(issued_by, user_id)"
     " returning user_id, signed_in_by, issued_by"};
@@ -44,15 +44,15 @@ constexpr db::statement insert_consent{"accounts.insert_consent",
     "insert into accounts.telegram_consents (proof_hash, purge_at)"
     " values ($1, now() + make_interval(hours => $2)) on conflict do nothing"};
 
-constexpr db::statement purge_attempts{"accounts.purge_sign_in_attempts",
+constexpr db::statement purge_attempts{"accounts.purge_attempts",
     "delete from accounts.sign_in_attempts where cookie_hash in"
     " (select cookie_hash from accounts.sign_in_attempts where expires_at < now() limit $1)"};
 
-constexpr db::statement delete_old_sign_in_links{"accounts.purge_sign_in_links",
+constexpr db::statement delete_old_sign_in_links{"accounts.delete_old_sign_in_links",
     "delete from accounts.sign_in_links where token_hash in"
     " (select token_hash from accounts.sign_in_links where purge_at < now() limit $1)"};
 
-constexpr db::statement purge_old_consents{"accounts.purge_telegram_consents",
+constexpr db::statement purge_old_consents{"accounts.purge_old_consents",
     "delete from accounts.telegram_consents where proof_hash in"
     " (select proof_hash from accounts.telegram_consents where purge_at < now() limit $1)"};
 

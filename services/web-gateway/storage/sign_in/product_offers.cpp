@@ -5,11 +5,11 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_offer{"accounts.find_offer",
+constexpr db::statement select_offer{"accounts.select_offer",
     "select title, currency, amount, renewal_term from catalog.v_offers where product_id = $1"};
 
 constexpr db::statement select_sellers_with_terms{
-    "accounts.sellers_with_terms", "select path from catalog.v_seller_terms limit 2"};
+    "accounts.select_sellers_with_terms", "select path from catalog.v_seller_terms limit 2"};
 
 } // namespace
 

@@ -29,7 +29,7 @@ constexpr db::statement select_state{"accounts.select_state", R"(
 constexpr db::statement insert_failure{"accounts.insert_failure",
     "insert into accounts.sign_in_failures (account_hmac, address_hmac, at) values ($1, $2, statement_timestamp())"};
 
-constexpr db::statement purge_failures{"accounts.purge_sign_in_failures", R"(
+constexpr db::statement purge_failures{"accounts.purge_failures", R"(
     delete from accounts.sign_in_failures
     where failure_id in (select failure_id from accounts.sign_in_failures
       where at < now() - make_interval(hours => $2) limit $1))"};

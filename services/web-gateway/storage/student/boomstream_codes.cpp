@@ -8,7 +8,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr db::statement select_boomstream_codes{"access.codes_at_boomstream", R"(
+constexpr db::statement select_boomstream_codes{"access.select_boomstream_codes", R"(
     select distinct on (p.part) p.part, h.buyer_id, h.hash_ciphertext
     from unnest($2::bigint[], $3::text[], $4::text[]) as p(part, subscription_code, boom_media)
     join access.v_buyer_hashes h on h.user_id = $1 and h.subscription_code = p.subscription_code

@@ -6,7 +6,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 // One statement, because every lesson page runs it. A row without a number is a package.
-constexpr db::statement select_lesson_homework{"student.lesson_homework", R"(
+constexpr db::statement select_lesson_homework{"student.select_lesson_homework", R"(
     (select number, sent as title, state, answer, updated_at, path, reply_path, false as is_used_today
       from accounts.v_homework_tasks where user_id = $1 and course_id = $2 and lesson_id = $3 order by number desc limit 10)
     union all select null, title, null, null, null, path, null, bool_and(is_used_today)

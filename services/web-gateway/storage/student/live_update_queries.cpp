@@ -15,7 +15,7 @@ const std::vector<std::string> ignored_event_types{
 
 // A page's age was measured before its request, so a few extra seconds cover the time in transit. A page
 // older than ten minutes counts as out of date without a check.
-constexpr db::statement select_facts{"accounts.facts_of_reader", R"(
+constexpr db::statement select_facts{"accounts.select_facts", R"(
     select u.stepik_user_id, its.courses,
       r.age > 600 or r.age > 0 and exists (select from accounts.event_log f
         where (f.user_id = r.user_id or f.stepik_user_id = u.stepik_user_id
@@ -29,7 +29,7 @@ constexpr db::statement select_facts{"accounts.facts_of_reader", R"(
         or exists (select from access.v_grants g where g.course_id = c.course_id and g.user_id = r.user_id)
     ) as courses) its)"};
 
-constexpr db::statement select_ended{"accounts.ended_sessions", R"(
+constexpr db::statement select_ended{"accounts.select_ended", R"(
     select asked.session_id from unnest($1::uuid[]) as asked (session_id)
     where not exists (select from accounts.sessions s
       where s.session_id = asked.session_id and s.expires_at > now()))"};

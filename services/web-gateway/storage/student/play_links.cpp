@@ -18,22 +18,22 @@ constexpr db::statement delete_waiting{"accounts.delete_waiting",
     "delete from accounts.play_links"
     " where session_id = $1 and course_id = $2 and lesson_id = $3 and used_at is null"};
 
-constexpr db::statement insert_play_link{"accounts.add_play_link", R"(
+constexpr db::statement insert_play_link{"accounts.insert_play_link", R"(
     insert into accounts.play_links (link_id, id_hash, session_id, user_id, course_id, lesson_id, part,
         boom_media, opens_window, expires_at)
     values ($1, $2, $3, $4, $5, $6, $7, $8, $9, now() + make_interval(secs => $10)))"};
 
-constexpr db::statement select_unused_play_link{"accounts.waiting_play_link", R"(
+constexpr db::statement select_unused_play_link{"accounts.select_unused_play_link", R"(
     select *, used_at is not null as is_used from accounts.play_links where session_id = $1 and course_id = $2
       and lesson_id = $3 and used_at is null and expires_at > now() and not opens_window order by created_at desc limit 1)"};
 
-constexpr db::statement mark_play_link_used{"accounts.use_play_link", R"(
+constexpr db::statement mark_play_link_used{"accounts.mark_play_link_used", R"(
     update accounts.play_links set used_at = now()
     where session_id = $1 and id_hash = $2 and used_at is null and expires_at > now()
       and coalesce(opens_window = $3::boolean, true)
     returning *, used_at is not null as is_used)"};
 
-constexpr db::statement select_play_link{"accounts.find_play_link", R"(
+constexpr db::statement select_play_link{"accounts.select_play_link", R"(
     select *, used_at is not null as is_used from accounts.play_links where session_id = $1 and id_hash = $2)"};
 
 constexpr db::statement update_lookup_request{"accounts.update_lookup_request",
@@ -43,7 +43,7 @@ constexpr db::statement upsert_watched{"accounts.upsert_watched",
     "insert into accounts.lesson_views as w (course_id, lesson_id, user_id) values ($1, $2, $3)"
     " on conflict (course_id, lesson_id, user_id) do update set last_at = now(), play_count = w.play_count + 1"};
 
-constexpr db::statement delete_old_play_links{"accounts.purge_play_links",
+constexpr db::statement delete_old_play_links{"accounts.delete_old_play_links",
     "delete from accounts.play_links where link_id in (select link_id from accounts.play_links"
     " where expires_at < now() - case when used_at is null then interval '1 hour' else interval '1 day' end limit $1)"};
 

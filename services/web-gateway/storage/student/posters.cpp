@@ -7,7 +7,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr db::statement select_poster{
-    "access.poster", "select course_id, poster as jpeg from access.v_posters where poster_id = $1"};
+    "access.select_poster", "select course_id, poster as jpeg from access.v_posters where poster_id = $1"};
 constexpr db::statement select_cover{
     "learning.select_cover", "select course_id, cover as jpeg from learning.v_covers where cover_id = $1"};
 

@@ -8,7 +8,7 @@ BOOST_DESCRIBE_STRUCT(public_course, (), (course_id, title, offer_path, free_les
 
 namespace {
 
-constexpr db::statement select_public_courses{"catalog.public_courses", R"(
+constexpr db::statement select_public_courses{"catalog.select_public_courses", R"(
     select c.course_id, c.title, coalesce(reserved.path, '') as offer_path,
       array(select lesson_id from access.v_free_lessons f join catalog.v_free_lesson_requests using (course_id, lesson_id)
         where f.course_id = c.course_id) as free_lessons,

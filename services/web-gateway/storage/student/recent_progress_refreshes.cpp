@@ -9,7 +9,7 @@ BOOST_DESCRIBE_STRUCT(recent_refreshes, (), (in_last_hour, is_in_cooldown))
 namespace {
 
 // A failed check starts no cooldown: the student may have connected Stepik since.
-constexpr db::statement select_recent_checks{"accounts.recent_checks", R"(
+constexpr db::statement select_recent_checks{"accounts.select_recent_checks", R"(
     select count(*)::int as in_last_hour,
       count(*) filter (where r.course_id = $2 and r.requested_at > now() - interval '3 seconds'
         and s.outcome is distinct from 'failed') > 0 as is_in_cooldown

@@ -12,7 +12,7 @@
 
 namespace coursegate::courses {
 
-// `column`: a JSON array of [lesson_id, since, until, slice, source, cause, follows_unlock_rules], as "student.courses"
+// `column`: a JSON array of [lesson_id, since, until, slice, source, cause, follows_unlock_rules], as "student.select_students"
 // (student_facts.cpp) makes it. A slice's data must never make the reader fail, so the statement clamps times to the
 // years 1970 to 9999.
 std::vector<entitlement> parse_entitlements(std::string_view column);

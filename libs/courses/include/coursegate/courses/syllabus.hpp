@@ -41,7 +41,7 @@ struct syllabus
 
 // A syllabus version is a string that changes with every edit: triggers count changes to videos and rules, stepik-sync
 // records the sync time in the transaction that stores Stepik's data, and boomstream-grant counts updates of video
-// details. Any statement that reads the version must build it as "student.syllabus_version" (syllabus.cpp) does.
+// details. Any statement that reads the version must build it as "student.select_version" (syllabus.cpp) does.
 
 // A cache of each course's last syllabus, shared by a pool's transactions (db::transaction::shared_instance). A page
 // reads the student's facts and the syllabus version in one statement, and so from one snapshot. An entry for that

@@ -11,12 +11,12 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
-constexpr db::statement select_star_products{"telegram.star_products", R"(
+constexpr db::statement select_star_products{"telegram.select_star_products", R"(
     select course_id, product_id, title, stars, seller, contact, can_renew,
       (select seats_left from billing.v_seats_left l where l.product_id = p.product_id) from billing.v_star_products p
     order by course_id, is_whole_course desc, stars, product_id)"};
 
-constexpr db::statement select_payers_orders{"telegram.orders_of_payer", R"(
+constexpr db::statement select_payers_orders{"telegram.select_payers_orders", R"(
     select o.order_id, o.number, o.title, o.state, o.created_at, o.stars, o.seller, o.contact,
       coalesce(s.telegram_id = $1, false) as is_own, coalesce(s.locale, '') as language
     from (select order_id from billing.v_support_orders join accounts.v_students using (user_id) where telegram_id = $1
@@ -25,7 +25,7 @@ constexpr db::statement select_payers_orders{"telegram.orders_of_payer", R"(
     join billing.v_support_orders o using (order_id) left join accounts.v_students s using (user_id)
     order by o.state in ('expired', 'cancelled'), o.created_at desc limit 3)"};
 
-constexpr db::statement select_payments_order{"telegram.order_of_payment", R"(
+constexpr db::statement select_payments_order{"telegram.select_payments_order", R"(
     select o.order_id, o.number, o.title, o.state, o.created_at, o.stars, o.seller, o.contact,
       true as is_own, coalesce(s.locale, '') as language
     from billing.v_star_payment_orders p join billing.v_support_orders o using (order_id)

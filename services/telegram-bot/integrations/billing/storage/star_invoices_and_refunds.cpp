@@ -8,7 +8,7 @@ namespace coursegate::telegram_bot {
 namespace {
 
 // A buyer who has not linked Telegram may pay from any Telegram account that is not linked to another person.
-constexpr db::statement select_payable{"telegram.find_payable", R"(
+constexpr db::statement select_payable{"telegram.select_payable", R"(
     select coalesce(payer.locale, '') as language, coalesce(o.state, '') as state, coalesce(o.stars, 0) as stars,
       coalesce(payer.user_id = o.user_id, buyer.telegram_id is null) as is_theirs
     from (values ($1::uuid, $2::bigint)) as q (payment_id, telegram_id)
@@ -16,34 +16,34 @@ constexpr db::statement select_payable{"telegram.find_payable", R"(
     left join billing.v_payable_orders o on o.payment_id = q.payment_id
     left join accounts.v_students buyer on buyer.user_id = o.user_id)"};
 
-constexpr db::statement select_offer{"telegram.find_star_offer", R"(
+constexpr db::statement select_offer{"telegram.select_offer", R"(
     select * from (select product_id, stars, can_renew, terms_version,
         (select seats_left from billing.v_seats_left l where l.product_id = o.product_id)
       from billing.v_star_offers o where course_id = $1 and coalesce(module_id = $2, lesson_id = $3, true)) offers
     order by seats_left is not distinct from 0, stars limit 1)"};
 
 constexpr db::statement select_invoice{
-    "telegram.find_star_invoice", "select from star_invoices where payment_id = $1"};
-constexpr db::statement insert_invoice{"telegram.add_star_invoice",
+    "telegram.select_invoice", "select from star_invoices where payment_id = $1"};
+constexpr db::statement insert_invoice{"telegram.insert_invoice",
     "insert into star_invoices (payment_id, link, refusal) values ($1, $2, $3) on conflict do nothing"};
-constexpr db::statement insert_cursor{"telegram.begin_star_list",
+constexpr db::statement insert_cursor{"telegram.insert_cursor",
     "update bots set star_transactions_offset = 0 where name = $1 and star_transactions_offset is null"};
 
-constexpr db::statement select_refundable{"telegram.find_refundable", R"(
+constexpr db::statement select_refundable{"telegram.select_refundable", R"(
     select bot, telegram_id, requested_by, returned_at is not null as is_returned,
       renewal_stopped_at is not null as is_renewal_stopped
     from star_payments where charge_id = $1)"};
 constexpr db::statement update_refused{"telegram.update_refused", R"(
     update star_payments set requested_by = $2, refusal = $3 where charge_id = $1 and returned_at is null
     returning payment_id)"};
-constexpr db::statement update_renewal_stopped{
-    "telegram.stop_star_renewal", "update star_payments set renewal_stopped_at = now() where charge_id = $1"};
+constexpr db::statement update_renewal_stopped{"telegram.update_renewal_stopped",
+    "update star_payments set renewal_stopped_at = now() where charge_id = $1"};
 
 constexpr db::statement update_read_at{
     "telegram.update_read_at", "update bots set star_transactions_read_at = $2 where name = $1"};
 constexpr db::statement select_cursor{
-    "telegram.star_transactions_offset", "select star_transactions_offset from bots where name = $1"};
-constexpr db::statement update_cursor{"telegram.move_stars_read",
+    "telegram.select_cursor", "select star_transactions_offset from bots where name = $1"};
+constexpr db::statement update_cursor{"telegram.update_cursor",
     "update bots set star_transactions_offset = $3 where name = $1 and star_transactions_offset = $2"};
 
 } // namespace

@@ -9,7 +9,7 @@ BOOST_DESCRIBE_STRUCT(buyer_subscription, (),
 
 namespace {
 
-constexpr db::statement select_buyer_subscriptions{"telegram.subscriptions_of_buyer", R"(
+constexpr db::statement select_buyer_subscriptions{"telegram.select_buyer_subscriptions", R"(
     select subscription_id, title, amount, currency, renews_at, paid_until, unpaid_order_id, grace_ends_at,
       hold_reason is not null as is_on_hold, is_blocked
     from billing.v_subscriptions where user_id = $1 and state <> 'cancelled' order by renews_at, subscription_id)"};

@@ -31,14 +31,14 @@ constexpr db::statement upsert_wanted_post{"telegram.upsert_wanted_post", R"(
     where excluded.revision > p.revision)"};
 
 constexpr db::statement select_post_settled{
-    "telegram.post_is_settled", "select 1 from channel_posts where placement_id = $1 and due_at is null"};
+    "telegram.select_post_settled", "select 1 from channel_posts where placement_id = $1 and due_at is null"};
 
-constexpr db::statement select_post_wait{"telegram.wait_for_post_calls", R"(
+constexpr db::statement select_post_wait{"telegram.select_post_wait", R"(
     select (extract(epoch from min(available_at) - now()) * 1000000)::bigint as wait
     from pending_post_calls($2, $3) where bot = any ($1::text[]))"};
 
 // One search and one other call for each channel.
-constexpr db::statement select_due_posts{"telegram.due_posts", R"(
+constexpr db::statement select_due_posts{"telegram.select_due_posts", R"(
     select placement_id from (
       select distinct on (c.channel_id, c.is_search) c.placement_id, c.available_at
       from pending_post_calls($2, $3) c join channel_posts p using (placement_id)
@@ -47,12 +47,12 @@ constexpr db::statement select_due_posts{"telegram.due_posts", R"(
     order by available_at limit $4)",
     db::plan_each_call};
 
-constexpr db::statement select_post_call{"telegram.begin_post_call", R"(
+constexpr db::statement select_post_call{"telegram.select_post_call", R"(
     select $1::uuid as placement_id, $2::text as bot, method, parameters::text, call_number, link, sent_html
     from begin_post_call($1, $3 * interval '1 second') where method is not null)"};
 
 constexpr db::statement select_post_call_ended{
-    "telegram.end_post_call", "select end_post_call($1, $2, $3, $4, $5, $6 * interval '1 second')"};
+    "telegram.select_post_call_ended", "select end_post_call($1, $2, $3, $4, $5, $6 * interval '1 second')"};
 
 constexpr db::statement delete_old_posts{"telegram.delete_old_posts",
     "delete from channel_posts where coalesce(sent_at, created_at) < now() - interval '800 days'",

@@ -22,7 +22,7 @@ constexpr db::statement upsert_gift_list{"telegram.upsert_gift_list", R"(
     select from kept k where not exists (
       select from v_gift_lists v where v.bot = $1 and (v.gifts, v.balance) is not distinct from (k.gifts, k.balance)))"};
 
-constexpr db::statement select_known_stickers{"telegram.known_stickers",
+constexpr db::statement select_known_stickers{"telegram.select_known_stickers",
     "select gift_id, kind from gift_stickers where sha256 is not null or fetched_at > now() - interval '1 day'"};
 
 constexpr db::statement upsert_sticker{"telegram.upsert_sticker", R"(

@@ -16,7 +16,7 @@ constexpr db::statement insert_wanted_gift{"telegram.insert_wanted_gift", R"(
     values ($1, $2, case when $4::text is null then $3::uuid end, $4, $5, $6, $7) on conflict do nothing)"};
 
 // A channel's ID is not known before Telegram is asked, so a gift to any channel waits for the others.
-constexpr db::statement select_next_gift{"telegram.next_gift", R"(
+constexpr db::statement select_next_gift{"telegram.select_next_gift", R"(
     select c.purchase_id, c.bot, s.telegram_id, c.channel, c.gift_id, c.stars, c.message from gift_calls c
     left join lateral (select telegram_id from accounts.v_students where user_id = c.user_id limit 1) s on true
     where c.settled_at is null and c.state = 'waiting' and c.bot = any ($1::text[]) and c.bot not in (
@@ -30,18 +30,18 @@ constexpr db::statement lock_gift_cursor{
     "telegram.lock_gift_cursor", "select bot_id from gift_cursors where bot_id = $1 for update"};
 
 // An hour less than the day of rewards, which counts from the plan and not from the call.
-constexpr db::statement select_gift_stars{"telegram.gift_stars_of_a_day", R"(
+constexpr db::statement select_gift_stars{"telegram.select_gift_stars", R"(
     select coalesce(sum(stars), 0)::bigint as stars from gift_calls
     where bot = $1 and requested_at > now() - interval '23 hours' and state in ('requested', 'unknown', 'done'))"};
 
-constexpr db::statement update_gift_asked{"telegram.begin_gift_call", R"(
+constexpr db::statement update_gift_asked{"telegram.update_gift_asked", R"(
     update gift_calls c set state = 'requested', requested_at = clock_timestamp(), bot_id = $2, chat_id = $3, detail = ''
     where purchase_id = $1 and state = 'waiting' and not exists (
       select from gift_calls o where o.bot = c.bot and o.settled_at is null and (o.state = 'requested'
         or o.not_before > clock_timestamp() or (o.state = 'unknown' and o.chat_id = $3 and o.gift_id = c.gift_id))))"};
 
 // In the next three statements $2 lists the states that the outcome may follow.
-constexpr db::statement update_gift_paused{"telegram.pause_gift", R"(
+constexpr db::statement update_gift_paused{"telegram.update_gift_paused", R"(
     update gift_calls set state = 'waiting', detail = $3, not_before = now() + $4 * interval '1 second',
       requested_at = null, chat_id = null
     where purchase_id = $1 and state = any ($2::text[]))"};
@@ -50,12 +50,12 @@ constexpr db::statement update_gift_unknown{"telegram.update_gift_unknown", R"(
     update gift_calls set state = 'unknown', reason = 'unknown', detail = $3, message = ''
     where purchase_id = $1 and state = any ($2::text[]) returning purchase_id)"};
 
-constexpr db::statement update_gift_settled{"telegram.settle_gift", R"(
+constexpr db::statement update_gift_settled{"telegram.update_gift_settled", R"(
     update gift_calls set state = $3, reason = $4, detail = $5, message = '', settled_at = now(),
       chat_id = case when $3 = 'done' then chat_id end
     where purchase_id = $1 and state = any ($2::text[]) returning purchase_id)"};
 
-constexpr db::statement update_gifts_expired{"telegram.expire_gift_calls", R"(
+constexpr db::statement update_gifts_expired{"telegram.update_gifts_expired", R"(
     update gift_calls set message = '', settled_at = case state when 'waiting' then now() end,
       state = case state when 'requested' then 'unknown' else 'not_completed' end,
       reason = case state when 'requested' then 'unknown' else 'not_sent' end
@@ -63,19 +63,19 @@ constexpr db::statement update_gifts_expired{"telegram.expire_gift_calls", R"(
       or state = 'waiting' and queued_at < now() - interval '1 day') returning purchase_id)"};
 
 constexpr db::statement select_gifts_unknown{
-    "telegram.count_unknown_gifts", "select count(*) as n from gift_calls where state = 'unknown'"};
+    "telegram.select_gifts_unknown", "select count(*) as n from gift_calls where state = 'unknown'"};
 
-constexpr db::statement insert_gift_cursor{"telegram.begin_gift_cursor", R"(
+constexpr db::statement insert_gift_cursor{"telegram.insert_gift_cursor", R"(
     insert into gift_cursors select bot_id, coalesce(star_transactions_offset, 0) from bots where name = $1 on conflict do nothing)"};
 
-constexpr db::statement select_gift_cursor{"telegram.gift_cursor",
+constexpr db::statement select_gift_cursor{"telegram.select_gift_cursor",
     "select bot_id, transactions_offset from gift_cursors join bots using (bot_id) where name = $1 and bot_id = $2"};
 
-constexpr db::statement update_gift_cursor{"telegram.move_gift_cursor",
+constexpr db::statement update_gift_cursor{"telegram.update_gift_cursor",
     "update gift_cursors set transactions_offset = transactions_offset + $3 where bot_id = $1 and transactions_offset = $2"};
 
 // The amount is not compared: Telegram charges its current price, also if that changed a moment before the call.
-constexpr db::statement update_gift_claimed{"telegram.claim_gift_transaction", R"(
+constexpr db::statement update_gift_claimed{"telegram.update_gift_claimed", R"(
     update gift_calls c set state = 'done', reason = '', detail = '', message = '', transaction_id = $2, stars = $5,
       chat_id = null, settled_at = case was.state when 'done' then c.settled_at else now() end
     from (select purchase_id, state, stars from gift_calls where bot_id = $1 and chat_id = $3 and gift_id = $4
@@ -88,7 +88,7 @@ constexpr db::statement insert_stray_gift{"telegram.insert_stray_gift", R"(
     insert into unmatched_gifts (bot_id, transaction_id, chat_id, gift_id, stars) select $1, $2, $3, $4, $5
     where not exists (select from gift_calls where bot_id = $1 and transaction_id = $2) on conflict do nothing)"};
 
-constexpr db::statement update_gift_paid_before{"telegram.claim_stray_gift", R"(
+constexpr db::statement update_gift_paid_before{"telegram.update_gift_paid_before", R"(
     with stray as (
       delete from unmatched_gifts where bot_id = $2 and transaction_id = (
         select min(s.transaction_id) from unmatched_gifts s join gift_calls c using (gift_id)
@@ -102,16 +102,16 @@ constexpr db::statement delete_unmatched_gifts{"telegram.delete_unmatched_gifts"
     "delete from unmatched_gifts where found_at < now() - interval '30 days'"};
 
 // Telegram's inner payment form can be paid for ten minutes.
-constexpr db::statement update_gifts_absent{"telegram.settle_absent_gifts", R"(
+constexpr db::statement update_gifts_absent{"telegram.update_gifts_absent", R"(
     update gift_calls set state = 'not_completed', settled_at = now()
     where state = 'unknown' and bot_id = $1
       and requested_at < now() - $2 * interval '1 second' - interval '15 minutes' returning purchase_id)"};
 
-constexpr db::statement select_bots_awaiting{"telegram.bots_awaiting_gifts", R"(
+constexpr db::statement select_bots_awaiting{"telegram.select_bots_awaiting", R"(
     select distinct bot from gift_calls
     where chat_id is not null and (state = 'unknown' or settled_at > now() - $1 * interval '1 second'))"};
 
-constexpr db::statement update_gifts_not_awaited{"telegram.stop_awaiting_gifts",
+constexpr db::statement update_gifts_not_awaited{"telegram.update_gifts_not_awaited",
     "update gift_calls set chat_id = null where chat_id is not null and settled_at < now() - interval '1 day'"};
 
 void publish_gift_outcomes(db::transaction& tx, const pqxx::result& changed)

@@ -18,11 +18,11 @@ BOOST_DESCRIBE_STRUCT(guest_ticket_type, (), (course_id, show_title, ticket_type
 
 namespace {
 
-constexpr db::statement select_guest_ticket_types{"accounts.guest_ticket_types",
+constexpr db::statement select_guest_ticket_types{"accounts.select_guest_ticket_types",
     "select * from tickets.v_guest_ticket_types where show_id = $1 order by number"};
 
 // Who creates an account can sign in to it, so a member of a team adds guests on behalf of the course's author.
-constexpr db::statement select_guest_host{"accounts.host_of_guest", R"(
+constexpr db::statement select_guest_host{"accounts.select_guest_host", R"(
     select host, not accounts.is_only_author(host) as everybody, coalesce(accounts.author_course_scope(host), '{}') as courses
     from coalesce((select 'user/' || user_id from accounts.user_roles
       where role = 'author' and course_id = $2 and accounts.is_only_author($1)
@@ -31,12 +31,12 @@ constexpr db::statement select_guest_host{"accounts.host_of_guest", R"(
 constexpr db::statement lock_guest_address{"accounts.lock_guest_address",
     "select pg_advisory_xact_lock(hashtextextended('accounts.guest/' || lower($1), 0))"};
 
-constexpr db::statement select_guest_ticket{"accounts.ticket_of_guest", R"(
+constexpr db::statement select_guest_ticket{"accounts.select_guest_ticket", R"(
     select from accounts.users u join tickets.v_admitted a on a.user_id = u.id
     where lower(u.email) = lower($2) and a.show_id = $1 and a.why = 'ticket')"};
 
 constexpr db::statement select_account_of_host{
-    "accounts.guest_made_by_host", "select from accounts.v_emails where user_id = $1 and made_by = $2"};
+    "accounts.select_account_of_host", "select from accounts.v_emails where user_id = $1 and made_by = $2"};
 
 constexpr db::statement add_guest_course{"accounts.add_guest_course", R"(
     update accounts.users set guest_course_ids = array_remove(guest_course_ids, $2::bigint) || $2::bigint where id = $1)"};

@@ -13,7 +13,7 @@ BOOST_DESCRIBE_STRUCT(recording_upload, (),
 
 namespace {
 
-constexpr db::statement select_recording_to_upload{"catalog.recording_to_upload", R"(
+constexpr db::statement select_recording_to_upload{"catalog.select_recording_to_upload", R"(
     select show_id, course_id, $3::bigint as lesson_id, title, left(version::text, 8) || ' ' || title as file_title,
         exists (select from catalog.v_uploads where show_id = $2 and state in ('waiting', 'done')) as is_asked,
         false as is_overdue, false as is_given_up
@@ -36,7 +36,7 @@ constexpr db::statement update_upload_taken{"catalog.update_upload_taken", R"(
     returning u.*, true as is_asked, sent_at < now() - interval '10 minutes' as is_overdue,
         sent_at < now() - interval '1 day' as is_given_up)"};
 
-constexpr db::statement update_upload_settled{"catalog.settle_upload", R"(
+constexpr db::statement update_upload_settled{"catalog.update_upload_settled", R"(
     update catalog.uploads set state = $2, boom_media = $3, upload_url = null where show_id = $1 and state = 'waiting')"};
 
 } // namespace
