@@ -15,53 +15,112 @@ using db::get_optional;
 namespace {
 
 constexpr db::statement mark_healthy{"access.mark_healthy", R"(
-    insert into provider_health as h (course_id, last_ok_at) select id, now() from unnest($1::bigint[]) as id
+    insert into provider_health as h (course_id, last_ok_at)
+    select id, now()
+    from unnest($1::bigint[]) as id
     order by id
-    on conflict (course_id) do update set ok = true, problem = null, last_ok_at = now(),
-      updated_at = case when h.ok then h.updated_at else now() end)"};
+    on conflict (course_id) do update
+    set ok = true,
+        problem = null,
+        last_ok_at = now(),
+        updated_at = case when h.ok then h.updated_at else now() end)"};
 
 constexpr db::statement mark_unhealthy{"access.mark_unhealthy", R"(
     insert into provider_health as h (course_id, ok, problem, reasons, next_probe_at)
     select id, false, problem, reasons::jsonb, now() + interval '1 second'
-    from unnest($1::bigint[], $2::text[], $3::text[]) as t (id, problem, reasons) order by id
-    on conflict (course_id) do update set ok = false, problem = excluded.problem, reasons = excluded.reasons,
-      next_probe_at = case when h.ok then excluded.next_probe_at else h.next_probe_at end,
-      probe_count = case when h.ok then 0 else h.probe_count end,
-      updated_at = case when h.ok then now() else h.updated_at end, failed_at = now()
+    from unnest($1::bigint[], $2::text[], $3::text[]) as t (id, problem, reasons)
+    order by id
+    on conflict (course_id) do update
+    set ok = false,
+        problem = excluded.problem,
+        reasons = excluded.reasons,
+        next_probe_at = case when h.ok then excluded.next_probe_at else h.next_probe_at end,
+        probe_count = case when h.ok then 0 else h.probe_count end,
+        updated_at = case when h.ok then now() else h.updated_at end,
+        failed_at = now()
     where (h.ok, h.reasons) is distinct from (false, excluded.reasons)
-      or h.failed_at < (select c.updated_at from catalog.v_courses c where c.course_id = h.course_id))"};
+      or h.failed_at < (
+        select c.updated_at
+        from catalog.v_courses c
+        where c.course_id = h.course_id
+      ))"};
 
-constexpr db::statement make_rows{"access.make_rows",
-    "insert into provider_health (course_id) select id from unnest($1::bigint[]) "
-    "as id order by id on conflict do nothing"};
+constexpr db::statement make_rows{"access.make_rows", R"(
+    insert into provider_health (course_id)
+    select id
+    from unnest($1::bigint[]) as id
+    order by id
+    on conflict do nothing)"};
 
-constexpr db::statement set_probe{"access.set_probe",
-    "update provider_health set next_probe_at = now(), probe_count = 0 where course_id = $1 and not ok"};
+constexpr db::statement set_probe{"access.set_probe", R"(
+    update provider_health
+    set next_probe_at = now(),
+        probe_count = 0
+    where course_id = $1 and not ok)"};
 
 // Claims unhealthy courses whose probe is due. If Boomstream has not responded to any call for a minute, also claims
 // the healthy course with the oldest response, so that outages are detected while idle. select_unresolved has the same
 // condition. A paused or archived course is probed too, because its revocations wait for the key. It may keep a dead key
 // for years, so its probes become rarer.
 constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
-    update provider_health h set probe_count = h.probe_count + 1,
-      next_probe_at = now() + interval '1 second' * least(2 ^ least(h.probe_count + 1, 10),
-        (select case when c.state = 'connected' then 30 else 600 end from catalog.v_courses c where c.course_id = h.course_id))
-    where next_probe_at <= now() and (not ok or course_id = (select q.course_id from provider_health q
-      join catalog.v_courses c using (course_id) where q.ok and c.state = 'connected'
-        and (select max(last_ok_at) from provider_health) < now() - interval '1 minute' order by q.last_ok_at limit 1))
-    returning course_id, not ok as was_bad, coalesce((select subscription_code from buyers b where b.course_id = h.course_id
-          and b.due_at is not null limit 1), (select subscription_code from catalog.v_lesson_media m
-        where m.course_id = h.course_id and subscription_code is not null limit 1)) as subscription_code)"};
+    update provider_health h
+    set probe_count = h.probe_count + 1,
+        next_probe_at = now() + interval '1 second' * least(2 ^ least(h.probe_count + 1, 10),
+          (
+            select case when c.state = 'connected' then 30 else 600 end
+            from catalog.v_courses c
+            where c.course_id = h.course_id
+          ))
+    where next_probe_at <= now()
+      and (
+        not ok
+        or course_id = (
+          select q.course_id
+          from provider_health q
+          join catalog.v_courses c using (course_id)
+          where q.ok
+            and c.state = 'connected'
+            and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'
+          order by q.last_ok_at
+          limit 1
+        )
+      )
+    returning course_id, not ok as was_bad,
+      coalesce(
+        (
+          select subscription_code
+          from buyers b
+          where b.course_id = h.course_id and b.due_at is not null
+          limit 1
+        ),
+        (
+          select subscription_code
+          from catalog.v_lesson_media m
+          where m.course_id = h.course_id and subscription_code is not null
+          limit 1
+        )) as subscription_code)"};
 
 constexpr db::statement count_unfinished{"access.count_unfinished", R"(
     select count(*) filter (where priority = 'fresh') as fresh,
       count(*) filter (where priority = 'backfill') as backfill,
-      (select count(*) from provider_health where not ok) as bad,
-      (select coalesce(extract(epoch from now() - min(o.queued_at)), 0)::int from grants o
-        join catalog.v_courses c using (course_id) left join provider_health h using (course_id)
-        where o.state in ('pending', 'requested') and o.priority = 'fresh' and c.state = 'connected' and coalesce(h.ok, true)
-          and not exists (select from accounts.v_boomstream_pause)) as oldest
-    from grants where state in ('pending', 'requested', 'failed'))"};
+      (
+        select count(*)
+        from provider_health
+        where not ok
+      ) as bad,
+      (
+        select coalesce(extract(epoch from now() - min(o.queued_at)), 0)::int
+        from grants o
+        join catalog.v_courses c using (course_id)
+        left join provider_health h using (course_id)
+        where o.state in ('pending', 'requested')
+          and o.priority = 'fresh'
+          and c.state = 'connected'
+          and coalesce(h.ok, true)
+          and not exists (select from accounts.v_boomstream_pause)
+      ) as oldest
+    from grants
+    where state in ('pending', 'requested', 'failed'))"};
 
 constexpr db::statement select_pause{
     "access.select_pause", "select exists (select from accounts.v_boomstream_pause) as paused"};

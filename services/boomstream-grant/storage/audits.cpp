@@ -26,122 +26,223 @@ using db::get;
 
 namespace {
 
-constexpr db::statement insert_audit{"access.insert_audit",
-    "insert into audits (request_id, course_id, dry_run, max_repairs, actor) values ($1, "
-    "$2, $3, $4, $5) on conflict do nothing"};
+constexpr db::statement insert_audit{"access.insert_audit", R"(
+    insert into audits (request_id, course_id, dry_run, max_repairs, actor)
+    values ($1, $2, $3, $4, $5)
+    on conflict do nothing)"};
 
 constexpr db::statement insert_daily{"access.insert_daily", R"(
     insert into audits (request_id, course_id, dry_run, max_repairs, actor, scheduled_date)
-    select gen_random_uuid(), c.course_id, true, 0, 'daily audit', current_date from catalog.v_courses c
-    where c.state = 'connected' and c.boomstream_api_key_ciphertext is not null
+    select gen_random_uuid(), c.course_id, true, 0, 'daily audit', current_date
+    from catalog.v_courses c
+    where c.state = 'connected'
+      and c.boomstream_api_key_ciphertext is not null
       and c.connected_at < now() - interval '1 day'
-      and not exists (select from audits a where a.course_id = c.course_id and a.scheduled_date is not null
-        and a.dry_run
-        and case when a.state = 'failed' then a.requested_at > now() - interval '1 hour'
-        else a.requested_at > now() - interval '23 hours' or a.scheduled_date = current_date end)
+      and not exists (
+        select from audits a
+        where a.course_id = c.course_id
+          and a.scheduled_date is not null
+          and a.dry_run
+          and case
+            when a.state = 'failed' then a.requested_at > now() - interval '1 hour'
+            else a.requested_at > now() - interval '23 hours' or a.scheduled_date = current_date
+          end
+      )
     on conflict do nothing)"};
 
 constexpr db::statement claim_audit{"access.claim_audit", R"(
-    with next as (select request_id from audits where state = 'waiting'
-        or (state = 'running' and claimed_until < now())
-      order by requested_at limit 1 for update skip locked)
-    update audits a set state = 'running', started_at = coalesce(a.started_at, now()),
-      claimed_until = now() + $1::bigint * interval '1 second', claim_count = a.claim_count + 1
-    from next where a.request_id = next.request_id
-    returning a.request_id, a.course_id, a.dry_run, a.max_repairs, a.actor, a.scheduled_date is not null as daily,
+    with next as (
+      select request_id
+      from audits
+      where state = 'waiting' or (state = 'running' and claimed_until < now())
+      order by requested_at
+      limit 1
+      for update skip locked
+    )
+    update audits a
+    set state = 'running',
+        started_at = coalesce(a.started_at, now()),
+        claimed_until = now() + $1::bigint * interval '1 second',
+        claim_count = a.claim_count + 1
+    from next
+    where a.request_id = next.request_id
+    returning a.request_id, a.course_id, a.dry_run, a.max_repairs, a.actor,
+      a.scheduled_date is not null as daily,
       a.claim_count, a.repaired)"};
 
-constexpr db::statement renew{"access.renew",
-    "update audits set claimed_until = now() + $2::bigint * interval '1 second' where "
-    "request_id = $1 and state = 'running' and claim_count = $3"};
+constexpr db::statement renew{"access.renew", R"(
+    update audits
+    set claimed_until = now() + $2::bigint * interval '1 second'
+    where request_id = $1 and state = 'running' and claim_count = $3)"};
 
-constexpr db::statement add_repairs{"access.add_repairs",
-    "update audits set repaired = repaired + $2 where request_id = $1 and state = 'running' and claim_count = $3"};
+constexpr db::statement add_repairs{"access.add_repairs", R"(
+    update audits
+    set repaired = repaired + $2
+    where request_id = $1 and state = 'running' and claim_count = $3)"};
 
 constexpr db::statement select_subscriptions{"access.select_subscriptions", R"(
-    select distinct code from (select subscription_code as code from buyers where course_id = $1
-      union select coalesce(m.subscription_code, c.default_subscription) from catalog.v_lesson_media m
-      join catalog.v_courses c using (course_id) where m.course_id = $1
-      union select subscription_code from catalog.v_subscriptions where course_id = $1) s
-    where code is not null order by code)"};
+    select distinct code
+    from (
+      select subscription_code as code
+      from buyers
+      where course_id = $1
+      union
+      select coalesce(m.subscription_code, c.default_subscription)
+      from catalog.v_lesson_media m
+      join catalog.v_courses c using (course_id)
+      where m.course_id = $1
+      union
+      select subscription_code
+      from catalog.v_subscriptions
+      where course_id = $1
+    ) s
+    where code is not null
+    order by code)"};
 
 constexpr db::statement read_clock{"access.read_clock", "select clock_timestamp() as at"};
 
 constexpr db::statement select_local_buyers{"access.select_local_buyers", R"(
-    select buyer_id, user_id, state, hash_ciphertext, request_deadline is null and settled_at < $2 as settled,
+    select buyer_id, user_id, state, hash_ciphertext,
+      request_deadline is null and settled_at < $2 as settled,
       activations_left, max_activations,
       -- Another course may use the same subscription; its own audit checks its buyers' expiry.
       -- An expiry that has not been sent to Boomstream is also skipped: it has its own call.
-      case when course_id <> $3 or extend then '-infinity' when own.access_until is null then $4::timestamptz
-        else least($4, ends_at) end as ends_at -- with an own end, the end that reconcile() has given the buyer
-    from buyers left join accounts.v_student_expiries own using (user_id, course_id) where subscription_code = $1 and hash_ciphertext <> '')"};
+      case
+        when course_id <> $3 or extend then '-infinity'
+        when own.access_until is null then $4::timestamptz
+        else least($4, ends_at)
+      end as ends_at -- with an own end, the end that reconcile() has given the buyer
+    from buyers
+    left join accounts.v_student_expiries own using (user_id, course_id)
+    where subscription_code = $1 and hash_ciphertext <> '')"};
 
 // Marks missing buyers as gone, so that each is added again with the student's current code. The grants stay
 // confirmed and move to the new buyer.
-constexpr db::statement mark_missing_gone{"access.mark_missing_gone",
-    "update buyers set state = 'gone', extend = false, due_at = null, settled_at = now(), reason = 'not in Boomstream''s list'"
-    " where buyer_id = any($1::uuid[]) and state = 'live' and request_deadline is null returning user_id"};
+constexpr db::statement mark_missing_gone{"access.mark_missing_gone", R"(
+    update buyers
+    set state = 'gone',
+        extend = false,
+        due_at = null,
+        settled_at = now(),
+        reason = 'not in Boomstream''s list'
+    where buyer_id = any($1::uuid[]) and state = 'live' and request_deadline is null
+    returning user_id)"};
 
-constexpr db::statement extend_buyers{"access.extend_buyers",
-    R"(
-    update buyers b set extend = true, due_at = now(), priority = 'backfill', settled_at = now(),
-      ends_at = least($2, (select b.ends_at from accounts.v_student_expiries own
-        where own.user_id = b.user_id and own.course_id = b.course_id))
+constexpr db::statement extend_buyers{"access.extend_buyers", R"(
+    update buyers b
+    set extend = true,
+        due_at = now(),
+        priority = 'backfill',
+        settled_at = now(),
+        ends_at = least($2,
+          (
+            select b.ends_at
+            from accounts.v_student_expiries own
+            where own.user_id = b.user_id and own.course_id = b.course_id
+          ))
     where buyer_id = any($1::uuid[]) and state = 'live' and request_deadline is null)"};
 
 // Deletes again a buyer that we deleted and Boomstream still lists, unless the same student has become a
 // buyer with that code again.
 constexpr db::statement close_again{"access.close_again", R"(
-    update buyers b set state = 'closing', due_at = now(), priority = 'backfill', settled_at = now()
-    where buyer_id = any($1::uuid[]) and state = 'gone' and hash_ciphertext is not null and not exists
-      (select from buyers o where o.user_id = b.user_id and o.subscription_code = b.subscription_code
-        and o.state <> 'gone' and coalesce(o.hash_hmac = b.hash_hmac, true)))"};
+    update buyers b
+    set state = 'closing',
+        due_at = now(),
+        priority = 'backfill',
+        settled_at = now()
+    where buyer_id = any($1::uuid[])
+      and state = 'gone'
+      and hash_ciphertext is not null
+      and not exists (
+        select from buyers o
+        where o.user_id = b.user_id
+          and o.subscription_code = b.subscription_code
+          and o.state <> 'gone'
+          and coalesce(o.hash_hmac = b.hash_hmac, true)
+      ))"};
 
 constexpr db::statement finish{"access.finish", R"(
-    update audits set state = case when $7::text is null then 'done' else 'failed' end, missing = $2,
-      extra = $3, wrong_expiry_count = $4,
-      repaired = $5, findings = $6::jsonb, detail = $7, claimed_until = null, finished_at = now()
-    where request_id = $1 and state = 'running' and claim_count = $8 returning finished_at)"};
+    update audits
+    set state = case when $7::text is null then 'done' else 'failed' end,
+        missing = $2,
+        extra = $3,
+        wrong_expiry_count = $4,
+        repaired = $5,
+        findings = $6::jsonb,
+        detail = $7,
+        claimed_until = null,
+        finished_at = now()
+    where request_id = $1 and state = 'running' and claim_count = $8
+    returning finished_at)"};
 
 constexpr db::statement insert_daily_repair{"access.insert_daily_repair", R"(
     insert into audits (request_id, course_id, dry_run, max_repairs, actor, scheduled_date)
-    select $1, course_id, false, $3, actor, scheduled_date from audits where request_id = $2 on conflict do nothing)"};
+    select $1, course_id, false, $3, actor, scheduled_date
+    from audits
+    where request_id = $2
+    on conflict do nothing)"};
 
 // Students stay in a former subscription until their videos play in the new one.
 constexpr db::statement select_subscription_use{"access.select_subscription_use", R"(
-    select exists (select from catalog.v_lesson_media where course_id = $1 and effective_subscription = $2)
-      or exists (select from catalog.v_free_lesson_requests where course_id = $1 and subscription_code = $2)
-      or exists (select from buyers b join grants g using (user_id, subscription_code) where subscription_code = $2
-        and b.state = 'live' and g.course_id = $1 and g.state = 'confirmed') as is_used)"};
+    select
+      exists (
+        select from catalog.v_lesson_media
+        where course_id = $1 and effective_subscription = $2
+      )
+      or exists (
+        select from catalog.v_free_lesson_requests
+        where course_id = $1 and subscription_code = $2
+      )
+      or exists (
+        select from buyers b
+        join grants g using (user_id, subscription_code)
+        where subscription_code = $2 and b.state = 'live' and g.course_id = $1 and g.state = 'confirmed'
+      ) as is_used)"};
 
 constexpr db::statement claim_course_to_check{"access.claim_course_to_check", R"(
-    update provider_health set next_subscription_check_at = now() + interval '3 minutes'
-    where course_id = (select course_id from provider_health where next_subscription_check_at <= now()
-      order by next_subscription_check_at limit 1 for update skip locked)
+    update provider_health
+    set next_subscription_check_at = now() + interval '3 minutes'
+    where course_id = (
+      select course_id
+      from provider_health
+      where next_subscription_check_at <= now()
+      order by next_subscription_check_at
+      limit 1
+      for update skip locked
+    )
     returning course_id)"};
 
 constexpr db::statement select_subscriptions_to_check{"access.select_subscriptions_to_check", R"(
-    select subscription_code from catalog.v_subscriptions join catalog.v_courses c using (course_id)
+    select subscription_code
+    from catalog.v_subscriptions
+    join catalog.v_courses c using (course_id)
     where course_id = $1 and c.state = 'connected' and coalesce(c.access_until > now(), true))"};
 
 constexpr db::statement insert_gone_finding{"access.insert_gone_finding", R"(
-    insert into audit_findings (course_id, kind, subscription_code, detail) values ($1, 'subscription_gone', $2, $3)
+    insert into audit_findings (course_id, kind, subscription_code, detail)
+    values ($1, 'subscription_gone', $2, $3)
     on conflict do nothing)"};
 
-constexpr db::statement select_gone_findings{"access.select_gone_findings",
-    "select subscription_code from audit_findings where course_id = $1 and kind = 'subscription_gone' order by 1"};
+constexpr db::statement select_gone_findings{"access.select_gone_findings", R"(
+    select subscription_code
+    from audit_findings
+    where course_id = $1 and kind = 'subscription_gone'
+    order by 1)"};
 
 constexpr db::statement recheck_free_videos{"access.recheck_free_videos",
     "update free_videos set due_at = now() where course_id = $1 and subscription_code = $2 and is_wanted"};
 
-constexpr db::statement delete_gone_finding{"access.delete_gone_finding",
-    "delete from audit_findings where course_id = $1 and kind = 'subscription_gone' and subscription_code = $2"};
+constexpr db::statement delete_gone_finding{"access.delete_gone_finding", R"(
+    delete from audit_findings
+    where course_id = $1 and kind = 'subscription_gone' and subscription_code = $2)"};
 
 // Records the repairs that exceeded the budget. The next audit continues them; a person may request that
 // audit at once.
 constexpr db::statement record_missing{"access.record_missing", R"(
-    insert into audit_findings (course_id, kind, buyers) values ($1, 'buyers_missing', $2)
-    on conflict (course_id, kind, subscription_code) do update set buyers = excluded.buyers)"};
+    insert into audit_findings (course_id, kind, buyers)
+    values ($1, 'buyers_missing', $2)
+    on conflict (course_id, kind, subscription_code) do update
+    set buyers = excluded.buyers)"};
 
 constexpr db::statement delete_missing{
     "access.delete_missing", "delete from audit_findings where course_id = $1 and kind = 'buyers_missing'"};

@@ -10,16 +10,31 @@ namespace {
 // Calls go out in the order of due_at. A buyer that a worker holds is about to go out anyway, and a move can wait,
 // because its video still plays.
 constexpr db::statement prioritize_awaited{"access.prioritize_awaited", R"(
-    update buyers set is_deferred = false, priority = 'fresh', due_at = 'epoch' where buyer_id in (
-      select b.buyer_id from accounts.v_requests r
+    update buyers
+    set is_deferred = false,
+        priority = 'fresh',
+        due_at = 'epoch'
+    where buyer_id in (
+      select b.buyer_id
+      from accounts.v_requests r
       join grants g on g.user_id = r.user_id and g.course_id = r.course_id and g.lesson_id = r.lesson_id
-      join buyers b on b.user_id = g.user_id and b.subscription_code = g.subscription_code and b.scope = any (g.scopes)
-      where r.kind = 'devices' and not r.is_automatic and r.user_id = any (array(select unnest($1::uuid[])))
+      join buyers b
+        on b.user_id = g.user_id
+        and b.subscription_code = g.subscription_code
+        and b.scope = any (g.scopes)
+      where r.kind = 'devices'
+        and not r.is_automatic
+        and r.user_id = any (array(select unnest($1::uuid[])))
         and r.requested_at > now() - interval '1 minute'
-        and (b.state = 'live' or b.state = 'pending' and b.scope <> all (g.playable_scopes)
-          and (not g.is_migration or g.state = 'confirmed'))
+        and (
+          b.state = 'live'
+          or b.state = 'pending'
+            and b.scope <> all (g.playable_scopes)
+            and (not g.is_migration or g.state = 'confirmed')
+        )
         and b.due_at <= clock_timestamp()
-      for update of b skip locked))"};
+      for update of b skip locked
+    ))"};
 
 constexpr db::statement select_lesson_request{"access.select_lesson_request",
     "select is_waiting, is_automatic from accounts.v_requests where request_id = $1"};

@@ -11,16 +11,31 @@ constexpr int min_bulk_size = 5;
 
 // Reads only the head of each queue, so a burst of passes does not slow it down.
 constexpr db::statement select_bulk_courses{"access.select_bulk_courses", R"(
-    select course_id from unnest($1::bigint[]) as c (course_id)
-    where $3 <= (select count(*) filter (where not is_for_new_pass) from (
-      select is_for_new_pass from undeferred_calls u where u.course_id = c.course_id order by due_at limit $2) head))"};
+    select course_id
+    from unnest($1::bigint[]) as c (course_id)
+    where $3 <= (
+      select count(*) filter (where not is_for_new_pass)
+      from (
+        select is_for_new_pass
+        from undeferred_calls u
+        where u.course_id = c.course_id
+        order by due_at
+        limit $2
+      ) head
+    ))"};
 
 // The first lesson of a purchase is backdated, to stay ahead of the later lessons of other purchases.
 constexpr db::statement defer_calls{"access.defer_calls", R"(
-    update buyers b set is_deferred = true,
-      due_at = b.due_at - case when bulk.is_for_purchase then interval '1 day' else interval '0' end
-    from (select buyer_id, is_for_purchase from undeferred_calls u join buyers locked using (buyer_id, due_at)
-      where u.course_id = $1 and not is_for_new_pass for update of locked skip locked) bulk
+    update buyers b
+    set is_deferred = true,
+        due_at = b.due_at - case when bulk.is_for_purchase then interval '1 day' else interval '0' end
+    from (
+      select buyer_id, is_for_purchase
+      from undeferred_calls u
+      join buyers locked using (buyer_id, due_at)
+      where u.course_id = $1 and not is_for_new_pass
+      for update of locked skip locked
+    ) bulk
     where b.buyer_id = bulk.buyer_id)",
     db::plan_each_call};
 

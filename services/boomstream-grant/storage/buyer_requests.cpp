@@ -9,17 +9,29 @@ using db::get;
 
 namespace {
 
-constexpr db::statement insert_buyer_request{"access.insert_buyer_request",
-    "insert into buyer_requests (request_id, kind, course_id, user_id, actor, lesson_id) values ($1, $2, $3, $4, $5, $6)"
-    " on conflict do nothing"};
+constexpr db::statement insert_buyer_request{"access.insert_buyer_request", R"(
+    insert into buyer_requests (request_id, kind, course_id, user_id, actor, lesson_id)
+    values ($1, $2, $3, $4, $5, $6)
+    on conflict do nothing)"};
 
-constexpr db::statement end_request{"access.end_request",
-    "update buyer_requests set state = $2, detail = $3, at = now() where request_id = $1"};
+constexpr db::statement end_request{"access.end_request", R"(
+    update buyer_requests
+    set state = $2,
+        detail = $3,
+        at = now()
+    where request_id = $1)"};
 
 constexpr db::statement end_renewed{"access.end_renewed", R"(
-    update buyer_requests r set state = 'done', detail = 'More devices were allowed.', at = now()
-    where r.kind = 'renew' and r.state = 'pending' and not exists
-      (select from buyers b where b.user_id = r.user_id and b.renew and b.state = 'live'))"};
+    update buyer_requests r
+    set state = 'done',
+        detail = 'More devices were allowed.',
+        at = now()
+    where r.kind = 'renew'
+      and r.state = 'pending'
+      and not exists (
+        select from buyers b
+        where b.user_id = r.user_id and b.renew and b.state = 'live'
+      ))"};
 
 constexpr db::statement purge{"access.purge",
     "delete from buyer_requests where state <> 'pending' and at < now() - interval '30 days'"};

@@ -20,23 +20,37 @@ namespace {
 
 // The claim stays until request_deadline. Only a move that Boomstream has accepted ($4) is looked for in the list.
 constexpr db::statement mark_unknown{"access.mark_unknown", R"(
-    update buyers b set verify_after = case when t.reason = $4 then clock_timestamp() end, reason = t.reason
+    update buyers b
+    set verify_after = case when t.reason = $4 then clock_timestamp() end,
+        reason = t.reason
     from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, call_number, reason)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.request_deadline is not null)"};
 
 constexpr db::statement select_attempts{"access.select_attempts", R"(
-    select buyer_id, failures, unsent_count, now() as at, state <> 'closing' and exists (select from media m
-        where (m.course_id, m.boom_media, m.subscription_code) = (b.course_id, b.scope, b.subscription_code)
-          and m.status in ('missing', 'not_in_subscription')) as awaits_video
-    from buyers b where buyer_id = any($1::uuid[]))"};
+    select buyer_id, failures, unsent_count, now() as at,
+      state <> 'closing'
+        and exists (
+          select from media m
+          where (m.course_id, m.boom_media, m.subscription_code) = (b.course_id, b.scope,
+            b.subscription_code)
+            and m.status in ('missing', 'not_in_subscription')
+        ) as awaits_video
+    from buyers b
+    where buyer_id = any($1::uuid[]))"};
 
 constexpr db::statement requeue_grants{"access.requeue_grants", R"(
-    update grants g set state = 'pending', next_attempt_at = t.due_at, provider_reason = nullif(t.reason, ''),
-      request_deadline = null,
-      updated_at = now() from unnest($1::uuid[], $2::text[], $3::timestamptz[]) as t (buyer_id, reason,
-        due_at)
+    update grants g
+    set state = 'pending',
+        next_attempt_at = t.due_at,
+        provider_reason = nullif(t.reason, ''),
+        request_deadline = null,
+        updated_at = now()
+    from unnest($1::uuid[], $2::text[], $3::timestamptz[]) as t (buyer_id, reason, due_at)
     join buyers b on b.buyer_id = t.buyer_id
-    where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.state = 'requested')"};
+    where g.user_id = b.user_id
+      and g.subscription_code = b.subscription_code
+      and b.scope = any (g.scopes)
+      and g.state = 'requested')"};
 
 // The author may have made the buyer with this email manually. Leave that buyer alone, and add the student under a
 // generated address.

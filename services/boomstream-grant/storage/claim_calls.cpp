@@ -31,77 +31,188 @@ const std::string api_key_works =
     "not exists (select from provider_health h where h.course_id = c.course_id and not h.ok)";
 
 const std::string no_call_in_flight = R"(
-    b.request_deadline is null and not exists (select from buyers o where o.user_id = b.user_id
-      and o.subscription_code = b.subscription_code and o.scope = b.scope and o.request_deadline is not null))";
+    b.request_deadline is null
+    and not exists (
+      select from buyers o
+      where o.user_id = b.user_id
+        and o.subscription_code = b.subscription_code
+        and o.scope = b.scope
+        and o.request_deadline is not null
+    ))";
 
 // Deleting an old buyer after adding one with the same code would delete the new one.
 const std::string code_awaits_no_deletion = R"(
-    not (b.state = 'pending' and exists (select from buyers o where o.user_id = b.user_id
-      and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'closing'
-      and coalesce(o.hash_hmac = b.hash_hmac, true))))";
+    not (
+      b.state = 'pending'
+      and exists (
+        select from buyers o
+        where o.user_id = b.user_id
+          and o.subscription_code = b.subscription_code
+          and o.scope = b.scope
+          and o.state = 'closing'
+          and coalesce(o.hash_hmac = b.hash_hmac, true)
+      )
+    ))";
 
 // In a single subscription, the duplicate email probe decides which address a new buyer gets.
 const std::string email_is_decided = R"(
-    (b.scope = '*' or b.state <> 'pending' or b.subscription_code = any (array(
-      select subscription_code from duplicate_email_probes a where a.course_id = c.course_id and a.admits_buyers))))";
+    (
+      b.scope = '*'
+      or b.state <> 'pending'
+      or b.subscription_code = any (array(
+        select subscription_code
+        from duplicate_email_probes a
+        where a.course_id = c.course_id and a.admits_buyers
+      ))
+    ))";
 
 // Migrations from a group wait for the course's first one, and for manual action once one has failed.
 const std::string migration_may_proceed = R"(
-    (b.priority = 'fresh' or not exists (select from moving_buyers m where m.buyer_id = b.buyer_id
-      and (m.is_stopped or m.is_untried and exists (select from moving_buyers o where o.course_id = c.course_id
-        and o.is_untried and o.buyer_id < b.buyer_id)))))";
+    (
+      b.priority = 'fresh'
+      or not exists (
+        select from moving_buyers m
+        where m.buyer_id = b.buyer_id
+          and (
+            m.is_stopped
+            or m.is_untried
+              and exists (
+                select from moving_buyers o
+                where o.course_id = c.course_id and o.is_untried and o.buyer_id < b.buyer_id
+              )
+          )
+      )
+    ))";
 
 // Reads course by course, so that the query never scans the backlog of a course with a broken key.
 const std::string select_due_calls_sql = fmt::format(R"(
-    select d.* from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected) cross join lateral (
+    select d.*
+    from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected)
+    cross join lateral (
       select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.scope, b.state,
         b.call_number, b.due_at, b.is_deferred
-      from buyers b where b.course_id = c.course_id and b.priority = $3 and b.due_at <= now()
-        and {} and {} and {} and {} and {} and {}
-      order by b.is_deferred, b.due_at limit $4 for update of b skip locked) d)",
+      from buyers b
+      where b.course_id = c.course_id
+        and b.priority = $3
+        and b.due_at <= now()
+        and {}
+        and {}
+        and {}
+        and {}
+        and {}
+        and {}
+      order by b.is_deferred, b.due_at
+      limit $4
+      for update of b skip locked
+    ) d)",
     course_allows_call, api_key_works, no_call_in_flight, code_awaits_no_deletion, email_is_decided,
     migration_may_proceed);
 const db::statement select_due_calls{"access.select_due_calls", select_due_calls_sql, db::plan_each_call};
 
 constexpr db::statement select_pending_work{"access.select_pending_work", R"(
-    select exists (select from reconcile_queue where priority = $1) or exists (select from catalog.v_courses c
-      left join provider_health h using (course_id) where coalesce(h.ok, true)
-        and not exists (select from accounts.v_boomstream_pause)
-        and c.boomstream_api_key_ciphertext is not null
-        and exists (select from buyers b where b.course_id = c.course_id and b.priority = $1 and b.due_at <= now()
-          and (c.state = 'connected' or b.state in ('closing', 'live')))) as any)"};
+    select
+      exists (
+        select from reconcile_queue
+        where priority = $1
+      )
+      or exists (
+        select from catalog.v_courses c
+        left join provider_health h using (course_id)
+        where coalesce(h.ok, true)
+          and not exists (select from accounts.v_boomstream_pause)
+          and c.boomstream_api_key_ciphertext is not null
+          and exists (
+            select from buyers b
+            where b.course_id = c.course_id
+              and b.priority = $1
+              and b.due_at <= now()
+              and (c.state = 'connected' or b.state in ('closing', 'live'))
+          )
+      ) as any)"};
 
-constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls",
-    "update buyers set due_at = now(), failures = 0"
-    " where course_id = $1 and state = 'pending' and (due_at is null or failures > 0) and request_deadline is null"};
+constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls", R"(
+    update buyers
+    set due_at = now(),
+        failures = 0
+    where course_id = $1
+      and state = 'pending'
+      and (due_at is null or failures > 0)
+      and request_deadline is null)"};
 
 // OFFSET keeps the planner from hashing all live buyers instead of looking one up.
 constexpr db::statement select_call_parameters{"access.select_call_parameters", R"(
-    select b.buyer_id, b.hash_ciphertext, b.ends_at, b.replaced_buyer_id is not null as is_migration, u.email,
+    select b.buyer_id, b.hash_ciphertext, b.ends_at,
+      b.replaced_buyer_id is not null as is_migration,
+      u.email,
       b.is_repeat and not b.renew as is_repeat,
       -- A call for a group may name any of its videos, so one that is missing or replaced must not hold up the others.
-      case when b.scope = '*' then (select m.boom_media from media m where m.course_id = b.course_id
-        and m.subscription_code = b.subscription_code and (m.status = 'ready' or m.status = 'not_checked' and m.boom_media = b.boom_media)
-        order by m.is_rejected, m.boom_media <> b.boom_media limit 1) end as group_video,
-      case when b.renew then coalesce(nullif(l.activations, 0), nullif(b.max_activations, 0), 0) end as activations,
-      exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
-        and b.scope = any (g.scopes) and g.state = 'confirmed') or exists (select from buyers o where o.user_id = b.user_id
-        and o.subscription_code = b.subscription_code and o.scope = b.scope and o.state = 'live'
-        offset 0) as replaces,
-      case when b.priority = 'backfill' then (select bool_or(is_untried) from moving_buyers m where m.buyer_id = b.buyer_id)
-        end as is_first_move -- null: no move from a group
-    from buyers b left join accounts.v_users u using (user_id) left join subscription_lists l using (subscription_code)
+      case
+        when b.scope = '*' then (
+          select m.boom_media
+          from media m
+          where m.course_id = b.course_id
+            and m.subscription_code = b.subscription_code
+            and (m.status = 'ready' or m.status = 'not_checked' and m.boom_media = b.boom_media)
+          order by m.is_rejected, m.boom_media <> b.boom_media
+          limit 1
+        )
+      end as group_video,
+      case
+        when b.renew then coalesce(nullif(l.activations, 0), nullif(b.max_activations, 0), 0)
+      end as activations,
+      exists (
+        select from grants g
+        where g.user_id = b.user_id
+          and g.subscription_code = b.subscription_code
+          and b.scope = any (g.scopes)
+          and g.state = 'confirmed'
+      )
+      or exists (
+        select from buyers o
+        where o.user_id = b.user_id
+          and o.subscription_code = b.subscription_code
+          and o.scope = b.scope
+          and o.state = 'live'
+        offset 0
+      ) as replaces,
+      case
+        when b.priority = 'backfill' then (
+          select bool_or(is_untried)
+          from moving_buyers m
+          where m.buyer_id = b.buyer_id
+        )
+      end as is_first_move -- null: no move from a group
+    from buyers b
+    left join accounts.v_users u using (user_id)
+    left join subscription_lists l using (subscription_code)
     where b.buyer_id = any($1::uuid[]))"};
 
 // Checks again for a call in flight for the same student and subscription: the first check ran before the student's
 // row was locked. The first call decides the buyer's address permanently.
 const std::string mark_in_flight_sql = fmt::format(R"(
-    update buyers b set state = case when b.state = 'pending' then 'requested' else b.state end,
-      due_at = null, is_deferred = false, is_repeat = false, call_number = b.call_number + 1, requested_at = clock_timestamp(),
-      request_deadline = now() + $3::bigint * interval '1 millisecond', verify_after = null,
-      failing_since = case when b.failures + b.unsent_count > 0 then coalesce(b.failing_since, b.requested_at) end,
-      uses_alias_email = b.uses_alias_email or (b.scope <> '*' and b.call_number = 0 and b.state = 'pending' and not exists (select from duplicate_email_probes a
-        where a.course_id = b.course_id and a.subscription_code = b.subscription_code and a.allows_duplicate_email))
+    update buyers b
+    set state = case when b.state = 'pending' then 'requested' else b.state end,
+        due_at = null,
+        is_deferred = false,
+        is_repeat = false,
+        call_number = b.call_number + 1,
+        requested_at = clock_timestamp(),
+        request_deadline = now() + $3::bigint * interval '1 millisecond',
+        verify_after = null,
+        failing_since = case
+          when b.failures + b.unsent_count > 0 then coalesce(b.failing_since, b.requested_at)
+        end,
+        uses_alias_email = b.uses_alias_email or (
+          b.scope <> '*'
+          and b.call_number = 0
+          and b.state = 'pending'
+          and not exists (
+            select from duplicate_email_probes a
+            where a.course_id = b.course_id
+              and a.subscription_code = b.subscription_code
+              and a.allows_duplicate_email
+          )
+        )
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and {} and {}
     returning b.buyer_id, b.call_number, b.uses_alias_email)",
@@ -110,22 +221,33 @@ const db::statement mark_in_flight{"access.mark_in_flight", mark_in_flight_sql};
 
 // Drops buyers whose code can't be decrypted, or that never had one (rows from before this daemon made
 // codes). Boomstream does not know them, so the student is reconciled again and gets a new buyer.
-constexpr db::statement drop_buyers_without_code{"access.drop_buyers_without_code",
-    "delete from buyers where buyer_id = any($1::uuid[]) and state = 'pending' and request_deadline is null"
-    " returning user_id"};
+constexpr db::statement drop_buyers_without_code{"access.drop_buyers_without_code", R"(
+    delete from buyers
+    where buyer_id = any($1::uuid[]) and state = 'pending' and request_deadline is null
+    returning user_id)"};
 
 // Postpones calls that can't be made with the stored data.
 constexpr db::statement postpone_calls{"access.postpone_calls", R"(
-    update buyers set due_at = now() + interval '10 minutes', reason = $2, unsent_count = unsent_count + 1
+    update buyers
+    set due_at = now() + interval '10 minutes',
+        reason = $2,
+        unsent_count = unsent_count + 1
     where buyer_id = any($1::uuid[]) and request_deadline is null)"};
 
 } // namespace
 
 constexpr db::statement mark_grants_requested{"access.mark_grants_requested", R"(
-    update grants g set state = 'requested', requested_at = clock_timestamp(), request_deadline = b.request_deadline, next_attempt_at = null,
-      updated_at = now()
-    from unnest($1::uuid[]) as t (buyer_id) join buyers b using (buyer_id)
-    where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
+    update grants g
+    set state = 'requested',
+        requested_at = clock_timestamp(),
+        request_deadline = b.request_deadline,
+        next_attempt_at = null,
+        updated_at = now()
+    from unnest($1::uuid[]) as t (buyer_id)
+    join buyers b using (buyer_id)
+    where g.user_id = b.user_id
+      and g.subscription_code = b.subscription_code
+      and b.scope = any (g.scopes)
       and g.state in ('pending', 'failed'))"};
 
 std::string_view to_string(call_kind kind)

@@ -22,12 +22,17 @@ constexpr db::statement select_media_first_seen{"access.select_media_first_seen"
 
 constexpr db::statement insert_media_first_seen{"access.insert_media_first_seen", R"(
     insert into media_first_seen (course_id, lesson_id, subscription_code)
-    select $1, lesson_id, code from unnest($2::bigint[], $3::text[]) as t (lesson_id, code)
-    order by lesson_id, code on conflict do nothing)"};
+    select $1, lesson_id, code
+    from unnest($2::bigint[], $3::text[]) as t (lesson_id, code)
+    order by lesson_id, code
+    on conflict do nothing)"};
 
 constexpr db::statement select_types{"access.select_types", R"(
-    select subscription_code, coalesce(s.kind, '') as kind, coalesce(a.allows_duplicate_email, false) as allows_duplicate_email
-    from catalog.v_subscriptions s left join duplicate_email_probes a using (course_id, subscription_code) where course_id = $1)"};
+    select subscription_code, coalesce(s.kind, '') as kind,
+      coalesce(a.allows_duplicate_email, false) as allows_duplicate_email
+    from catalog.v_subscriptions s
+    left join duplicate_email_probes a using (course_id, subscription_code)
+    where course_id = $1)"};
 
 void read_subscriptions(db::transaction& tx, course_settings& course)
 {
@@ -90,15 +95,25 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
 constexpr db::statement select_courses{"access.select_courses", R"(
     select c.course_id, c.state = 'connected' as connected, c.default_subscription, c.access_until,
       coalesce(c.access_until <= now(), false) as has_ended,
-      c.boomstream_api_key_ciphertext, coalesce(h.ok, true) as key_works, coalesce(v.version, 0) as version,
+      c.boomstream_api_key_ciphertext, coalesce(h.ok, true) as key_works,
+      coalesce(v.version, 0) as version,
       exists (select from accounts.v_boomstream_pause) as writes_paused,
-      exists (select from catalog.v_access_rules r where r.course_id = c.course_id and r.rule = 'always') as
-      opens_to_all, reserved_since, reserved_path, reserved_not
-    from catalog.v_courses c left join provider_health h using (course_id) left join course_versions v
-      using (course_id)
-    left join (select distinct on (course_id) course_id, least(greatest(since, 'epoch'), '9999-12-31') as reserved_since,
-        coalesce(path, '') as reserved_path, array_remove(coalesce(free_lessons, '{}'), null) as reserved_not
-      from v_reserved_courses order by course_id, since) reserved using (course_id))"};
+      exists (
+        select from catalog.v_access_rules r
+        where r.course_id = c.course_id and r.rule = 'always'
+      ) as opens_to_all,
+      reserved_since, reserved_path, reserved_not
+    from catalog.v_courses c
+    left join provider_health h using (course_id)
+    left join course_versions v using (course_id)
+    left join (
+      select distinct on (course_id) course_id,
+        least(greatest(since, 'epoch'), '9999-12-31') as reserved_since,
+        coalesce(path, '') as reserved_path,
+        array_remove(coalesce(free_lessons, '{}'), null) as reserved_not
+      from v_reserved_courses
+      order by course_id, since
+    ) reserved using (course_id))"};
 
 std::vector<course_row> read_courses(db::transaction& tx)
 {

@@ -16,41 +16,86 @@ using db::get;
 namespace {
 
 constexpr db::statement update_activations{"access.update_activations", R"(
-    update buyers b set activations_left = t.n, max_activations = greatest(b.max_activations, t.n),
-      activations_exhausted_at = case when t.n = 0 and b.max_activations > 0 then coalesce(b.activations_exhausted_at, now()) end
+    update buyers b
+    set activations_left = t.n,
+        max_activations = greatest(b.max_activations, t.n),
+        activations_exhausted_at = case
+          when t.n = 0 and b.max_activations > 0 then coalesce(b.activations_exhausted_at, now())
+        end
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, n)
     where b.buyer_id = t.buyer_id and b.state = 'live' and b.request_deadline is null)"};
 
 // Renews buyers whose subscription's device limit is cached, without calling Boomstream.
 constexpr db::statement renew_with_known_limit{"access.renew_with_known_limit", R"(
-    update buyers b set renew = true, extend = true, due_at = now(), priority = 'fresh' from subscription_lists l
-    where b.state = 'live' and b.max_activations = 0 and not b.renew and b.request_deadline is null
-      and l.subscription_code = b.subscription_code and l.activations > 0)"};
+    update buyers b
+    set renew = true,
+        extend = true,
+        due_at = now(),
+        priority = 'fresh'
+    from subscription_lists l
+    where b.state = 'live'
+      and b.max_activations = 0
+      and not b.renew
+      and b.request_deadline is null
+      and l.subscription_code = b.subscription_code
+      and l.activations > 0)"};
 
 constexpr db::statement select_without_limit{"access.select_without_limit", R"(
-    select distinct on (b.subscription_code) b.subscription_code, b.course_id, b.buyer_id, b.boom_media,
-      b.hash_ciphertext, b.uses_alias_email, coalesce(u.email, '') as email
-    from buyers b left join subscription_lists l using (subscription_code) left join accounts.v_users u using (user_id)
-    where b.state = 'live' and b.max_activations = 0 and not b.renew and b.course_id = any($1::bigint[])
-      and coalesce(l.fetch_activations_at, '-infinity') <= now() order by b.subscription_code, b.course_id)"};
+    select distinct on (b.subscription_code) b.subscription_code,
+      b.course_id, b.buyer_id, b.boom_media, b.hash_ciphertext, b.uses_alias_email,
+      coalesce(u.email, '') as email
+    from buyers b
+    left join subscription_lists l using (subscription_code)
+    left join accounts.v_users u using (user_id)
+    where b.state = 'live'
+      and b.max_activations = 0
+      and not b.renew
+      and b.course_id = any($1::bigint[])
+      and coalesce(l.fetch_activations_at, '-infinity') <= now()
+    order by b.subscription_code, b.course_id)"};
 
 constexpr db::statement postpone_limit_fetch{"access.postpone_limit_fetch", R"(
     insert into subscription_lists as l (subscription_code, next_at, fetch_activations_at)
     values ($1, '-infinity', now() + interval '30 seconds')
-    on conflict (subscription_code) do update set fetch_activations_at = excluded.fetch_activations_at
+    on conflict (subscription_code) do update
+    set fetch_activations_at = excluded.fetch_activations_at
     where l.fetch_activations_at <= now())"};
 
-constexpr db::statement update_device_limit{"access.update_device_limit",
-    "update subscription_lists set activations = $2, fetch_activations_at = now() + interval '1 day'"
-    " where subscription_code = $1"};
+constexpr db::statement update_device_limit{"access.update_device_limit", R"(
+    update subscription_lists
+    set activations = $2,
+        fetch_activations_at = now() + interval '1 day'
+    where subscription_code = $1)"};
 
 constexpr db::statement renew_buyers{"access.renew_buyers", R"(
-    with open as (select b.buyer_id, b.activations_exhausted_at is not null as used_up from buyers b
-      where b.user_id = $1 and b.state = 'live' and exists (select from grants g where g.user_id = b.user_id
-        and g.subscription_code = b.subscription_code and b.scope = any (g.scopes) and g.course_id = $2 and g.state = 'confirmed'))
-    update buyers b set renew = true, extend = true, priority = 'fresh',
-      due_at = case when b.request_deadline is null then now() else b.due_at end
-    from open o where o.buyer_id = b.buyer_id and (o.used_up or not exists (select from open where used_up)))"};
+    with open as (
+      select b.buyer_id, b.activations_exhausted_at is not null as used_up
+      from buyers b
+      where b.user_id = $1
+        and b.state = 'live'
+        and exists (
+          select from grants g
+          where g.user_id = b.user_id
+            and g.subscription_code = b.subscription_code
+            and b.scope = any (g.scopes)
+            and g.course_id = $2
+            and g.state = 'confirmed'
+        )
+    )
+    update buyers b
+    set renew = true,
+        extend = true,
+        priority = 'fresh',
+        due_at = case when b.request_deadline is null then now() else b.due_at end
+    from open o
+    where o.buyer_id = b.buyer_id
+      and (
+        o.used_up
+        or not exists (
+          select from open
+          where used_up
+        )
+      ))"};
 
 } // namespace
 

@@ -14,12 +14,22 @@ namespace {
 // reconciled before a whole cohort that was marked earlier.
 constexpr db::statement insert_dirty_by_stepik_id{"access.insert_dirty_by_stepik_id", R"(
     insert into reconcile_queue as d (user_id, priority, since)
-    select u.user_id, max(t.priority), now() - case when max(t.priority) = 'fresh' then interval '1 day' else interval '0' end
+    select u.user_id, max(t.priority),
+      now() - case when max(t.priority) = 'fresh' then interval '1 day' else interval '0' end
     from unnest((select $1::bigint[]), (select $2::text[])) as t (stepik_user_id, priority),
-      lateral (select user_id from accounts.v_users where stepik_user_id = t.stepik_user_id offset 0) u
-    where (select set_config('synchronous_commit', 'off', true)) = 'off' group by u.user_id order by 1
-    on conflict (user_id) do update set priority = 'fresh', since = excluded.since
-      where excluded.priority = 'fresh' and (d.priority = 'backfill' or d.since > excluded.since)
+      lateral (
+        select user_id
+        from accounts.v_users
+        where stepik_user_id = t.stepik_user_id
+        offset 0
+      ) u
+    where (select set_config('synchronous_commit', 'off', true)) = 'off'
+    group by u.user_id
+    order by 1
+    on conflict (user_id) do update
+    set priority = 'fresh',
+        since = excluded.since
+    where excluded.priority = 'fresh' and (d.priority = 'backfill' or d.since > excluded.since)
     returning pg_backend_pid() || '/' || extract(epoch from pg_postmaster_start_time()) as written_by)"};
 
 // Writes only a WAL record, so that its commit waits until all earlier commits are on disk. It checks that
@@ -31,65 +41,122 @@ constexpr db::statement wait_for_disk{"access.wait_for_disk", R"(
       and split_part($1, '/', 2)::numeric = extract(epoch from pg_postmaster_start_time()))"};
 
 constexpr db::statement insert_dirty_users{"access.insert_dirty_users", R"(
-    insert into reconcile_queue as d (user_id, priority) select distinct id, $2::text from unnest($1::uuid[]) as id order by 1
-    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')"};
+    insert into reconcile_queue as d (user_id, priority)
+    select distinct id, $2::text
+    from unnest($1::uuid[]) as id
+    order by 1
+    on conflict (user_id) do update
+    set priority = 'fresh'
+    where d.priority = 'backfill' and excluded.priority = 'fresh')"};
 
 // One statement for accounts and enrollments, so that all rows are locked in id order.
 constexpr db::statement insert_dirty_students{"access.insert_dirty_students", R"(
-    insert into reconcile_queue as d (user_id, priority) select user_id, max(priority) from (
-      select user_id, priority from unnest($1::uuid[], $2::text[]) as t (user_id, priority)
-      union all select u.user_id, case when e.in_first_sweep then 'backfill' else 'fresh' end
+    insert into reconcile_queue as d (user_id, priority)
+    select user_id, max(priority)
+    from (
+      select user_id, priority
+      from unnest($1::uuid[], $2::text[]) as t (user_id, priority)
+      union all
+      select u.user_id, case when e.in_first_sweep then 'backfill' else 'fresh' end
       from unnest($3::bigint[], $4::bigint[]) as t (course_id, stepik_user_id)
       join accounts.v_users u on u.stepik_user_id = t.stepik_user_id
       join learning.v_enrollments e on e.course_id = t.course_id and e.stepik_user_id = t.stepik_user_id
-    ) named group by user_id order by 1
-    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')"};
+    ) named
+    group by user_id
+    order by 1
+    on conflict (user_id) do update
+    set priority = 'fresh'
+    where d.priority = 'backfill' and excluded.priority = 'fresh')"};
 
 constexpr db::statement insert_dirty_course{"access.insert_dirty_course", R"(
     insert into reconcile_queue as d (user_id, priority)
-    select user_id, 'backfill' from (
-      select u.user_id from accounts.v_users u join learning.v_enrollments e using (stepik_user_id)
+    select user_id, 'backfill'
+    from (
+      select u.user_id
+      from accounts.v_users u
+      join learning.v_enrollments e using (stepik_user_id)
       where e.course_id = $1
-      union select g.user_id from grants g where g.course_id = $1
-      union select e.user_id from v_entitlements e where e.course_id = $1
+      union
+      select g.user_id
+      from grants g
+      where g.course_id = $1
+      union
+      select e.user_id
+      from v_entitlements e
+      where e.course_id = $1
       -- A lesson that is open to all concerns accounts that are not enrolled.
-      union select u.user_id from accounts.v_users u where exists
-        (select from catalog.v_access_rules a where a.course_id = $1 and a.rule = 'always')
-    ) concerned order by 1
-    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')",
+      union
+      select u.user_id
+      from accounts.v_users u
+      where exists (
+        select from catalog.v_access_rules a
+        where a.course_id = $1 and a.rule = 'always'
+      )
+    ) concerned
+    order by 1
+    on conflict (user_id) do update
+    set priority = 'fresh'
+    where d.priority = 'backfill' and excluded.priority = 'fresh')",
     db::plan_each_call};
 
-constexpr db::statement bump_version{"access.bump_version",
-    "insert into course_versions as v (course_id) values ($1) on conflict "
-    "(course_id) do update set version = v.version + 1"};
+constexpr db::statement bump_version{"access.bump_version", R"(
+    insert into course_versions as v (course_id)
+    values ($1)
+    on conflict (course_id) do update
+    set version = v.version + 1)"};
 
 constexpr db::statement insert_dirty_unfinished{"access.insert_dirty_unfinished", R"(
     insert into reconcile_queue as d (user_id, priority)
-    select user_id, max(priority) from (
+    select user_id, max(priority)
+    from (
       -- A request that waits for a missing prerequisite may wait for weeks.
-      select user_id, case when at > now() - interval '1 minute' then 'fresh' else 'backfill' end as priority
-      from requests where state = 'pending' and at < now() - interval '10 seconds'
-    ) unfinished group by user_id order by 1
-    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')",
+      select user_id,
+        case when at > now() - interval '1 minute' then 'fresh' else 'backfill' end as priority
+      from requests
+      where state = 'pending' and at < now() - interval '10 seconds'
+    ) unfinished
+    group by user_id
+    order by 1
+    on conflict (user_id) do update
+    set priority = 'fresh'
+    where d.priority = 'backfill' and excluded.priority = 'fresh')",
     db::plan_each_call};
 
 constexpr db::statement insert_dirty_due{"access.insert_dirty_due", R"(
-    insert into reconcile_queue as d (user_id, priority) select user_id, 'fresh' from students where recheck_at <= now() order by 1
-    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')"};
+    insert into reconcile_queue as d (user_id, priority)
+    select user_id, 'fresh'
+    from students
+    where recheck_at <= now()
+    order by 1
+    on conflict (user_id) do update
+    set priority = 'fresh'
+    where d.priority = 'backfill' and excluded.priority = 'fresh')"};
 
 constexpr db::statement insert_dirty_stale{"access.insert_dirty_stale", R"(
     insert into reconcile_queue as d (user_id, priority)
-    select user_id, 'backfill' from (select u.user_id from accounts.v_users u left join students s
-        using (user_id)
+    select user_id, 'backfill'
+    from (
+      select u.user_id
+      from accounts.v_users u
+      left join students s using (user_id)
       where s.user_id is null or s.reconciled_at < now() - $1::bigint * interval '1 second'
-      order by s.reconciled_at nulls first limit $2) stale order by 1
-    on conflict (user_id) do update set priority = 'fresh' where d.priority = 'backfill' and excluded.priority = 'fresh')",
+      order by s.reconciled_at nulls first
+      limit $2
+    ) stale
+    order by 1
+    on conflict (user_id) do update
+    set priority = 'fresh'
+    where d.priority = 'backfill' and excluded.priority = 'fresh')",
     db::plan_each_call};
 
 constexpr db::statement count_by_priority{"access.count_by_priority", R"(
     select count(*) filter (where priority = 'fresh') as fresh,
       count(*) filter (where priority = 'backfill') as backfill
-    from (select priority from reconcile_queue limit 100000) d)"};
+    from (
+      select priority
+      from reconcile_queue
+      limit 100000
+    ) d)"};
 
 int wake_workers_if_marked(db::transaction& tx, const pqxx::result& rows, bool fresh, bool backfill)
 {

@@ -13,39 +13,83 @@ namespace {
 constexpr db::statement insert_email_probes{"access.insert_email_probes", R"(
     insert into duplicate_email_probes (course_id, subscription_code, videos)
     select course_id, s.subscription_code, array_agg(m.boom_media order by m.boom_media)
-    from catalog.v_subscriptions s join catalog.v_courses c using (course_id) join catalog.v_lesson_media m using (course_id)
-    where s.kind = 'single' and s.subscription_code = coalesce(m.subscription_code, c.default_subscription) group by 1, 2
-    except select course_id, subscription_code, videos from duplicate_email_probes order by 1, 2
-    on conflict (course_id, subscription_code) do update set videos = excluded.videos)"};
+    from catalog.v_subscriptions s
+    join catalog.v_courses c using (course_id)
+    join catalog.v_lesson_media m using (course_id)
+    where s.kind = 'single'
+      and s.subscription_code = coalesce(m.subscription_code, c.default_subscription)
+    group by 1, 2
+    except
+    select course_id, subscription_code, videos
+    from duplicate_email_probes
+    order by 1, 2
+    on conflict (course_id, subscription_code) do update
+    set videos = excluded.videos)"};
 
 // An author may have a subscription for each of fifty videos. One probe serves all of those.
 constexpr db::statement share_results{"access.share_results", R"(
-    update duplicate_email_probes a set allows_duplicate_email = o.allows_duplicate_email, due_at = null
-    from (select course_id, bool_and(coalesce(allows_duplicate_email, false)) as allows_duplicate_email from duplicate_email_probes
-      where admits_buyers group by 1) o
-    where a.course_id = o.course_id and a.claim_count = 0 and a.due_at is not null and cardinality(a.videos) = 1)"};
+    update duplicate_email_probes a
+    set allows_duplicate_email = o.allows_duplicate_email,
+        due_at = null
+    from (
+      select course_id, bool_and(coalesce(allows_duplicate_email, false)) as allows_duplicate_email
+      from duplicate_email_probes
+      where admits_buyers
+      group by 1
+    ) o
+    where a.course_id = o.course_id
+      and a.claim_count = 0
+      and a.due_at is not null
+      and cardinality(a.videos) = 1)"};
 
 constexpr db::statement claim_next_probe{"access.claim_next_probe", R"(
-    with next as (select course_id, subscription_code from duplicate_email_probes a
-      where due_at <= now() and course_id = any($1::bigint[]) and (claim_count > 0 or cardinality(videos) > 1
-        or not exists (select from duplicate_email_probes o where o.course_id = a.course_id and o.claim_count > 0))
-      order by due_at, subscription_code limit 1 for update skip locked)
-    update duplicate_email_probes a set claim_count = a.claim_count + 1, due_at = now() + $2::bigint * interval '1 millisecond'
-    from next where (a.course_id, a.subscription_code) = (next.course_id, next.subscription_code)
+    with next as (
+      select course_id, subscription_code
+      from duplicate_email_probes a
+      where due_at <= now()
+        and course_id = any($1::bigint[])
+        and (
+          claim_count > 0
+          or cardinality(videos) > 1
+          or not exists (
+            select from duplicate_email_probes o
+            where o.course_id = a.course_id and o.claim_count > 0
+          )
+        )
+      order by due_at, subscription_code
+      limit 1
+      for update skip locked
+    )
+    update duplicate_email_probes a
+    set claim_count = a.claim_count + 1,
+        due_at = now() + $2::bigint * interval '1 millisecond'
+    from next
+    where (a.course_id, a.subscription_code) = (next.course_id, next.subscription_code)
     returning a.*, a.allows_duplicate_email is not null as has_result)"};
 
-constexpr db::statement select_probe_due_soon{"access.select_probe_due_soon",
-    "select 1 from duplicate_email_probes where due_at < now() + interval '15 seconds' limit 1"};
+constexpr db::statement select_probe_due_soon{"access.select_probe_due_soon", R"(
+    select 1
+    from duplicate_email_probes
+    where due_at < now() + interval '15 seconds'
+    limit 1)"};
 
 constexpr db::statement extend_probe_claim{"access.extend_probe_claim", R"(
-    update duplicate_email_probes set due_at = now() + $4::bigint * interval '1 millisecond'
-    where course_id = $1 and subscription_code = $2 and claim_count = $3 and not exists (select from accounts.v_boomstream_pause))"};
+    update duplicate_email_probes
+    set due_at = now() + $4::bigint * interval '1 millisecond'
+    where course_id = $1
+      and subscription_code = $2
+      and claim_count = $3
+      and not exists (select from accounts.v_boomstream_pause))"};
 
-constexpr db::statement store_result{"access.store_result",
-    "update duplicate_email_probes set allows_duplicate_email = $4 where course_id = $1 and subscription_code = $2 and claim_count = $3"};
+constexpr db::statement store_result{"access.store_result", R"(
+    update duplicate_email_probes
+    set allows_duplicate_email = $4
+    where course_id = $1 and subscription_code = $2 and claim_count = $3)"};
 
 constexpr db::statement end_attempt{"access.end_attempt", R"(
-    update duplicate_email_probes set failures = $4, due_at = now() + $5::bigint * interval '1 millisecond'
+    update duplicate_email_probes
+    set failures = $4,
+        due_at = now() + $5::bigint * interval '1 millisecond'
     where course_id = $1 and subscription_code = $2 and claim_count = $3)"};
 
 } // namespace

@@ -20,13 +20,16 @@ constexpr db::statement select_external_buyers{"access.select_external_buyers",
     "select external_buyer_id, hash_hmac from external_buyers where subscription_code = $1"};
 
 constexpr db::statement insert_found{"access.insert_found", R"(
-    insert into external_buyers as f (external_buyer_id, course_id, subscription_code, hash_hmac, hash_ciphertext, email,
-        ends_at, activations_left)
+    insert into external_buyers as f (external_buyer_id, course_id, subscription_code, hash_hmac,
+      hash_ciphertext, email, ends_at, activations_left)
     select t.id, $1, $2, t.hmac, t.box, t.email, t.ends_at, nullif(t.n, -1)
     from unnest($3::uuid[], $4::bytea[], $5::bytea[], $6::text[], $7::timestamptz[], $8::bigint[])
-      as t (id, hmac, box, email, ends_at, n) order by t.hmac
-    on conflict (subscription_code, hash_hmac) do update set email = excluded.email,
-      ends_at = excluded.ends_at, activations_left = excluded.activations_left
+      as t (id, hmac, box, email, ends_at, n)
+    order by t.hmac
+    on conflict (subscription_code, hash_hmac) do update
+    set email = excluded.email,
+        ends_at = excluded.ends_at,
+        activations_left = excluded.activations_left
     where (f.email, f.ends_at, f.activations_left)
       is distinct from (excluded.email, excluded.ends_at, excluded.activations_left))"};
 
@@ -39,43 +42,75 @@ constexpr db::statement mark_ignored{"access.mark_ignored",
 // Creates the student's row if it is missing, as a worker would.
 constexpr db::statement insert_student{"access.insert_student", R"(
     insert into students (user_id, stepik_user_id, linked_at)
-    select user_id, stepik_user_id, created_at from accounts.v_users where user_id = $1 on conflict do nothing)"};
+    select user_id, stepik_user_id, created_at
+    from accounts.v_users
+    where user_id = $1
+    on conflict do nothing)"};
 
-constexpr db::statement lock_student{"access.lock_student",
-    "select s.user_id from students s join accounts.v_users u using (user_id) where s.user_id = $1"
-    " for update of s"};
+constexpr db::statement lock_student{"access.lock_student", R"(
+    select s.user_id
+    from students s
+    join accounts.v_users u using (user_id)
+    where s.user_id = $1
+    for update of s)"};
 
 constexpr db::statement select_one{"access.select_one", R"(
     select f.subscription_code, f.hash_ciphertext, f.ends_at, f.activations_left,
-      exists (select from buyers b where b.user_id = $3 and b.subscription_code = f.subscription_code
-        and b.state = 'live') as has_own,
-      exists (select from buyers b where b.user_id = $3 and b.subscription_code = f.subscription_code
-        and b.state in ('pending', 'requested')) as has_coming,
-      array(select m.boom_media from catalog.v_lesson_media m join catalog.v_courses c using (course_id)
-        join catalog.v_subscriptions s using (course_id) where course_id = $2 and s.kind = 'single'
+      exists (
+        select from buyers b
+        where b.user_id = $3 and b.subscription_code = f.subscription_code and b.state = 'live'
+      ) as has_own,
+      exists (
+        select from buyers b
+        where b.user_id = $3
+          and b.subscription_code = f.subscription_code
+          and b.state in ('pending', 'requested')
+      ) as has_coming,
+      array(
+        select m.boom_media
+        from catalog.v_lesson_media m
+        join catalog.v_courses c using (course_id)
+        join catalog.v_subscriptions s using (course_id)
+        where course_id = $2
+          and s.kind = 'single'
           and s.subscription_code = f.subscription_code
-          and s.subscription_code = coalesce(m.subscription_code, c.default_subscription)) as single_videos
-    from external_buyers f where f.external_buyer_id = $1 and f.course_id = $2 for update)"};
+          and s.subscription_code = coalesce(m.subscription_code, c.default_subscription)
+      ) as single_videos
+    from external_buyers f
+    where f.external_buyer_id = $1 and f.course_id = $2
+    for update)"};
 
 // The external buyer may be the student's own buyer, which we lost track of for a while.
 constexpr db::statement is_students_own{"access.is_students_own", R"(
-    select exists (select from buyers where user_id = $1 and subscription_code = $2 and hash_hmac = $3
-      and state <> 'gone') as is_own)"};
+    select exists (
+      select from buyers
+      where user_id = $1 and subscription_code = $2 and hash_hmac = $3 and state <> 'gone'
+    ) as is_own)"};
 
 // The lessons that the subscription unlocks, and whether one of them is unlocked to the student already.
 constexpr db::statement select_lessons{"access.select_lessons", R"(
     select m.lesson_id, min(m.boom_media) as boom_media,
-      coalesce((select d.open from lesson_decisions d where d.user_id = $3 and d.course_id = m.course_id
-        and d.lesson_id = m.lesson_id), false) as is_open
-    from catalog.v_lesson_media m join catalog.v_courses c using (course_id)
+      coalesce(
+        (
+          select d.open
+          from lesson_decisions d
+          where d.user_id = $3 and d.course_id = m.course_id and d.lesson_id = m.lesson_id
+        ),
+        false) as is_open
+    from catalog.v_lesson_media m
+    join catalog.v_courses c using (course_id)
     where m.course_id = $1 and coalesce(m.subscription_code, c.default_subscription) = $2
-    group by m.course_id, m.lesson_id order by m.lesson_id)"};
+    group by m.course_id, m.lesson_id
+    order by m.lesson_id)"};
 
 // No student has code version 0, so the planner sees that the student needs a code of their own.
 constexpr db::statement insert_imported{"access.insert_imported", R"(
-    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, boom_code_version,
-        hash_ciphertext, hash_hmac, ends_at, end_date, due_at, activations_left, max_activations, scope)
-    values ($1, $2, $3, $4, $5, $6, 'backfill', 0, $7, $8, $9, $10, case when $6 = 'closing' then now() end, $11, $11, $12))"};
+    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
+      boom_code_version, hash_ciphertext, hash_hmac, ends_at, end_date, due_at, activations_left,
+      max_activations, scope)
+    values ($1, $2, $3, $4, $5, $6, 'backfill', 0, $7, $8, $9, $10,
+      case when $6 = 'closing' then now() end,
+      $11, $11, $12))"};
 
 base::encryption_context encryption_context(const std::string& external_buyer_id)
 {

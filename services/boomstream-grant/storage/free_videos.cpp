@@ -18,42 +18,82 @@ constexpr db::statement lock_free_videos{
 
 constexpr db::statement sync_with_catalog{"access.sync_with_catalog", R"(
     with wanted as (
-      select course_id, m.boom_media, w.subscription_code, w.requested_at, lesson_id, m.part, row_number() over
-        (partition by course_id order by s.module_position, s.lesson_position, lesson_id, m.part)::int as position
-      from catalog.v_free_lesson_requests w join catalog.v_lesson_media m using (course_id, lesson_id)
-      join learning.v_structure s using (course_id, lesson_id) join catalog.v_courses c using (course_id)
-      where w.subscription_code is not null and c.state = 'connected' and coalesce(c.access_until > now(), true)
-        and not s.is_removed),
+      select course_id, m.boom_media, w.subscription_code, w.requested_at, lesson_id, m.part,
+        row_number() over (
+          partition by course_id order by s.module_position, s.lesson_position, lesson_id, m.part)::int
+          as position
+      from catalog.v_free_lesson_requests w
+      join catalog.v_lesson_media m using (course_id, lesson_id)
+      join learning.v_structure s using (course_id, lesson_id)
+      join catalog.v_courses c using (course_id)
+      where w.subscription_code is not null
+        and c.state = 'connected'
+        and coalesce(c.access_until > now(), true)
+        and not s.is_removed
+    ),
     unwanted as (
-      update free_videos set is_wanted = false, due_at = now() where is_wanted
-        and (course_id, boom_media, subscription_code) not in (select course_id, boom_media, subscription_code from wanted))
-    insert into free_videos (course_id, boom_media, subscription_code, requested_at, lesson_id, part, position)
+      update free_videos
+      set is_wanted = false,
+          due_at = now()
+      where is_wanted
+        and (course_id, boom_media, subscription_code) not in (
+          select course_id, boom_media, subscription_code
+          from wanted
+        )
+    )
+    insert into free_videos (course_id, boom_media, subscription_code, requested_at, lesson_id, part,
+      position)
     table wanted
-    except select course_id, boom_media, subscription_code, requested_at, lesson_id, part, position from free_videos where is_wanted
-    on conflict (course_id, boom_media, subscription_code) do update set is_wanted = true, requested_at = excluded.requested_at,
-      lesson_id = excluded.lesson_id, part = excluded.part, position = excluded.position, problem = null, due_at = now())"};
+    except
+    select course_id, boom_media, subscription_code, requested_at, lesson_id, part, position
+    from free_videos
+    where is_wanted
+    on conflict (course_id, boom_media, subscription_code) do update
+    set is_wanted = true,
+        requested_at = excluded.requested_at,
+        lesson_id = excluded.lesson_id,
+        part = excluded.part,
+        position = excluded.position,
+        problem = null,
+        due_at = now())"};
 
 constexpr db::statement claim_free_video{"access.claim_free_video", R"(
-    update free_videos set claim_count = claim_count + 1, due_at = null, claimed_until = now() + $2::bigint * interval '1 millisecond'
-    where free_video_id = (select free_video_id from free_videos
+    update free_videos
+    set claim_count = claim_count + 1,
+        due_at = null,
+        claimed_until = now() + $2::bigint * interval '1 millisecond'
+    where free_video_id = (
+      select free_video_id
+      from free_videos
       where greatest(claimed_until, due_at) <= now() and course_id = any($1::bigint[])
-      order by is_wanted, position limit 1 for update skip locked)
+      order by is_wanted, position
+      limit 1
+      for update skip locked
+    )
     returning *)"};
 
-constexpr db::statement select_video_due_soon{"access.select_video_due_soon",
-    "select 1 from free_videos where greatest(claimed_until, due_at) < now() + interval '15 seconds' limit 1"};
+constexpr db::statement select_video_due_soon{"access.select_video_due_soon", R"(
+    select 1
+    from free_videos
+    where greatest(claimed_until, due_at) < now() + interval '15 seconds'
+    limit 1)"};
 
 constexpr db::statement add_visitor{"access.add_visitor", R"(
-    insert into visitor_buyers (free_video_id, day, hash) values ($1, (now() at time zone 'UTC')::date, $2)
+    insert into visitor_buyers (free_video_id, day, hash)
+    values ($1, (now() at time zone 'UTC')::date, $2)
     on conflict do nothing)"};
 
 constexpr db::statement select_visitors{"access.select_visitors", R"(
-    select day::text, hash, (day + 2)::timestamp at time zone 'UTC' as ends_at,
+    select day::text, hash,
+      (day + 2)::timestamp at time zone 'UTC' as ends_at,
       not $2::boolean or day < (now() at time zone 'UTC')::date - 1 as is_over
-    from visitor_buyers where free_video_id = $1 order by visitor_buyers.day desc)"};
+    from visitor_buyers
+    where free_video_id = $1
+    order by visitor_buyers.day desc)"};
 
 constexpr db::statement renew_claim{"access.renew_claim", R"(
-    update free_videos set claimed_until = now() + $3::bigint * interval '1 millisecond'
+    update free_videos
+    set claimed_until = now() + $3::bigint * interval '1 millisecond'
     where free_video_id = $1 and claim_count = $2 and not exists (select from accounts.v_boomstream_pause))"};
 
 constexpr db::statement update_visitor{
@@ -64,13 +104,26 @@ constexpr db::statement delete_visitor{
 
 // The catalog may have changed during the attempt, and then due_at is set already.
 constexpr db::statement record_done{"access.record_done", R"(
-    update free_videos set claimed_until = null, failures = 0, problem = null, detail = '', due_at = coalesce(due_at,
-      (select (max(day) + 1)::timestamp at time zone 'UTC' from visitor_buyers where free_video_id = $1))
+    update free_videos
+    set claimed_until = null,
+        failures = 0,
+        problem = null,
+        detail = '',
+        due_at = coalesce(due_at,
+          (
+            select (max(day) + 1)::timestamp at time zone 'UTC'
+            from visitor_buyers
+            where free_video_id = $1
+          ))
     where free_video_id = $1 and claim_count = $2)"};
 
 constexpr db::statement record_failure{"access.record_failure", R"(
-    update free_videos set claimed_until = null, failures = failures + 1, problem = nullif($3, ''), detail = $4,
-      due_at = coalesce(due_at, now() + $5::bigint * interval '1 millisecond')
+    update free_videos
+    set claimed_until = null,
+        failures = failures + 1,
+        problem = nullif($3, ''),
+        detail = $4,
+        due_at = coalesce(due_at, now() + $5::bigint * interval '1 millisecond')
     where free_video_id = $1 and claim_count = $2)"};
 
 } // namespace

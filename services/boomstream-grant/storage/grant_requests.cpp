@@ -8,27 +8,46 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-constexpr db::statement insert_grant_request{"access.insert_grant_request",
-    "insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at,"
-    " message_to_student) values ($1, $2, $3, $4, $5, $6, $7, $8, $9) on conflict do nothing"};
+constexpr db::statement insert_grant_request{"access.insert_grant_request", R"(
+    insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at,
+      message_to_student)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9)
+    on conflict do nothing)"};
 
 // The request may arrive after its undo; it then finds this row and changes nothing.
 constexpr db::statement undo_request{"access.undo_request", R"(
-    insert into requests as r (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at)
-    values ($1, $2, $3, $4, $5, $6, '', $7) on conflict (request_id) do update
-      set kind = excluded.kind, state = 'pending', at = now() where r.kind <> excluded.kind)"};
+    insert into requests as r (request_id, kind, user_id, course_id, lesson_id, actor, reason,
+      requested_at)
+    values ($1, $2, $3, $4, $5, $6, '', $7)
+    on conflict (request_id) do update
+    set kind = excluded.kind,
+        state = 'pending',
+        at = now()
+    where r.kind <> excluded.kind)"};
 
 constexpr db::statement insert_lost{"access.insert_lost", R"(
-    insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at, message_to_student)
-    select request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at, message_to_student
+    insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at,
+      message_to_student)
+    select request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at,
+      message_to_student
     from accounts.v_manual_requests h
     where requested_at between now() - interval '1 day' and now() - interval '1 minute'
-      and not exists (select from requests r where r.request_id = h.request_id)
-    on conflict do nothing returning user_id)"};
+      and not exists (
+        select from requests r
+        where r.request_id = h.request_id
+      )
+    on conflict do nothing
+    returning user_id)"};
 
 constexpr db::statement undo_lost{"access.undo_lost", R"(
-    update requests r set kind = 'undone_' || r.kind, state = 'pending', at = now() from accounts.v_requests h
-    where r.requested_at > now() - interval '1 day' and r.kind in ('grant', 'revoke') and h.request_id = r.request_id
+    update requests r
+    set kind = 'undone_' || r.kind,
+        state = 'pending',
+        at = now()
+    from accounts.v_requests h
+    where r.requested_at > now() - interval '1 day'
+      and r.kind in ('grant', 'revoke')
+      and h.request_id = r.request_id
       and h.undone_at < now() - interval '1 minute'
     returning r.user_id)"};
 
@@ -36,23 +55,44 @@ constexpr db::statement undo_lost{"access.undo_lost", R"(
 // otherwise it is revoked without a lock. A later manual decision has the last word.
 constexpr db::statement apply_resets{"access.apply_resets", R"(
     with ended as (
-      update requests r set at = now(), state = case when kind = 'reset' then 'done' else 'refused' end,
-        detail = 'The lesson follows the access rules.'
-      where user_id = any ($1::uuid[]) and state = 'pending' and exists (select from requests x where x.kind = 'reset'
-        and (x.user_id, x.course_id, x.lesson_id) = (r.user_id, r.course_id, r.lesson_id) and x.requested_at >= r.requested_at)
-      returning r.*)
-    update grants g set entitled_by = 'rules', updated_at = now(),
-      revoked_by = case when g.revoked_by is not null then 'rules' end
-    from ended r where r.kind = 'reset' and (g.user_id, g.course_id, g.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
-      and not exists (select from requests x where (x.user_id, x.course_id, x.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
-        and x.kind in ('grant', 'revoke') and x.requested_at > r.requested_at))"};
+      update requests r
+      set at = now(),
+          state = case when kind = 'reset' then 'done' else 'refused' end,
+          detail = 'The lesson follows the access rules.'
+      where user_id = any ($1::uuid[])
+        and state = 'pending'
+        and exists (
+          select from requests x
+          where x.kind = 'reset'
+            and (x.user_id, x.course_id, x.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
+            and x.requested_at >= r.requested_at
+        )
+      returning r.*
+    )
+    update grants g
+    set entitled_by = 'rules',
+        updated_at = now(),
+        revoked_by = case when g.revoked_by is not null then 'rules' end
+    from ended r
+    where r.kind = 'reset'
+      and (g.user_id, g.course_id, g.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
+      and not exists (
+        select from requests x
+        where (x.user_id, x.course_id, x.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
+          and x.kind in ('grant', 'revoke')
+          and x.requested_at > r.requested_at
+      ))"};
 
 // The rule's own event may come later, and the workers must not judge by the rules that they have cached. Like
 // mark_course_dirty, run this before any student is queued or locked.
 constexpr db::statement outdate_reset_courses{"access.outdate_reset_courses", R"(
     insert into course_versions as v (course_id)
-    select distinct course_id from requests where user_id = any ($1::uuid[]) and kind = 'reset' and state = 'pending' order by 1
-    on conflict (course_id) do update set version = v.version + 1)"};
+    select distinct course_id
+    from requests
+    where user_id = any ($1::uuid[]) and kind = 'reset' and state = 'pending'
+    order by 1
+    on conflict (course_id) do update
+    set version = v.version + 1)"};
 
 void finish_resets(db::transaction& tx, const std::vector<base::uuid>& user_ids)
 {
@@ -61,10 +101,21 @@ void finish_resets(db::transaction& tx, const std::vector<base::uuid>& user_ids)
 }
 
 constexpr db::statement redact_reasons{"access.redact_reasons", R"(
-    with gone as (select user_id from accounts.v_users where user_id = any($1::uuid[]) and not has_code),
-      closed as (update grants g set revoke_reason = '' from gone
-        where g.user_id = gone.user_id and g.revoke_reason <> '')
-    update requests r set reason = '', message_to_student = null from gone
+    with gone as (
+      select user_id
+      from accounts.v_users
+      where user_id = any($1::uuid[]) and not has_code
+    ),
+    closed as (
+      update grants g
+      set revoke_reason = ''
+      from gone
+      where g.user_id = gone.user_id and g.revoke_reason <> ''
+    )
+    update requests r
+    set reason = '',
+        message_to_student = null
+    from gone
     where r.user_id = gone.user_id and (r.reason <> '' or r.message_to_student is not null))"};
 
 } // namespace

@@ -13,18 +13,32 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 // The audit also meets the buyers of other courses that share a subscription.
-constexpr db::statement count_lost_codes{"access.count_lost_codes",
-    "select count(*) as codes from buyers where hash_ciphertext = '' having bool_or(course_id = $1)",
+constexpr db::statement count_lost_codes{"access.count_lost_codes", R"(
+    select count(*) as codes
+    from buyers
+    where hash_ciphertext = ''
+    having bool_or(course_id = $1))",
     db::plan_each_call};
 
 // Each row is looked for once. A buyer that appears later under its address is not ours.
 constexpr db::statement take_lost_codes{"access.take_lost_codes", R"(
-    update buyers b set hash_ciphertext = null where subscription_code = $1 and hash_ciphertext = '' and state = 'gone'
+    update buyers b
+    set hash_ciphertext = null
+    where subscription_code = $1 and hash_ciphertext = '' and state = 'gone'
     returning buyer_id, uses_alias_email,
-      coalesce((select email from accounts.v_users u where u.user_id = b.user_id), '') as email)"};
+      coalesce(
+        (
+          select email
+          from accounts.v_users u
+          where u.user_id = b.user_id
+        ),
+        '') as email)"};
 
-constexpr db::statement store_found_code{
-    "access.store_found_code", "update buyers set hash_ciphertext = $2, hash_hmac = $3 where buyer_id = $1"};
+constexpr db::statement store_found_code{"access.store_found_code", R"(
+    update buyers
+    set hash_ciphertext = $2,
+        hash_hmac = $3
+    where buyer_id = $1)"};
 
 } // namespace
 

@@ -15,185 +15,330 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-constexpr db::statement refuse_requests{"access.refuse_requests",
-    "update requests set state = 'refused', detail = 'The student was not found.', at = now()"
-    " where user_id = any($1::uuid[]) and state = 'pending'"};
+constexpr db::statement refuse_requests{"access.refuse_requests", R"(
+    update requests
+    set state = 'refused',
+        detail = 'The student was not found.',
+        at = now()
+    where user_id = any($1::uuid[]) and state = 'pending')"};
 
 constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
     insert into lesson_decisions (user_id, course_id, lesson_id, open, reason, detail)
-    select * from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::boolean[], $5::text[], $6::text[])
+    select *
+    from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::boolean[], $5::text[], $6::text[])
     on conflict (user_id, course_id, lesson_id) do update
-    set open = excluded.open, reason = excluded.reason, detail = excluded.detail,
-      decided_at = excluded.decided_at)"};
+    set open = excluded.open,
+        reason = excluded.reason,
+        detail = excluded.detail,
+        decided_at = excluded.decided_at)"};
 
 // The nil uuid stands for none. Returns only the confirmed grants, for their events. The SELECT around $1
 // lets PostgreSQL keep its plan, and LIMIT makes that plan look each buyer up.
 constexpr db::statement insert_grants{"access.insert_grants", R"(
-    with i as (insert into grants as g (grant_id, user_id, course_id, lesson_id, subscription_code,
-          boom_media,
-          stepik_user_id, state, cause, priority, earliest_passed_at, latest_passed_at, seen_at, queued_at, requested_at,
-          request_deadline,
-          confirmed_at, buyer_id, end_date, entitled_by, is_migration, videos, scopes, playable_scopes)
-      select t.grant_id, t.user_id, t.course_id, t.lesson_id, t.code, t.media, nullif(t.stepik_user_id, 0),
-        t.state, t.cause,
-        t.priority, t.earliest_passed_at, t.latest_passed_at, t.seen_at, clock_timestamp(),
+    with i as (
+      insert into grants as g (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media,
+        stepik_user_id, state, cause, priority, earliest_passed_at, latest_passed_at, seen_at, queued_at,
+        requested_at, request_deadline, confirmed_at, buyer_id, end_date, entitled_by, is_migration,
+        videos, scopes, playable_scopes)
+      select t.grant_id, t.user_id, t.course_id, t.lesson_id, t.code, t.media,
+        nullif(t.stepik_user_id, 0), t.state, t.cause, t.priority, t.earliest_passed_at,
+        t.latest_passed_at, t.seen_at, clock_timestamp(),
         case when t.state = 'requested' then clock_timestamp() end,
         case when t.state = 'requested' then now() + $15::bigint * interval '1 millisecond' end,
-        case when t.state = 'confirmed' then clock_timestamp() end, b.buyer_id, b.end_date, nullif(t.entitled_by, ''),
-        t.is_migration, string_to_array(t.videos, ','), string_to_array(t.scopes, ','), string_to_array(t.playable_scopes, ',')
-      from unnest((select $1::uuid[]), $2::uuid[], $3::bigint[], $4::bigint[], $5::text[], $6::text[], $7::bigint[],
-          $8::text[],
-          $9::text[], $10::text[], $11::timestamptz[], $12::timestamptz[], $13::timestamptz[], $14::uuid[],
-          $16::text[], $17::boolean[], $18::text[], $19::text[], $20::text[]) as t (grant_id, user_id,
-          course_id, lesson_id, code, media, stepik_user_id, state, cause, priority, earliest_passed_at, latest_passed_at,
-          seen_at, buyer_id, entitled_by, is_migration, videos, scopes, playable_scopes)
-      left join lateral (select buyer_id, end_date from buyers where buyer_id = t.buyer_id limit 1) b on true
-      returning g.*) select * from i where state = 'confirmed')"};
+        case when t.state = 'confirmed' then clock_timestamp() end,
+        b.buyer_id, b.end_date, nullif(t.entitled_by, ''), t.is_migration,
+        string_to_array(t.videos, ','), string_to_array(t.scopes, ','),
+        string_to_array(t.playable_scopes, ',')
+      from unnest((select $1::uuid[]), $2::uuid[], $3::bigint[], $4::bigint[], $5::text[], $6::text[],
+        $7::bigint[], $8::text[], $9::text[], $10::text[], $11::timestamptz[], $12::timestamptz[],
+        $13::timestamptz[], $14::uuid[], $16::text[], $17::boolean[], $18::text[], $19::text[],
+        $20::text[]) as t (grant_id, user_id, course_id, lesson_id, code, media, stepik_user_id, state,
+          cause, priority, earliest_passed_at, latest_passed_at, seen_at, buyer_id, entitled_by,
+          is_migration, videos, scopes, playable_scopes)
+      left join lateral (
+        select buyer_id, end_date
+        from buyers
+        where buyer_id = t.buyer_id
+        limit 1
+      ) b on true
+      returning g.*
+    )
+    select *
+    from i
+    where state = 'confirmed')"};
 
 constexpr db::statement confirm_grants{"access.confirm_grants", R"(
-    update grants g set state = 'confirmed', confirmed_at = clock_timestamp(), buyer_id = b.buyer_id,
-      end_date = b.end_date,
-      next_attempt_at = null, provider_reason = null, request_deadline = null, updated_at = now()
-    from unnest($1::uuid[], $2::uuid[]) as t (grant_id, buyer_id) join buyers b on b.buyer_id = t.buyer_id
-    where g.grant_id = t.grant_id and g.state in ('pending', 'failed') returning g.*)"};
+    update grants g
+    set state = 'confirmed',
+        confirmed_at = clock_timestamp(),
+        buyer_id = b.buyer_id,
+        end_date = b.end_date,
+        next_attempt_at = null,
+        provider_reason = null,
+        request_deadline = null,
+        updated_at = now()
+    from unnest($1::uuid[], $2::uuid[]) as t (grant_id, buyer_id)
+    join buyers b on b.buyer_id = t.buyer_id
+    where g.grant_id = t.grant_id and g.state in ('pending', 'failed')
+    returning g.*)"};
 
-constexpr db::statement retry_grants{"access.retry_grants",
-    "update grants set state = 'pending', next_attempt_at = null, updated_at = now()"
-    " where grant_id = any($1::uuid[]) and state = 'failed'"};
+constexpr db::statement retry_grants{"access.retry_grants", R"(
+    update grants
+    set state = 'pending',
+        next_attempt_at = null,
+        updated_at = now()
+    where grant_id = any($1::uuid[]) and state = 'failed')"};
 
-constexpr db::statement prioritize_grants{"access.prioritize_grants",
-    "update grants set priority = 'fresh', updated_at = now()"
-    " where grant_id = any($1::uuid[]) and priority = 'backfill' and state in ('pending', 'failed')"};
+constexpr db::statement prioritize_grants{"access.prioritize_grants", R"(
+    update grants
+    set priority = 'fresh',
+        updated_at = now()
+    where grant_id = any($1::uuid[]) and priority = 'backfill' and state in ('pending', 'failed'))"};
 
 // This statement and the next clear the pass's timestamps: the latency was reported when the pass first unlocked the
 // lesson.
 constexpr db::statement grant_again{"access.grant_again", R"(
-    update grants set state = 'pending', cause = 'manual', entitled_by = null, priority = 'fresh', queued_at = clock_timestamp(),
-      is_migration = false, attempts = 0, earliest_passed_at = null, latest_passed_at = null, seen_at = null,
-      provider_reason = null, next_attempt_at = null, requested_at = null, request_deadline = null, confirmed_at = null,
-      failed_at = null,
-      revoked_at = null, revoked_by = null, revoke_reason = null, buyer_id = null, end_date = null,
-      updated_at = now()
+    update grants
+    set state = 'pending',
+        cause = 'manual',
+        entitled_by = null,
+        priority = 'fresh',
+        queued_at = clock_timestamp(),
+        is_migration = false,
+        attempts = 0,
+        earliest_passed_at = null,
+        latest_passed_at = null,
+        seen_at = null,
+        provider_reason = null,
+        next_attempt_at = null,
+        requested_at = null,
+        request_deadline = null,
+        confirmed_at = null,
+        failed_at = null,
+        revoked_at = null,
+        revoked_by = null,
+        revoke_reason = null,
+        buyer_id = null,
+        end_date = null,
+        updated_at = now()
     where grant_id = any($1::uuid[]) and state = 'revoked')"};
 
 // Restores grants whose revoke request was undone.
 constexpr db::statement restore_grants{"access.restore_grants", R"(
-    update grants set state = 'pending', priority = 'fresh', queued_at = clock_timestamp(), attempts = 0, is_migration = false,
-      earliest_passed_at = null, latest_passed_at = null, seen_at = null,
-      provider_reason = null, next_attempt_at = null, requested_at = null, request_deadline = null, confirmed_at = null,
-      failed_at = null, revoked_at = null, revoked_by = null, revoke_reason = null, buyer_id = null,
-      end_date = null, updated_at = now()
+    update grants
+    set state = 'pending',
+        priority = 'fresh',
+        queued_at = clock_timestamp(),
+        attempts = 0,
+        is_migration = false,
+        earliest_passed_at = null,
+        latest_passed_at = null,
+        seen_at = null,
+        provider_reason = null,
+        next_attempt_at = null,
+        requested_at = null,
+        request_deadline = null,
+        confirmed_at = null,
+        failed_at = null,
+        revoked_at = null,
+        revoked_by = null,
+        revoke_reason = null,
+        buyer_id = null,
+        end_date = null,
+        updated_at = now()
     where grant_id = any($1::uuid[]) and state = 'revoked')"};
 
 constexpr db::statement update_causes{"access.update_causes", R"(
-    update grants g set cause = t.cause, entitled_by = nullif(t.entitled_by, ''), updated_at = now(),
-      adopted_at = case when g.entitled_by is not null and t.entitled_by = '' then clock_timestamp() else g.adopted_at end
-    from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, cause, entitled_by) where g.grant_id = t.grant_id)"};
+    update grants g
+    set cause = t.cause,
+        entitled_by = nullif(t.entitled_by, ''),
+        updated_at = now(),
+        adopted_at = case
+          when g.entitled_by is not null and t.entitled_by = '' then clock_timestamp()
+          else g.adopted_at
+        end
+    from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, cause, entitled_by)
+    where g.grant_id = t.grant_id)"};
 
 constexpr db::statement change_media{"access.change_media", R"(
-    update grants g set boom_media = t.media, updated_at = now()
+    update grants g
+    set boom_media = t.media,
+        updated_at = now()
     from unnest($1::uuid[], $2::text[]) as t (grant_id, media)
     where g.grant_id = t.grant_id)"};
 
 constexpr db::statement change_coverage{"access.change_coverage", R"(
-    update grants g set videos = string_to_array(t.videos, ','), scopes = string_to_array(t.scopes, ','),
-      playable_scopes = string_to_array(t.playable_scopes, ','), updated_at = now()
-    from unnest($1::uuid[], $2::text[], $3::text[], $4::text[]) as t (grant_id, videos, scopes, playable_scopes)
+    update grants g
+    set videos = string_to_array(t.videos, ','),
+        scopes = string_to_array(t.scopes, ','),
+        playable_scopes = string_to_array(t.playable_scopes, ','),
+        updated_at = now()
+    from unnest($1::uuid[], $2::text[], $3::text[], $4::text[])
+      as t (grant_id, videos, scopes, playable_scopes)
     where g.grant_id = t.grant_id)"};
 
 constexpr db::statement delete_grants{
     "access.delete_grants", "delete from grants where grant_id = any($1::uuid[]) and state <> 'requested'"};
 
 constexpr db::statement revoke_grants{"access.revoke_grants", R"(
-    update grants g set state = 'revoked', closing = false, revoked_at = clock_timestamp(),
-      revoked_by = t.actor,
-      revoke_reason = t.reason, next_attempt_at = null, buyer_id = null, updated_at = now()
+    update grants g
+    set state = 'revoked',
+        closing = false,
+        revoked_at = clock_timestamp(),
+        revoked_by = t.actor,
+        revoke_reason = t.reason,
+        next_attempt_at = null,
+        buyer_id = null,
+        updated_at = now()
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, actor, reason)
     where g.grant_id = t.grant_id and g.state in ('pending', 'failed', 'confirmed')
-    returning g.*, (select message_to_student from requests r where r.user_id = g.user_id and r.course_id = g.course_id
-      and r.lesson_id = g.lesson_id and r.kind = 'revoke' order by r.requested_at desc, r.request_id desc limit 1))"};
+    returning g.*,
+      (
+        select message_to_student
+        from requests r
+        where r.user_id = g.user_id
+          and r.course_id = g.course_id
+          and r.lesson_id = g.lesson_id
+          and r.kind = 'revoke'
+        order by r.requested_at desc, r.request_id desc
+        limit 1
+      ))"};
 
 constexpr db::statement close_grants{"access.close_grants", R"(
-    update grants g set closing = true, revoked_by = t.actor, revoke_reason = t.reason, updated_at = now()
+    update grants g
+    set closing = true,
+        revoked_by = t.actor,
+        revoke_reason = t.reason,
+        updated_at = now()
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, actor, reason)
     where g.grant_id = t.grant_id and g.state = 'confirmed')"};
 
-constexpr db::statement reopen_grants{"access.reopen_grants",
-    "update grants set closing = false, revoked_by = null, revoke_reason = null, updated_at = now()"
-    " where grant_id = any($1::uuid[]) and closing"};
+constexpr db::statement reopen_grants{"access.reopen_grants", R"(
+    update grants
+    set closing = false,
+        revoked_by = null,
+        revoke_reason = null,
+        updated_at = now()
+    where grant_id = any($1::uuid[]) and closing)"};
 
 // The buyers are due a microsecond apart, so that their calls keep the order of the plan.
 constexpr db::statement insert_buyers{"access.insert_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
-        boom_code_version, hash_ciphertext, hash_hmac, ends_at,
-        due_at, call_number, requested_at, request_deadline, is_deferred, scope)
-    select t.buyer_id, t.user_id, t.course_id, t.code, t.media, case when t.asked then 'requested'
-      else 'pending' end, t.priority,
-      t.boom_code_version, t.hash_ciphertext, t.hash_hmac, t.ends_at,
-      case when not t.asked then now() - (cardinality($1::uuid[]) - t.ordinal) * interval '1 microsecond' end,
-      case when t.asked then 1 else 0 end, case when t.asked then clock_timestamp() end,
-      case when t.asked then now() + $12::bigint * interval '1 millisecond' end, t.is_deferred, t.scope
+      boom_code_version, hash_ciphertext, hash_hmac, ends_at, due_at, call_number, requested_at,
+      request_deadline, is_deferred, scope)
+    select t.buyer_id, t.user_id, t.course_id, t.code, t.media,
+      case when t.asked then 'requested' else 'pending' end,
+      t.priority, t.boom_code_version, t.hash_ciphertext, t.hash_hmac, t.ends_at,
+      case
+        when not t.asked then now() - (cardinality($1::uuid[]) - t.ordinal) * interval '1 microsecond'
+      end,
+      case when t.asked then 1 else 0 end,
+      case when t.asked then clock_timestamp() end,
+      case when t.asked then now() + $12::bigint * interval '1 millisecond' end,
+      t.is_deferred, t.scope
     from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::bigint[],
-        $8::bytea[], $9::bytea[],
-        $10::timestamptz[], $11::boolean[], $13::boolean[], $14::text[])
-      with ordinality as t (buyer_id, user_id, course_id, code, media, priority,
-        boom_code_version, hash_ciphertext, hash_hmac, ends_at, asked, is_deferred, scope, ordinal))"};
+      $8::bytea[], $9::bytea[], $10::timestamptz[], $11::boolean[], $13::boolean[], $14::text[])
+      with ordinality as t (buyer_id, user_id, course_id, code, media, priority, boom_code_version,
+        hash_ciphertext, hash_hmac, ends_at, asked, is_deferred, scope, ordinal))"};
 
 constexpr db::statement change_moves{"access.change_moves", R"(
-    update buyers b set needs_migration_from_group = t.needs_migration_from_group, is_selected_for_migration = false
-    from unnest($1::uuid[], $2::boolean[]) as t (buyer_id, needs_migration_from_group) where b.buyer_id = t.buyer_id)"};
+    update buyers b
+    set needs_migration_from_group = t.needs_migration_from_group,
+        is_selected_for_migration = false
+    from unnest($1::uuid[], $2::boolean[]) as t (buyer_id, needs_migration_from_group)
+    where b.buyer_id = t.buyer_id)"};
 
 // The buyer of a group that the student has left stays for a while: see group_subscription_migration.hpp.
 constexpr db::statement close_buyers{"access.close_buyers", R"(
-    update buyers set state = 'closing', priority = $2, failures = 0, unsent_count = 0,
-      due_at = now() + case when is_selected_for_migration and $2 = 'backfill' then interval '30 days' else interval '0' end,
-      settled_at = now()
-    where buyer_id = any($1::uuid[]) and (state in ('live', 'pending') or (state = 'closing' and due_at > now())))"};
+    update buyers
+    set state = 'closing',
+        priority = $2,
+        failures = 0,
+        unsent_count = 0,
+        due_at = now() + case
+          when is_selected_for_migration and $2 = 'backfill' then interval '30 days'
+          else interval '0'
+        end,
+        settled_at = now()
+    where buyer_id = any($1::uuid[])
+      and (state in ('live', 'pending') or (state = 'closing' and due_at > now())))"};
 
 // Such a buyer unlocks every video of its group, so it goes as soon as one lesson closes.
 constexpr db::statement close_former_buyers{"access.close_former_buyers", R"(
-    update buyers b set due_at = now(), priority = 'fresh' from grants g
-    where g.grant_id = any($1::uuid[]) and b.user_id = g.user_id and b.course_id = g.course_id and b.is_selected_for_migration
-      and b.state = 'closing' and b.due_at > now() + interval '1 hour')"};
+    update buyers b
+    set due_at = now(),
+        priority = 'fresh'
+    from grants g
+    where g.grant_id = any($1::uuid[])
+      and b.user_id = g.user_id
+      and b.course_id = g.course_id
+      and b.is_selected_for_migration
+      and b.state = 'closing'
+      and b.due_at > now() + interval '1 hour')"};
 
 // Reopens buyers whose delete call has not gone out yet. An update that was pending before becomes due again.
-constexpr db::statement reopen_buyers{"access.reopen_buyers",
-    "update buyers set state = 'live', due_at = case when extend then now() end, failures = 0, unsent_count = 0,"
-    " settled_at = now()"
-    " where buyer_id = any($1::uuid[]) and state = 'closing' and request_deadline is null"};
+constexpr db::statement reopen_buyers{"access.reopen_buyers", R"(
+    update buyers
+    set state = 'live',
+        due_at = case when extend then now() end,
+        failures = 0,
+        unsent_count = 0,
+        settled_at = now()
+    where buyer_id = any($1::uuid[]) and state = 'closing' and request_deadline is null)"};
 
 // Drops buyers that were never asked for, or whose calls are known to have had no effect.
-constexpr db::statement drop_buyers{"access.drop_buyers",
-    "delete from buyers where buyer_id = any($1::uuid[]) and state = 'pending' and request_deadline is null"};
+constexpr db::statement drop_buyers{"access.drop_buyers", R"(
+    delete from buyers
+    where buyer_id = any($1::uuid[]) and state = 'pending' and request_deadline is null)"};
 
 constexpr db::statement reschedule_buyers{"access.reschedule_buyers", R"(
-    update buyers b set priority = t.priority, boom_media = t.media, due_at = case when t.now then now()
-      else b.due_at end,
-      failures = case when t.now then 0 else b.failures end, unsent_count = case when t.now then 0 else b.unsent_count end
+    update buyers b
+    set priority = t.priority,
+        boom_media = t.media,
+        due_at = case when t.now then now() else b.due_at end,
+        failures = case when t.now then 0 else b.failures end,
+        unsent_count = case when t.now then 0 else b.unsent_count end
     from unnest($1::uuid[], $2::text[], $3::text[], $4::boolean[]) as t (buyer_id, priority, media, now)
     where b.buyer_id = t.buyer_id and b.state = 'pending')"};
 
 // An update that has failed with the former course's key is due at once. Anybody can name a subscription, so the new
 // course's key must have seen a video in it.
 constexpr db::statement change_buyer_courses{"access.change_buyer_courses", R"(
-    update buyers b set course_id = t.course_id, failures = 0, due_at = case when b.extend then least(b.due_at, now()) else b.due_at end
-    from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, course_id) where b.buyer_id = t.buyer_id and b.state = 'live'
-      and exists (select from media m
-        where m.course_id = t.course_id and m.subscription_code = b.subscription_code and m.status = 'ready'))"};
+    update buyers b
+    set course_id = t.course_id,
+        failures = 0,
+        due_at = case when b.extend then least(b.due_at, now()) else b.due_at end
+    from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, course_id)
+    where b.buyer_id = t.buyer_id
+      and b.state = 'live'
+      and exists (
+        select from media m
+        where m.course_id = t.course_id
+          and m.subscription_code = b.subscription_code
+          and m.status = 'ready'
+      ))"};
 
 // Buyers with the nearest end go first: the update is due 30 days before the end, so from that date it goes
 // before passes queued later. Earlier it is not urgent. If a call is in flight, another call follows it.
 constexpr db::statement update_expiries{"access.update_expiries", R"(
-    update buyers b set ends_at = t.ends_at, is_repeat = false, extend = b.state <> 'pending' or b.is_uncertain,
-      priority = case when b.state = 'live' and not b.extend then 'backfill' else b.priority end,
-      due_at = case when b.state = 'live' and b.request_deadline is null
-        then least(now(), least(b.ends_at, t.ends_at) - interval '30 days') else b.due_at end
+    update buyers b
+    set ends_at = t.ends_at,
+        is_repeat = false,
+        extend = b.state <> 'pending' or b.is_uncertain,
+        priority = case when b.state = 'live' and not b.extend then 'backfill' else b.priority end,
+        due_at = case
+          when b.state = 'live' and b.request_deadline is null
+            then least(now(), least(b.ends_at, t.ends_at) - interval '30 days')
+          else b.due_at
+        end
     from unnest($1::uuid[], $2::timestamptz[]) as t (buyer_id, ends_at)
     where b.buyer_id = t.buyer_id and b.state in ('pending', 'requested', 'live'))"};
 
 constexpr db::statement update_requests{"access.update_requests", R"(
-    update requests r set state = t.state, detail = t.detail, at = case when t.state = 'pending' then r.at
-      else now() end
+    update requests r
+    set state = t.state,
+        detail = t.detail,
+        at = case when t.state = 'pending' then r.at else now() end
     from unnest($1::uuid[], $2::text[], $3::text[]) as t (request_id, state, detail)
     where r.request_id = t.request_id and (r.state, r.detail) is distinct from (t.state, t.detail))"};
 

@@ -12,38 +12,61 @@ BOOST_DESCRIBE_STRUCT(preview_buyer, (),
 namespace {
 
 constexpr db::statement select_new_previews{"access.select_new_previews", R"(
-    select preview_id, course_id from catalog.v_video_previews
-    where preview_id not in (select preview_id from preview_buyers) order by preview_id)"};
+    select preview_id, course_id
+    from catalog.v_video_previews
+    where preview_id not in (select preview_id from preview_buyers)
+    order by preview_id)"};
 
 constexpr db::statement insert_preview_buyer{"access.insert_preview_buyer", R"(
-    insert into preview_buyers (preview_id, course_id, boom_media, subscription_code, ends_at, hash_ciphertext)
-    select preview_id, course_id, boom_media, subscription_code, ends_at, $2 from catalog.v_video_previews
-    where preview_id = $1 on conflict do nothing)"};
+    insert into preview_buyers (preview_id, course_id, boom_media, subscription_code, ends_at,
+      hash_ciphertext)
+    select preview_id, course_id, boom_media, subscription_code, ends_at, $2
+    from catalog.v_video_previews
+    where preview_id = $1
+    on conflict do nothing)"};
 
 // The course may have moved to another project, where the deletion can never succeed. The code has long expired.
 constexpr db::statement abandon_preview_buyers{
     "access.abandon_preview_buyers", "delete from preview_buyers where ends_at < now() - interval '30 days'"};
 
 constexpr db::statement claim_preview_buyer{"access.claim_preview_buyer", R"(
-    with next as (select preview_id, p.preview_id is not null as is_wanted
-      from preview_buyers b left join catalog.v_video_previews p using (preview_id)
-      where next_attempt_at <= now() and (not is_live or p.preview_id is null) and b.course_id = any($1::bigint[])
-      order by 2 desc, next_attempt_at limit 1 for update of b skip locked)
-    update preview_buyers b set claim_count = claim_count + 1, next_attempt_at = now() + $2::bigint * interval '1 millisecond'
-    from next where b.preview_id = next.preview_id returning b.*, next.is_wanted)"};
+    with next as (
+      select preview_id, p.preview_id is not null as is_wanted
+      from preview_buyers b
+      left join catalog.v_video_previews p using (preview_id)
+      where next_attempt_at <= now()
+        and (not is_live or p.preview_id is null)
+        and b.course_id = any($1::bigint[])
+      order by 2 desc, next_attempt_at
+      limit 1
+      for update of b skip locked
+    )
+    update preview_buyers b
+    set claim_count = claim_count + 1,
+        next_attempt_at = now() + $2::bigint * interval '1 millisecond'
+    from next
+    where b.preview_id = next.preview_id
+    returning b.*, next.is_wanted)"};
 
 constexpr db::statement extend_preview_claim{"access.extend_preview_claim", R"(
-    update preview_buyers set next_attempt_at = now() + $3::bigint * interval '1 millisecond'
+    update preview_buyers
+    set next_attempt_at = now() + $3::bigint * interval '1 millisecond'
     where preview_id = $1 and claim_count = $2 and not exists (select from accounts.v_boomstream_pause))"};
 
-constexpr db::statement mark_preview_live{"access.mark_preview_live",
-    "update preview_buyers set is_live = true, error = '', next_attempt_at = now() where preview_id = $1 and claim_count = $2"};
+constexpr db::statement mark_preview_live{"access.mark_preview_live", R"(
+    update preview_buyers
+    set is_live = true,
+        error = '',
+        next_attempt_at = now()
+    where preview_id = $1 and claim_count = $2)"};
 
 constexpr db::statement delete_preview_buyer{
     "access.delete_preview_buyer", "delete from preview_buyers where preview_id = $1 and claim_count = $2"};
 
 constexpr db::statement mark_preview_rejected{"access.mark_preview_rejected", R"(
-    update preview_buyers set error = $3, next_attempt_at = now() + $4::bigint * interval '1 millisecond'
+    update preview_buyers
+    set error = $3,
+        next_attempt_at = now() + $4::bigint * interval '1 millisecond'
     where preview_id = $1 and claim_count = $2)"};
 
 void store_preview_codes(
@@ -63,10 +86,21 @@ void store_preview_codes(
 } // namespace
 
 const db::due_condition preview_buyer_is_due{std::chrono::seconds(2), R"(
-    exists (select from preview_buyers b full join catalog.v_video_previews p using (preview_id)
-      where b.preview_id is null or (next_attempt_at <= now() and (not is_live or p.preview_id is null)
-        and b.course_id not in (select course_id from provider_health where not ok)
-        and not exists (select from accounts.v_boomstream_pause))))"};
+    exists (
+      select from preview_buyers b
+      full join catalog.v_video_previews p using (preview_id)
+      where b.preview_id is null
+        or (
+          next_attempt_at <= now()
+          and (not is_live or p.preview_id is null)
+          and b.course_id not in (
+            select course_id
+            from provider_health
+            where not ok
+          )
+          and not exists (select from accounts.v_boomstream_pause)
+        )
+    ))"};
 
 std::optional<preview_buyer> claim_next_preview_buyer(
     db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim)

@@ -6,12 +6,34 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 constexpr db::statement expedite_sample_calls{"access.expedite_sample_calls", R"(
-    update buyers set due_at = now() where buyer_id in (select buyer_id from buyers where due_at > now() and buyer_id in (
-      select distinct on (course_id) buyer_id from backed_off_calls order by course_id, requested_at) for update skip locked))"};
+    update buyers
+    set due_at = now()
+    where buyer_id in (
+      select buyer_id
+      from buyers
+      where due_at > now()
+        and buyer_id in (
+          select distinct on (course_id) buyer_id
+          from backed_off_calls
+          order by course_id, requested_at
+        )
+      for update skip locked
+    ))"};
 
 constexpr db::statement expedite_rejected_calls{"access.expedite_rejected_calls", R"(
-    update buyers set due_at = now() where buyer_id in (select buyer_id from buyers where due_at > now() and buyer_id in (
-      select buyer_id from backed_off_calls where course_id = any ($1::bigint[])) for update skip locked))"};
+    update buyers
+    set due_at = now()
+    where buyer_id in (
+      select buyer_id
+      from buyers
+      where due_at > now()
+        and buyer_id in (
+          select buyer_id
+          from backed_off_calls
+          where course_id = any ($1::bigint[])
+        )
+      for update skip locked
+    ))"};
 
 } // namespace
 

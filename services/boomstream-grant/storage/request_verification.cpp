@@ -7,9 +7,15 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 constexpr db::statement select_recorded{"accounts.select_recorded", R"(
-    select exists (select from accounts.v_requests r where r.request_id = $1 and r.kind = $2 and r.course_id = $3
-      and r.lesson_id is not distinct from $4::bigint and r.user_id is not distinct from $5::uuid
-      and (not $6::boolean or r.undone_at is not null)) as is_there)"};
+    select exists (
+      select from accounts.v_requests r
+      where r.request_id = $1
+        and r.kind = $2
+        and r.course_id = $3
+        and r.lesson_id is not distinct from $4::bigint
+        and r.user_id is not distinct from $5::uuid
+        and (not $6::boolean or r.undone_at is not null)
+    ) as is_there)"};
 
 } // namespace
 

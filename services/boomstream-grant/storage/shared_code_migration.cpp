@@ -16,71 +16,128 @@ namespace {
 constexpr int student_batch_size = 500;
 
 constexpr db::statement select_shared{"access.select_shared", R"(
-    select b.user_id, b.hash_hmac from buyers b
+    select b.user_id, b.hash_hmac
+    from buyers b
     join unnest($1::bigint[], $2::text[]) as p (course_id, project) using (course_id)
     where b.state = 'live' and b.migration_due_at is null and b.hash_hmac is not null and b.scope = '*'
-    group by b.user_id, b.hash_hmac having count(distinct p.project) > 1 limit $3)"};
+    group by b.user_id, b.hash_hmac
+    having count(distinct p.project) > 1
+    limit $3)"};
 
 constexpr db::statement mark_shared{"access.mark_shared", R"(
-    update buyers b set migration_due_at = now() from unnest($1::uuid[], $2::bytea[]) as t (user_id, hmac)
-    where b.user_id = t.user_id and b.hash_hmac = t.hmac and b.state in ('pending', 'requested', 'live')
+    update buyers b
+    set migration_due_at = now()
+    from unnest($1::uuid[], $2::bytea[]) as t (user_id, hmac)
+    where b.user_id = t.user_id
+      and b.hash_hmac = t.hmac
+      and b.state in ('pending', 'requested', 'live')
       and b.user_id = any($3::uuid[]))"};
 
 // `watched` is per lesson: if a lesson's videos are in several subscriptions, watching one counts for all.
 constexpr db::statement end_spare{"access.end_spare", R"(
-    update buyers o set due_at = now() from buyers n
-    where o.state = 'closing' and o.migration_due_at is not null and o.due_at > now() and o.request_deadline is null
-      and n.replaced_buyer_id = o.buyer_id and n.state = 'live' and (n.activations_left < n.max_activations
+    update buyers o
+    set due_at = now()
+    from buyers n
+    where o.state = 'closing'
+      and o.migration_due_at is not null
+      and o.due_at > now()
+      and o.request_deadline is null
+      and n.replaced_buyer_id = o.buyer_id
+      and n.state = 'live'
+      and (
+        n.activations_left < n.max_activations
         or n.ends_at < o.ends_at -- the old code must not outlast the end of access
-        or exists (select from grants g join accounts.v_lesson_views w using (user_id, course_id, lesson_id)
-          where g.user_id = o.user_id and g.subscription_code = o.subscription_code and g.state = 'confirmed'
+        or exists (
+          select from grants g
+          join accounts.v_lesson_views w using (user_id, course_id, lesson_id)
+          where g.user_id = o.user_id
+            and g.subscription_code = o.subscription_code
+            and g.state = 'confirmed'
             -- The page may have used the old code at the moment of the switch.
-            and w.last_at > o.settled_at + interval '10 seconds')))"};
+            and w.last_at > o.settled_at + interval '10 seconds'
+        )
+      ))"};
 
 // One instance at a time.
 constexpr db::statement lock_moves{
     "access.lock_moves", "select state from code_migrations for update skip locked"};
 
-constexpr db::statement restart_migration{"access.restart_migration",
-    "update code_migrations set state = 'trying', course_id = null, detail = '', since = now() where state = 'stopped'"};
+constexpr db::statement restart_migration{"access.restart_migration", R"(
+    update code_migrations
+    set state = 'trying',
+        course_id = null,
+        detail = '',
+        since = now()
+    where state = 'stopped')"};
 
-constexpr db::statement count_moving{"access.count_moving",
-    "select count(*)::int as n from buyers where replaced_buyer_id is not null and state in ('pending', 'requested')"};
+constexpr db::statement count_moving{"access.count_moving", R"(
+    select count(*)::int as n
+    from buyers
+    where replaced_buyer_id is not null and state in ('pending', 'requested'))"};
 
 // Ordered by subscription, so that one list verifies many buyers.
 constexpr db::statement select_to_move{"access.select_to_move", R"(
-    select b.buyer_id, b.user_id from buyers b
-    where b.migration_due_at <= now() and b.state = 'live' and b.course_id = any($1::bigint[]) and b.request_deadline is null
-      and not exists (select from buyers o where o.user_id = b.user_id
-        and o.subscription_code = b.subscription_code and o.state in ('pending', 'requested'))
-    order by b.subscription_code, b.user_id limit $2)"};
+    select b.buyer_id, b.user_id
+    from buyers b
+    where b.migration_due_at <= now()
+      and b.state = 'live'
+      and b.course_id = any($1::bigint[])
+      and b.request_deadline is null
+      and not exists (
+        select from buyers o
+        where o.user_id = b.user_id
+          and o.subscription_code = b.subscription_code
+          and o.state in ('pending', 'requested')
+      )
+    order by b.subscription_code, b.user_id
+    limit $2)"};
 
 constexpr db::statement select_codes{"access.select_codes", R"(
-    select buyer_id, user_id, course_id, boom_code_version, hash_ciphertext, migration_due_at is not null as is_shared from buyers
+    select buyer_id, user_id, course_id, boom_code_version, hash_ciphertext,
+      migration_due_at is not null as is_shared
+    from buyers
     where user_id = any($1::uuid[]) and state <> 'gone' and hash_ciphertext is not null and scope = '*')"};
 
 constexpr db::statement insert_moves{"access.insert_moves", R"(
-    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, boom_code_version,
-        hash_ciphertext, hash_hmac, ends_at, due_at, uses_alias_email, replaced_buyer_id)
-    select t.buyer_id, o.user_id, o.course_id, o.subscription_code, o.boom_media, 'pending', 'backfill', o.boom_code_version,
-      t.box, t.hmac, o.ends_at, now(), o.uses_alias_email, o.buyer_id
+    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
+      boom_code_version, hash_ciphertext, hash_hmac, ends_at, due_at, uses_alias_email, replaced_buyer_id)
+    select t.buyer_id, o.user_id, o.course_id, o.subscription_code, o.boom_media, 'pending', 'backfill',
+      o.boom_code_version, t.box, t.hmac, o.ends_at, now(), o.uses_alias_email, o.buyer_id
     from unnest($1::uuid[], $2::uuid[], $3::bytea[], $4::bytea[]) as t (buyer_id, old_id, box, hmac)
-    join buyers o on o.buyer_id = t.old_id where o.state = 'live')"};
+    join buyers o on o.buyer_id = t.old_id
+    where o.state = 'live')"};
 
-constexpr db::statement mark_running{"access.mark_running",
-    "update code_migrations set state = 'going', since = now() where state = 'trying'"};
+constexpr db::statement mark_running{"access.mark_running", R"(
+    update code_migrations
+    set state = 'going',
+        since = now()
+    where state = 'trying')"};
 
 constexpr db::statement record_stopped{"access.record_stopped", R"(
-    update code_migrations set state = 'stopped', detail = $2, since = now(),
-      course_id = (select course_id from buyers where buyer_id = $1) where state <> 'stopped')"};
+    update code_migrations
+    set state = 'stopped',
+        detail = $2,
+        since = now(),
+        course_id = (
+          select course_id
+          from buyers
+          where buyer_id = $1
+        )
+    where state <> 'stopped')"};
 
 constexpr db::statement delete_waiting{"access.delete_waiting",
     "delete from buyers where replaced_buyer_id is not null and state = 'pending' and not is_uncertain"};
 
 constexpr db::statement delete_moves{"access.delete_moves", R"(
-    with gone as (delete from buyers b using unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
-      where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'requested' returning b.replaced_buyer_id)
-    update buyers o set migration_due_at = now() + $3::bigint * interval '1 hour' from gone
+    with gone as (
+      delete from buyers b
+      using unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
+      where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'requested'
+      returning b.replaced_buyer_id
+    )
+    update buyers o
+    set migration_due_at = now() + $3::bigint * interval '1 hour'
+    from gone
     where o.buyer_id = gone.replaced_buyer_id and o.state = 'live')"};
 
 struct usable_courses

@@ -11,41 +11,80 @@ namespace {
 
 // $4 is the priority. A backfill repeat leaves alone a buyer that has a call due anyway.
 constexpr db::statement schedule_repeats{"access.schedule_repeats", R"(
-    update buyers b set extend = true, repeated_at = now(), priority = $4::text, is_deferred = false, due_at = 'epoch',
-      is_repeat = not b.extend and not exists (select from audit_findings f
-        where f.kind = 'repeats_stopped' and f.subscription_code = b.subscription_code)
+    update buyers b
+    set extend = true,
+        repeated_at = now(),
+        priority = $4::text,
+        is_deferred = false,
+        due_at = 'epoch',
+        is_repeat = not b.extend and not exists (
+          select from audit_findings f
+          where f.kind = 'repeats_stopped' and f.subscription_code = b.subscription_code
+        )
     from grants g
-    where (g.user_id, g.course_id, g.lesson_id) = ($1, $2, $3) and b.user_id = $1 and b.subscription_code = g.subscription_code
-      and b.scope = any (g.playable_scopes) and b.state = 'live' and b.request_deadline is null and b.ends_at > now()
-      and case when $4 = 'fresh' then coalesce(b.repeated_at < now() - interval '1 minute', true)
-        else coalesce(b.repeated_at < now() - interval '1 hour', true) and not b.extend and not b.renew end)"};
+    where (g.user_id, g.course_id, g.lesson_id) = ($1, $2, $3)
+      and b.user_id = $1
+      and b.subscription_code = g.subscription_code
+      and b.scope = any (g.playable_scopes)
+      and b.state = 'live'
+      and b.request_deadline is null
+      and b.ends_at > now()
+      and case
+        when $4 = 'fresh' then coalesce(b.repeated_at < now() - interval '1 minute', true)
+        else coalesce(b.repeated_at < now() - interval '1 hour', true) and not b.extend and not b.renew
+      end)"};
 
 // A buyer that had no devices may have got its first ones in the meantime, so 0 counts only after a higher value.
 constexpr db::statement record_reported_devices{"access.record_reported_devices", R"(
-    update buyers b set activations_left = $3, max_activations = greatest(b.max_activations, $3),
-      activations_exhausted_at = case when $3 = 0 and b.max_activations > 0 then coalesce(b.activations_exhausted_at, now()) end
+    update buyers b
+    set activations_left = $3,
+        max_activations = greatest(b.max_activations, $3),
+        activations_exhausted_at = case
+          when $3 = 0 and b.max_activations > 0 then coalesce(b.activations_exhausted_at, now())
+        end
     from buyers old
     where b.buyer_id = $1 and b.call_number = $2 and b.state = 'live' and old.buyer_id = b.buyer_id
     returning (old.max_activations > 0 and $3 > old.activations_left) is true as has_risen)"};
 
-constexpr db::statement stop_repeats{"access.stop_repeats",
-    "insert into audit_findings (course_id, kind, subscription_code) values ($1, 'repeats_stopped', $2) on conflict do nothing"};
+constexpr db::statement stop_repeats{"access.stop_repeats", R"(
+    insert into audit_findings (course_id, kind, subscription_code)
+    values ($1, 'repeats_stopped', $2)
+    on conflict do nothing)"};
 
 // The page polls for half a minute.
 constexpr db::statement end_playback_requests{"access.end_playback_requests", R"(
     with open as (
-      select request_id, at < now() - interval '20 seconds' as is_late,
-        exists (select from reconcile_queue q where q.user_id = r.user_id) or exists (
-          select from grants g join buyers b using (user_id, subscription_code)
-          where (g.user_id, g.course_id, g.lesson_id) = (r.user_id, r.course_id, r.lesson_id) and b.scope = any (g.scopes)
-            and (b.state in ('pending', 'requested') or b.state = 'live' and b.extend)) as awaits_buyer,
-        exists (select from catalog.v_lesson_media v join media m using (course_id, boom_media)
+      select request_id,
+        at < now() - interval '20 seconds' as is_late,
+        exists (
+          select from reconcile_queue q
+          where q.user_id = r.user_id
+        )
+        or exists (
+          select from grants g
+          join buyers b using (user_id, subscription_code)
+          where (g.user_id, g.course_id, g.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
+            and b.scope = any (g.scopes)
+            and (b.state in ('pending', 'requested') or b.state = 'live' and b.extend)
+        ) as awaits_buyer,
+        exists (
+          select from catalog.v_lesson_media v
+          join media m using (course_id, boom_media)
           where (v.course_id, v.lesson_id) = (r.course_id, r.lesson_id)
-            and coalesce(m.checked_at < r.at - interval '10 seconds', true)) as awaits_video
-      from buyer_requests r where kind = 'playback' and state = 'pending')
-    update buyer_requests r set at = now(), state = case when awaits_buyer then 'refused' else 'done' end,
-      detail = case when awaits_buyer then 'Boomstream did not confirm access in time.' else 'Access was confirmed.' end
-    from open where r.request_id = open.request_id and (is_late or not (awaits_buyer or awaits_video)))"};
+            and coalesce(m.checked_at < r.at - interval '10 seconds', true)
+        ) as awaits_video
+      from buyer_requests r
+      where kind = 'playback' and state = 'pending'
+    )
+    update buyer_requests r
+    set at = now(),
+        state = case when awaits_buyer then 'refused' else 'done' end,
+        detail = case
+          when awaits_buyer then 'Boomstream did not confirm access in time.'
+          else 'Access was confirmed.'
+        end
+    from open
+    where r.request_id = open.request_id and (is_late or not (awaits_buyer or awaits_video)))"};
 
 } // namespace
 

@@ -19,93 +19,151 @@ namespace {
 // into an array, since the planner does not inspect the result of a SELECT. A short visible list would seem cheaper
 // than the generic plan, and replanning each time takes longer than the query.
 constexpr db::statement claim_dirty{"access.claim_dirty", R"(
-    with taken as (delete from reconcile_queue where ctid = any (array (
-        select ctid from reconcile_queue where priority = $1 order by since limit $2 for update skip locked))
-      returning user_id, since)
-    select user_id, since from taken
+    with taken as (
+      delete from reconcile_queue
+      where ctid = any (array (
+        select ctid
+        from reconcile_queue
+        where priority = $1
+        order by since
+        limit $2
+        for update skip locked
+      ))
+      returning user_id, since
+    )
+    select user_id, since
+    from taken
     where (select set_config('coursegate.named', array_agg(user_id)::text, true) from taken) <> '')"};
 
-constexpr db::statement requeue_dirty{"access.requeue_dirty",
-    "insert into reconcile_queue (user_id, priority, since)"
-    " select user_id, $3, since from unnest($1::uuid[], $2::timestamptz[]) as t (user_id, since)"};
+constexpr db::statement requeue_dirty{"access.requeue_dirty", R"(
+    insert into reconcile_queue (user_id, priority, since)
+    select user_id, $3, since
+    from unnest($1::uuid[], $2::timestamptz[]) as t (user_id, since))"};
 
 // Joins the current account; its columns are NULL if there is none. `at` is not now(): the transaction may be
 // older than the purchase that marked the student, and the purchase would then seem not to have begun.
 constexpr db::statement lock_claimed_students{"access.lock_claimed_students", R"(
-    select s.user_id, s.stepik_user_id as known_stepik_user_id, s.linked_at, s.recheck_at,
-      s.reconciled_at < now() - interval '5 minutes' as previewed_long_ago, clock_timestamp() as at,
-      u.email, u.stepik_user_id, coalesce(u.has_code, false) as has_code, u.boom_code_version
-    from students s left join accounts.v_users u using (user_id)
-    where s.user_id = any (array(table named_students)) order by s.user_id for update of s skip locked)"};
+    select s.user_id,
+      s.stepik_user_id as known_stepik_user_id,
+      s.linked_at, s.recheck_at,
+      s.reconciled_at < now() - interval '5 minutes' as previewed_long_ago,
+      clock_timestamp() as at, u.email, u.stepik_user_id,
+      coalesce(u.has_code, false) as has_code,
+      u.boom_code_version
+    from students s
+    left join accounts.v_users u using (user_id)
+    where s.user_id = any (array(table named_students))
+    order by s.user_id
+    for update of s skip locked)"};
 
 constexpr db::statement select_known_students{
     "access.select_known_students", "select user_id from students where user_id = any($1::uuid[])"};
 
 // One row per passed lesson. An enrollment without passes has one row with a NULL lesson.
 constexpr db::statement select_progress{"access.select_progress", R"(
-    select e.course_id, e.stepik_user_id, coalesce(e.date_joined, e.first_seen_at) as joined_at,
-      e.first_seen_at, e.in_first_sweep, e.left_at is not null as has_left, e.is_teacher, p.lesson_id, p.earliest_passed_at, p.latest_passed_at,
-      coalesce(p.seen_at, p.latest_passed_at, now()) as seen_at, p.backfill
-    from learning.v_enrollments e left join learning.v_lesson_state p
+    select e.course_id, e.stepik_user_id,
+      coalesce(e.date_joined, e.first_seen_at) as joined_at,
+      e.first_seen_at, e.in_first_sweep, e.left_at is not null as has_left, e.is_teacher, p.lesson_id,
+      p.earliest_passed_at, p.latest_passed_at,
+      coalesce(p.seen_at, p.latest_passed_at, now()) as seen_at,
+      p.backfill
+    from learning.v_enrollments e
+    left join learning.v_lesson_state p
       on p.course_id = e.course_id and p.stepik_user_id = e.stepik_user_id and p.passed
     where e.course_id = any (array(select course_id from catalog.v_courses))
-      and e.stepik_user_id = any (array(select stepik_user_id from accounts.v_users
-        where user_id = any (array(table named_students))))
+      and e.stepik_user_id = any (array(
+        select stepik_user_id
+        from accounts.v_users
+        where user_id = any (array(table named_students))
+      ))
       -- The Stepik ID was entered by staff and is unverified.
-      and not exists (select from accounts.v_unverified_stepik_ids n where n.stepik_user_id = e.stepik_user_id
-        and e.course_id <> all (n.courses)))"};
+      and not exists (
+        select from accounts.v_unverified_stepik_ids n
+        where n.stepik_user_id = e.stepik_user_id and e.course_id <> all (n.courses)
+      ))"};
 
 constexpr db::statement select_entitlements{"access.select_entitlements", R"(
-    select user_id, course_id, json_agg(json_build_array(lesson_id, least(greatest(since, 'epoch'), '9999-12-31'),
-        nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(follows_unlock_rules, false))) as entitlements
-    from v_entitlements where user_id = any (array(table named_students))
+    select user_id, course_id,
+      json_agg(json_build_array(lesson_id,
+        least(greatest(since, 'epoch'), '9999-12-31'),
+        nullif(least(until, '9999-12-31'), '9999-12-31'),
+        slice, source, cause,
+        coalesce(follows_unlock_rules, false))) as entitlements
+    from v_entitlements
+    where user_id = any (array(table named_students))
       and course_id = any (array(select course_id from catalog.v_courses))
-      and (until is null or until > now()) group by 1, 2)"};
+      and (until is null or until > now())
+    group by 1, 2)"};
 
-constexpr db::statement select_student_expiries{"access.select_student_expiries",
-    "select user_id, course_id, access_until from accounts.v_student_expiries where user_id = any (array(table named_students))"};
+constexpr db::statement select_student_expiries{"access.select_student_expiries", R"(
+    select user_id, course_id, access_until
+    from accounts.v_student_expiries
+    where user_id = any (array(table named_students)))"};
 
 constexpr db::statement select_grants{"access.select_grants", R"(
-    select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, closing, priority,
-      next_attempt_at, cause = 'manual' as by_hand,
-      cause = 'entitled' as is_entitled, coalesce(entitled_by, '') as entitled_by,
-      failed_at, queued_at, coalesce(provider_reason, '') as provider_reason,
+    select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, closing,
+      priority, next_attempt_at, cause = 'manual' as by_hand, cause = 'entitled' as is_entitled,
+      coalesce(entitled_by, '') as entitled_by,
+      failed_at, queued_at,
+      coalesce(provider_reason, '') as provider_reason,
       coalesce(revoked_by, '') as revoked_by,
-      coalesce(revoke_reason, '') as revoke_reason, revoked_at, videos, scopes, playable_scopes
-    from grants where user_id = any (array(table named_students)))"};
+      coalesce(revoke_reason, '') as revoke_reason,
+      revoked_at, videos, scopes, playable_scopes
+    from grants
+    where user_id = any (array(table named_students)))"};
 
 constexpr db::statement select_buyers{"access.select_buyers", R"(
-    select buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, boom_code_version, hash_ciphertext,
-      request_deadline is not null as in_flight, state = 'pending' and due_at is null as waits, ends_at,
-      migration_due_at is not null as is_shared, is_selected_for_migration and state = 'live' as is_selected_for_migration, needs_migration_from_group, scope, is_uncertain,
+    select buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
+      boom_code_version, hash_ciphertext,
+      request_deadline is not null as in_flight,
+      state = 'pending' and due_at is null as waits,
+      ends_at,
+      migration_due_at is not null as is_shared,
+      is_selected_for_migration and state = 'live' as is_selected_for_migration,
+      needs_migration_from_group, scope, is_uncertain,
       state = 'closing' and migration_due_at is not null and due_at > now() + interval '1 day' as is_spare
-    from buyers where user_id = any (array(table named_students))
+    from buyers
+    where user_id = any (array(table named_students))
       -- A returning student gets their previous code; legacy codes may be shared with other projects.
       and (state <> 'gone' or (hash_hmac is not null and migration_due_at is null))
     order by state = 'gone')"};
 
 constexpr db::statement select_requests{"access.select_requests", R"(
-    select request_id, user_id, course_id, lesson_id, kind in ('grant', 'undone_grant') as is_grant,
-      kind in ('undone_grant', 'undone_revoke') as is_undone, actor, reason, requested_at,
-      state = 'pending' as pending from requests r where user_id = any (array(table named_students))
-      and not exists (select from requests x where (x.user_id, x.course_id, x.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
-        and x.kind = 'reset' and x.requested_at >= r.requested_at))"};
+    select request_id, user_id, course_id, lesson_id,
+      kind in ('grant', 'undone_grant') as is_grant,
+      kind in ('undone_grant', 'undone_revoke') as is_undone,
+      actor, reason, requested_at, state = 'pending' as pending
+    from requests r
+    where user_id = any (array(table named_students))
+      and not exists (
+        select from requests x
+        where (x.user_id, x.course_id, x.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
+          and x.kind = 'reset'
+          and x.requested_at >= r.requested_at
+      ))"};
 
 constexpr db::statement select_decisions{"access.select_decisions", R"(
-    select user_id, course_id, lesson_id, open, reason, detail from lesson_decisions
+    select user_id, course_id, lesson_id, open, reason, detail
+    from lesson_decisions
     where user_id = any (array(table named_students)))"};
 
 constexpr db::statement insert_students{"access.insert_students", R"(
     insert into students (user_id, stepik_user_id, linked_at)
-    select user_id, stepik_user_id, created_at from accounts.v_users where user_id = any($1::uuid[])
-    order by user_id on conflict do nothing)"};
+    select user_id, stepik_user_id, created_at
+    from accounts.v_users
+    where user_id = any($1::uuid[])
+    order by user_id
+    on conflict do nothing)"};
 
 constexpr db::statement update_students{"access.update_students", R"(
-    update students s set stepik_user_id = nullif(t.stepik_user_id, 0), linked_at = t.linked_at,
-      recheck_at = t.recheck_at,
-      reconciled_at = now()
+    update students s
+    set stepik_user_id = nullif(t.stepik_user_id, 0),
+        linked_at = t.linked_at,
+        recheck_at = t.recheck_at,
+        reconciled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::timestamptz[])
-      as t (user_id, stepik_user_id, linked_at, recheck_at) where s.user_id = t.user_id)"};
+      as t (user_id, stepik_user_id, linked_at, recheck_at)
+    where s.user_id = t.user_id)"};
 
 std::optional<base::time_point> optional_time(const pqxx::row& row, const char* column)
 {

@@ -5,11 +5,19 @@
 
 namespace coursegate::boomstream_grant {
 
-inline constexpr db::statement lock_students{"access.lock_students",
-    "select user_id from students where user_id = any($1::uuid[]) order by user_id for update"};
+inline constexpr db::statement lock_students{"access.lock_students", R"(
+    select user_id
+    from students
+    where user_id = any($1::uuid[])
+    order by user_id
+    for update)"};
 
 // Returns the students that it could lock without waiting.
-inline constexpr db::statement lock_free_students{"access.lock_free_students",
-    "select user_id from students where user_id = any($1::uuid[]) order by user_id for update skip locked"};
+inline constexpr db::statement lock_free_students{"access.lock_free_students", R"(
+    select user_id
+    from students
+    where user_id = any($1::uuid[])
+    order by user_id
+    for update skip locked)"};
 
 } // namespace coursegate::boomstream_grant

@@ -19,53 +19,117 @@ namespace {
 
 // `courses`: claim_due_probes (api_key_health.cpp) would take a row.
 constexpr db::statement select_unresolved{"access.select_unresolved", R"(
-    select exists (select from buyers where request_deadline <= now()) or
-      exists (select from buyers where verify_after <= now() and request_deadline is not null) as calls,
-      exists (select from provider_health where next_probe_at <= now() and (not ok or course_id = (
-        select q.course_id from provider_health q join catalog.v_courses c using (course_id)
-        where q.ok and c.state = 'connected' and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'
-        order by q.last_ok_at limit 1))) as courses,
-      exists (select from buyer_requests where kind = 'playback' and state = 'pending') or exists (select from buyers b
-        left join subscription_lists l using (subscription_code) where b.state = 'live'
-          and b.max_activations = 0 and not b.renew
-          and (l.activations > 0 or coalesce(l.fetch_activations_at, '-infinity') <= now())) as buyers)"};
+    select
+      exists (
+        select from buyers
+        where request_deadline <= now()
+      )
+      or exists (
+        select from buyers
+        where verify_after <= now() and request_deadline is not null
+      ) as calls,
+      exists (
+        select from provider_health
+        where next_probe_at <= now()
+          and (
+            not ok
+            or course_id = (
+              select q.course_id
+              from provider_health q
+              join catalog.v_courses c using (course_id)
+              where q.ok
+                and c.state = 'connected'
+                and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'
+              order by q.last_ok_at
+              limit 1
+            )
+          )
+      ) as courses,
+      exists (
+        select from buyer_requests
+        where kind = 'playback' and state = 'pending'
+      )
+      or exists (
+        select from buyers b
+        left join subscription_lists l using (subscription_code)
+        where b.state = 'live'
+          and b.max_activations = 0
+          and not b.renew
+          and (l.activations > 0 or coalesce(l.fetch_activations_at, '-infinity') <= now())
+      ) as buyers)"};
 
 constexpr db::statement select_unverified_lists{"access.select_unverified_lists", R"(
-    select distinct course_id, subscription_code from buyers b
-    where request_deadline is not null and least(request_deadline, verify_after) <= now() and reason = $2
-      and course_id = any($1::bigint[]) and not exists (select from subscription_lists l
-        where l.subscription_code = b.subscription_code and l.next_at > now()))"};
+    select distinct course_id, subscription_code
+    from buyers b
+    where request_deadline is not null
+      and least(request_deadline, verify_after) <= now()
+      and reason = $2
+      and course_id = any($1::bigint[])
+      and not exists (
+        select from subscription_lists l
+        where l.subscription_code = b.subscription_code and l.next_at > now()
+      ))"};
 
 constexpr db::statement take_slot{"access.take_slot", R"(
-    insert into subscription_lists as l (subscription_code, next_at) values ($1, now() + interval '5 seconds')
-    on conflict (subscription_code) do update set next_at = excluded.next_at where l.next_at <= now())"};
+    insert into subscription_lists as l (subscription_code, next_at)
+    values ($1, now() + interval '5 seconds')
+    on conflict (subscription_code) do update
+    set next_at = excluded.next_at
+    where l.next_at <= now())"};
 
 constexpr db::statement select_unverified_moves{"access.select_unverified_moves", R"(
-    select buyer_id, call_number, user_id, hash_ciphertext, request_deadline <= now() as certain, replaced_buyer_id is null as leaves_group
-    from buyers where subscription_code = $1 and course_id = $2 and reason = $3
-      and request_deadline is not null and least(request_deadline, verify_after) <= now())"};
+    select buyer_id, call_number, user_id, hash_ciphertext,
+      request_deadline <= now() as certain,
+      replaced_buyer_id is null as leaves_group
+    from buyers
+    where subscription_code = $1
+      and course_id = $2
+      and reason = $3
+      and request_deadline is not null
+      and least(request_deadline, verify_after) <= now())"};
 
 // Absence from an early list proves nothing, so read the list again when request_deadline has passed.
-constexpr db::statement read_later{"access.read_later",
-    "update buyers b set verify_after = null from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)"
-    " where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'requested'"};
+constexpr db::statement read_later{"access.read_later", R"(
+    update buyers b
+    set verify_after = null
+    from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.state = 'requested')"};
 
 constexpr db::statement select_expired{"access.select_expired", R"(
-    select buyer_id, call_number, user_id, hash_ciphertext from buyers
+    select buyer_id, call_number, user_id, hash_ciphertext
+    from buyers
     where request_deadline <= now() and reason is distinct from $1 and buyer_id <> all($2::uuid[]))"};
 
 // After two minutes of failures the pauses grow, so that unreadable responses do not use up the budget.
 constexpr db::statement repeat_calls{"access.repeat_calls", R"(
-    with b as (update buyers x set state = case when x.state = 'requested' then 'pending' else x.state end,
-        is_uncertain = x.state <> 'live', request_deadline = null, unsent_count = x.unsent_count + 1, settled_at = now(),
-        due_at = now() + least(interval '30 minutes', greatest(interval '0', now() - x.failing_since - interval '2 minutes') / 2)
+    with b as (
+      update buyers x
+      set state = case when x.state = 'requested' then 'pending' else x.state end,
+          is_uncertain = x.state <> 'live',
+          request_deadline = null,
+          unsent_count = x.unsent_count + 1,
+          settled_at = now(),
+          due_at = now() + least(interval '30 minutes',
+            greatest(interval '0', now() - x.failing_since - interval '2 minutes') / 2)
       from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
-      where x.buyer_id = t.buyer_id and x.call_number = t.call_number and x.request_deadline is not null and x.reason is distinct from $3
-      returning x.user_id, x.subscription_code, x.scope, x.state, x.reason)
-    update grants g set state = 'pending', attempts = g.attempts + 1, provider_reason = b.reason, request_deadline = null,
-      updated_at = now()
-    from b where g.user_id = b.user_id and g.subscription_code = b.subscription_code and b.scope = any (g.scopes)
-      and b.state = 'pending' and g.state = 'requested')"};
+      where x.buyer_id = t.buyer_id
+        and x.call_number = t.call_number
+        and x.request_deadline is not null
+        and x.reason is distinct from $3
+      returning x.user_id, x.subscription_code, x.scope, x.state, x.reason
+    )
+    update grants g
+    set state = 'pending',
+        attempts = g.attempts + 1,
+        provider_reason = b.reason,
+        request_deadline = null,
+        updated_at = now()
+    from b
+    where g.user_id = b.user_id
+      and g.subscription_code = b.subscription_code
+      and b.scope = any (g.scopes)
+      and b.state = 'pending'
+      and g.state = 'requested')"};
 
 // Empty if the code cannot be decrypted.
 base::secret decrypt_row_code(const pqxx::row& row, const base::keyring& keys)

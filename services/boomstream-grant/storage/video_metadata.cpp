@@ -17,93 +17,198 @@ constexpr int video_batch_size = 20;
 
 constexpr db::statement add_attached{"access.add_attached", R"(
     insert into media (course_id, boom_media, subscription_code)
-    select course_id, boom_media, effective_subscription from catalog.v_lesson_media v
-    where not exists (select from media m where m.course_id = v.course_id and m.boom_media = v.boom_media
-      and m.subscription_code is not distinct from v.effective_subscription) order by 1, 2
+    select course_id, boom_media, effective_subscription
+    from catalog.v_lesson_media v
+    where not exists (
+      select from media m
+      where m.course_id = v.course_id
+        and m.boom_media = v.boom_media
+        and m.subscription_code is not distinct from v.effective_subscription
+    )
+    order by 1, 2
     on conflict (course_id, boom_media) do update
-      set subscription_code = excluded.subscription_code, next_fetch_at = now(), is_rejected = false)"};
+    set subscription_code = excluded.subscription_code,
+        next_fetch_at = now(),
+        is_rejected = false)"};
 
 constexpr db::statement delete_detached{"access.delete_detached", R"(
-    delete from media m where not exists (select from catalog.v_lesson_media v
-      where v.course_id = m.course_id and v.boom_media = m.boom_media))"};
+    delete from media m
+    where not exists (
+      select from catalog.v_lesson_media v
+      where v.course_id = m.course_id and v.boom_media = m.boom_media
+    ))"};
 
-constexpr db::statement select_courses_with_due_media{"access.select_courses_with_due_media",
-    "select course_id from media where next_fetch_at <= now() and course_id = any($1::bigint[]) order by next_fetch_at limit 1"};
+constexpr db::statement select_courses_with_due_media{"access.select_courses_with_due_media", R"(
+    select course_id
+    from media
+    where next_fetch_at <= now() and course_id = any($1::bigint[])
+    order by next_fetch_at
+    limit 1)"};
 
 constexpr db::statement claim_due{"access.claim_due", R"(
-    update media set next_fetch_at = now() + interval '2 minutes'
-    where (course_id, boom_media) in (select course_id, boom_media from media
-      where course_id = $1 and next_fetch_at <= now() order by next_fetch_at, boom_media limit $2 for update skip locked)
+    update media
+    set next_fetch_at = now() + interval '2 minutes'
+    where (course_id, boom_media) in (
+      select course_id, boom_media
+      from media
+      where course_id = $1 and next_fetch_at <= now()
+      order by next_fetch_at, boom_media
+      limit $2
+      for update skip locked
+    )
     returning boom_media, coalesce(subscription_code, '') as subscription_code, poster_url, is_rejected)"};
 
 // Until a changed poster is stored, the video is due again in ten minutes.
 constexpr db::statement record_video_check{"access.record_video_check", R"(
-    update media m set seconds = coalesce($4::int, m.seconds), status = coalesce($5, m.status),
-      title = coalesce(nullif(left($7, 200), ''), m.title),
-      status_since = case when $5 <> m.status then now() else m.status_since end,
-      checked_at = case when $5 is null then m.checked_at else now() end,
-      was_ready = m.was_ready or ($5 = 'ready') is true, is_rejected = m.is_rejected and ($5 = 'ready') is not true,
-      next_count_at = now(), next_fetch_at = case when $5 is distinct from 'ready' then m.next_fetch_at
-        else now() + case when $6 <> m.poster_url then interval '10 minutes' else interval '12 hours' end end
+    update media m
+    set seconds = coalesce($4::int, m.seconds),
+        status = coalesce($5, m.status),
+        title = coalesce(nullif(left($7, 200), ''), m.title),
+        status_since = case when $5 <> m.status then now() else m.status_since end,
+        checked_at = case when $5 is null then m.checked_at else now() end,
+        was_ready = m.was_ready or ($5 = 'ready') is true,
+        is_rejected = m.is_rejected and ($5 = 'ready') is not true,
+        next_count_at = now(),
+        next_fetch_at = case
+          when $5 is distinct from 'ready' then m.next_fetch_at
+          else now() + case when $6 <> m.poster_url then interval '10 minutes' else interval '12 hours' end
+        end
     from media old
-    where m.course_id = $1 and m.boom_media = $2 and coalesce(m.subscription_code, '') = $3
+    where m.course_id = $1
+      and m.boom_media = $2
+      and coalesce(m.subscription_code, '') = $3
       and (old.course_id, old.boom_media) = (m.course_id, m.boom_media)
     returning (m.status, m.seconds) is distinct from (old.status, old.seconds) as has_changed,
       m.status = 'ready' and old.status <> 'ready' as has_become_ready,
-      m.was_ready and not old.was_ready and exists (select from catalog.v_lesson_media v
-        where v.course_id = $1 and v.boom_media = $2 and v.previous_videos <> '{}') as completes_replacement)"};
+      m.was_ready
+        and not old.was_ready
+        and exists (
+          select from catalog.v_lesson_media v
+          where v.course_id = $1 and v.boom_media = $2 and v.previous_videos <> '{}'
+        ) as completes_replacement)"};
 
 constexpr db::statement resume_calls_of_video{"access.resume_calls_of_video", R"(
-    update buyers set due_at = now() where buyer_id in (select buyer_id from buyers
-      where course_id = $1 and failures + unsent_count > 0 and scope in ('*', $2) and due_at > now() and state <> 'closing'
-      for update skip locked))"};
+    update buyers
+    set due_at = now()
+    where buyer_id in (
+      select buyer_id
+      from buyers
+      where course_id = $1
+        and failures + unsent_count > 0
+        and scope in ('*', $2)
+        and due_at > now()
+        and state <> 'closing'
+      for update skip locked
+    ))"};
 
 // These three skip locked rows: their callers hold other locks, and a later failure or timer asks again.
 constexpr db::statement expedite_video_checks{"access.expedite_video_checks", R"(
-    update media set next_fetch_at = least(next_fetch_at, greatest(now(), checked_at + interval '10 seconds'))
-    where course_id = $1 and boom_media in (select boom_media from media where course_id = $1 and boom_media in (
-      select boom_media from catalog.v_lesson_media where course_id = $1 and lesson_id = coalesce($2::bigint, lesson_id))
-      for update skip locked))"};
+    update media
+    set next_fetch_at = least(next_fetch_at, greatest(now(), checked_at + interval '10 seconds'))
+    where course_id = $1
+      and boom_media in (
+        select boom_media
+        from media
+        where course_id = $1
+          and boom_media in (
+            select boom_media
+            from catalog.v_lesson_media
+            where course_id = $1 and lesson_id = coalesce($2::bigint, lesson_id)
+          )
+        for update skip locked
+      ))"};
 
 constexpr db::statement mark_video_rejected{"access.mark_video_rejected", R"(
-    update media set is_rejected = true, next_fetch_at = least(next_fetch_at, greatest(now(), checked_at + interval '10 seconds'))
-    where course_id = $1 and boom_media in (
-      select boom_media from media where course_id = $1 and boom_media = $2 and not is_rejected for update skip locked))"};
+    update media
+    set is_rejected = true,
+        next_fetch_at = least(next_fetch_at, greatest(now(), checked_at + interval '10 seconds'))
+    where course_id = $1
+      and boom_media in (
+        select boom_media
+        from media
+        where course_id = $1 and boom_media = $2 and not is_rejected
+        for update skip locked
+      ))"};
 
 // The conditions repeat those of the partial indexes, so that only the students who wait are read from the tables, and
 // once for all videos. Counts fall due on the full minute, so that an idle school counts in one burst.
 constexpr db::statement update_video_counts{"access.update_video_counts", R"(
-    with due as (select course_id, boom_media, lesson_id from (select course_id, boom_media from media where next_count_at <= now()
-        order by next_count_at, course_id limit $1 for update skip locked) m left join catalog.v_lesson_media using (course_id, boom_media)),
-    unfinished as materialized (select course_id, lesson_id, count(*) as n from grants
-      where course_id = any (array(select course_id from due)) and state in ('pending', 'requested', 'failed') and not is_migration
-        and entitled_by is distinct from 'canary' group by 1, 2),
-    waiting as materialized (select b.course_id, due.boom_media, count(*) as n
-      from v_waiting_buyers b join due on due.course_id = b.course_id and b.scope in ('*', due.boom_media)
-      join grants g on (g.user_id, g.course_id, g.lesson_id, g.subscription_code) = (b.user_id, b.course_id, due.lesson_id, b.subscription_code)
-      where g.state = 'confirmed' and (b.state = 'live' or b.scope <> all (g.playable_scopes)) group by 1, 2)
-    update media m set next_count_at = date_trunc('minute', now()) + interval '1 minute',
-      earned_count = coalesce(u.n, 0) + (select count(distinct user_id) from grants g where g.course_id = m.course_id
-        and g.lesson_id = due.lesson_id and g.state = 'confirmed' and g.entitled_by is distinct from 'canary'),
-      waiting_count = coalesce(u.n, 0) + coalesce(w.n, 0)
-    from due left join unfinished u using (course_id, lesson_id) left join waiting w using (course_id, boom_media)
+    with due as (
+      select course_id, boom_media, lesson_id
+      from (
+        select course_id, boom_media
+        from media
+        where next_count_at <= now()
+        order by next_count_at, course_id
+        limit $1
+        for update skip locked
+      ) m
+      left join catalog.v_lesson_media using (course_id, boom_media)
+    ),
+    unfinished as materialized (
+      select course_id, lesson_id, count(*) as n
+      from grants
+      where course_id = any (array(select course_id from due))
+        and state in ('pending', 'requested', 'failed')
+        and not is_migration
+        and entitled_by is distinct from 'canary'
+      group by 1, 2
+    ),
+    waiting as materialized (
+      select b.course_id, due.boom_media, count(*) as n
+      from v_waiting_buyers b
+      join due on due.course_id = b.course_id and b.scope in ('*', due.boom_media)
+      join grants g
+        on (g.user_id, g.course_id, g.lesson_id, g.subscription_code) = (b.user_id, b.course_id,
+          due.lesson_id, b.subscription_code)
+      where g.state = 'confirmed' and (b.state = 'live' or b.scope <> all (g.playable_scopes))
+      group by 1, 2
+    )
+    update media m
+    set next_count_at = date_trunc('minute', now()) + interval '1 minute',
+        earned_count = coalesce(u.n, 0) + (
+          select count(distinct user_id)
+          from grants g
+          where g.course_id = m.course_id
+            and g.lesson_id = due.lesson_id
+            and g.state = 'confirmed'
+            and g.entitled_by is distinct from 'canary'
+        ),
+        waiting_count = coalesce(u.n, 0) + coalesce(w.n, 0)
+    from due
+    left join unfinished u using (course_id, lesson_id)
+    left join waiting w using (course_id, boom_media)
     where (m.course_id, m.boom_media) = (due.course_id, due.boom_media))"};
 
 constexpr db::statement update_poster{"access.update_poster", R"(
-    update media set poster_url = $3, poster = $4, poster_id = case when $4::bytea is not null then gen_random_uuid() end,
-      next_fetch_at = case when status = 'ready' and next_fetch_at > now() + interval '2 minutes'
-        then checked_at + interval '12 hours' else next_fetch_at end
+    update media
+    set poster_url = $3,
+        poster = $4,
+        poster_id = case when $4::bytea is not null then gen_random_uuid() end,
+        next_fetch_at = case
+          when status = 'ready' and next_fetch_at > now() + interval '2 minutes'
+            then checked_at + interval '12 hours'
+          else next_fetch_at
+        end
     where course_id = $1 and boom_media = $2)"};
 
-constexpr db::statement bump_media_version{"access.bump_media_version",
-    "insert into media_versions as v (course_id) values ($1) on conflict (course_id) do update set version = v.version + 1"};
+constexpr db::statement bump_media_version{"access.bump_media_version", R"(
+    insert into media_versions as v (course_id)
+    values ($1)
+    on conflict (course_id) do update
+    set version = v.version + 1)"};
 
 } // namespace
 
 const db::due_condition video_metadata_is_due{std::chrono::seconds(2), R"(
-    (select min(next_fetch_at) from media) <= now() or exists (select from media m
-      full join catalog.v_lesson_media v using (course_id, boom_media) where m.course_id is null or v.course_id is null
-        or m.subscription_code is distinct from v.effective_subscription))"};
+    (select min(next_fetch_at) from media) <= now()
+    or exists (
+      select from media m
+      full join catalog.v_lesson_media v using (course_id, boom_media)
+      where m.course_id is null
+        or v.course_id is null
+        or m.subscription_code is distinct from v.effective_subscription
+    ))"};
 
 std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyring& keys)
 {

@@ -3,68 +3,141 @@
 -- Buyers whose call has been failing, or has had no readable outcome, for two minutes. A retry in the backfill queue
 -- may wait behind a long queue, so one or two errors there are not yet a problem.
 create or replace view failing_calls as
-    select kind, course_id, user_id, since, reason from (
-        select case when state = 'closing' or state = 'live' and ends_at < end_date then 'revocations_failing'
-                    else 'grants_failing' end as kind,
-               course_id, user_id, coalesce(failing_since, requested_at, created_at) as since, reason,
-               priority = 'fresh' or due_at is null or sum(failures + unsent_count) over (partition by course_id) >= 3 as counts
-        from buyers b
-        where (failures + unsent_count > 0 or request_deadline < now()) and state <> 'gone' and (state <> 'live' or extend)
-          and (state <> 'pending' or ends_at > now()) -- else access has ended, and no call will be made
-          -- The video's status is the one problem of these.
-          and (state = 'closing' or not exists (select from media m where (m.course_id, m.boom_media) = (b.course_id, b.scope)
-              and m.status not in ('ready', 'not_checked')))
-          -- These are reported as `refused`.
-          and not exists (select from grants g where g.user_id = b.user_id and g.subscription_code = b.subscription_code
-              and b.scope = any (g.scopes) and g.state = 'failed' and g.next_attempt_at is null)) unsuccessful
+    select kind, course_id, user_id, since, reason
+    from (
+      select case
+        when state = 'closing' or state = 'live' and ends_at < end_date then 'revocations_failing'
+        else 'grants_failing'
+      end as kind,
+        course_id, user_id,
+        coalesce(failing_since, requested_at, created_at) as since,
+        reason,
+        priority = 'fresh'
+          or due_at is null
+          or sum(failures + unsent_count) over (partition by course_id) >= 3 as counts
+      from buyers b
+      where (failures + unsent_count > 0 or request_deadline < now())
+        and state <> 'gone'
+        and (state <> 'live' or extend)
+        and (state <> 'pending' or ends_at > now()) -- else access has ended, and no call will be made
+        -- The video's status is the one problem of these.
+        and (
+          state = 'closing'
+          or not exists (
+            select from media m
+            where (m.course_id, m.boom_media) = (b.course_id, b.scope)
+              and m.status not in ('ready', 'not_checked')
+          )
+        )
+        -- These are reported as `refused`.
+        and not exists (
+          select from grants g
+          where g.user_id = b.user_id
+            and g.subscription_code = b.subscription_code
+            and b.scope = any (g.scopes)
+            and g.state = 'failed'
+            and g.next_attempt_at is null
+        )
+    ) unsuccessful
     where counts and since < now() - interval '2 minutes';
 
 -- Calls that have been due for three minutes without an attempt, whatever holds them up. Backfill may take longer
 -- while Boomstream responds. 'epoch' marks a call that was moved to the front (storage/awaited_lesson_priority.hpp).
 create or replace view late_calls as
-    select 'calls_late' as kind, course_id, user_id, greatest(due_at, created_at) as since, null::text as reason
+    select 'calls_late' as kind, course_id, user_id,
+      greatest(due_at, created_at) as since,
+      null::text as reason
     from buyers
-    where due_at < now() - interval '3 minutes' and created_at < now() - interval '3 minutes' and failures + unsent_count = 0
+    where due_at < now() - interval '3 minutes'
+      and created_at < now() - interval '3 minutes'
+      and failures + unsent_count = 0
       and (state <> 'pending' or ends_at > now())
-      and (priority = 'fresh' and not is_deferred and due_at > 'epoch'
-          or not exists (select from provider_health where last_ok_at > now() - interval '3 minutes'));
+      and (
+        priority = 'fresh' and not is_deferred and due_at > 'epoch'
+        or not exists (
+          select from provider_health
+          where last_ok_at > now() - interval '3 minutes'
+        )
+      );
 
 create or replace view v_delayed_students as
-    select kind, course_id, user_id from (table failing_calls union all table late_calls) c
+    select kind, course_id, user_id
+    from (
+      table failing_calls
+      union all
+      table late_calls
+    ) c
     union all
-    select 'boomstream', course_id, user_id from v_waiting_buyers join provider_health using (course_id) where not ok;
+    select 'boomstream', course_id, user_id
+    from v_waiting_buyers
+    join provider_health using (course_id)
+    where not ok;
 
 -- The rows of `refused` name their student, so that readers count each student once.
 create or replace view v_problems as
     select 'boomstream' as kind, course_id, null::uuid as user_id, null::timestamptz as since,
-           -- A confirmed grant may wait for a new code, too.
-           greatest(pending_new_grants + pending_backfill_grants,
-                    (select count(*)::int from v_waiting_buyers w where w.course_id = h.course_id)) as n,
-           null::bigint as people, case when reasons is null then problem end as detail, reasons
-    from v_provider_health h where not ok
+      -- A confirmed grant may wait for a new code, too.
+      greatest(pending_new_grants + pending_backfill_grants,
+        (
+          select count(*)::int
+          from v_waiting_buyers w
+          where w.course_id = h.course_id
+        )) as n,
+      null::bigint as people,
+      case when reasons is null then problem end as detail,
+      reasons
+    from v_provider_health h
+    where not ok
     union all
-    select kind, course_id, null, min(since), count(*), count(distinct user_id), mode() within group (order by reason), null
-    from (table failing_calls union all table late_calls) c
-    where course_id not in (select course_id from provider_health where not ok) group by kind, course_id
+    select kind, course_id, null, min(since), count(*), count(distinct user_id),
+      mode() within group (order by reason),
+      null
+    from (
+      table failing_calls
+      union all
+      table late_calls
+    ) c
+    where course_id not in (
+      select course_id
+      from provider_health
+      where not ok
+    )
+    group by kind, course_id
     union all
-    select 'refused', course_id, user_id, min(updated_at), count(*), count(distinct user_id), coalesce(provider_reason, ''), null
-    from v_grants where state = 'failed' and next_attempt_at is null group by course_id, user_id, coalesce(provider_reason, '')
+    select 'refused', course_id, user_id, min(updated_at), count(*), count(distinct user_id),
+      coalesce(provider_reason, ''), null
+    from v_grants
+    where state = 'failed' and next_attempt_at is null
+    group by course_id, user_id, coalesce(provider_reason, '')
     union all
     select 'devices', course_id, user_id, min(activations_exhausted_at), null, 1, null, null
-    from v_exhausted_activations group by course_id, user_id having not bool_and(renew) -- otherwise staff have already acted
+    from v_exhausted_activations
+    group by course_id, user_id
+    having not bool_and(renew) -- otherwise staff have already acted
     union all
-    select kind, course_id, null, since, buyers, case when kind in ('buyers_missing', 'codes_shared') then buyers end,
-           concat_ws(': ', nullif(subscription_code, ''), nullif(detail, '')), null
+    select kind, course_id, null, since, buyers,
+      case when kind in ('buyers_missing', 'codes_shared') then buyers end,
+      concat_ws(': ', nullif(subscription_code, ''), nullif(detail, '')),
+      null
     from v_audit_findings
     union all
-    select 'audit_failing', course_id, null, max(finished_at) filter (where state = 'done'), null, null,
-           (array_agg(detail order by finished_at desc))[1], null
-    from audits where finished_at is not null group by course_id
+    select 'audit_failing', course_id, null,
+      max(finished_at) filter (where state = 'done'),
+      null, null,
+      (array_agg(detail order by finished_at desc))[1],
+      null
+    from audits
+    where finished_at is not null
+    group by course_id
     having max(finished_at) filter (where state = 'failed') = max(finished_at)
-       and max(finished_at) > now() - interval '3 hours' -- else the course is paused or has ended
-       and coalesce(max(finished_at) filter (where state = 'done'), min(requested_at) - interval '1 day') < now() - interval '2 days'
+      and max(finished_at) > now() - interval '3 hours' -- else the course is paused or has ended
+      and coalesce(max(finished_at) filter (where state = 'done'),
+        min(requested_at) - interval '1 day') < now() - interval '2 days'
     union all
-    select 'migration_stopped', course_id, null, null, waiting, waiting, null, null from v_group_migrations where is_stopped and waiting > 0
+    select 'migration_stopped', course_id, null, null, waiting, waiting, null, null
+    from v_group_migrations
+    where is_stopped and waiting > 0
     union all
     select 'free_lessons', course_id, null, null, count(*), null, max(nullif(detail, '')), null
-    from v_free_video_problems group by course_id;
+    from v_free_video_problems
+    group by course_id;
