@@ -26,6 +26,7 @@ using db::get;
 
 namespace {
 
+// $1 request, $2 course, $3 only report, $4 the most repairs allowed, $5 who requested it
 constexpr db::statement insert_audit{"access.insert_audit", R"(
     insert into audits (request_id, course_id, dry_run, max_repairs, actor)
     values ($1, $2, $3, $4, $5)
@@ -161,6 +162,8 @@ constexpr db::statement close_again{"access.close_again", R"(
           and coalesce(o.hash_hmac = b.hash_hmac, true)
       ))"};
 
+// $1 request, $2 missing buyers, $3 extra buyers, $4 wrong expiries, $5 repairs, $6 findings, $7 why the
+// audit failed or null, $8 the number of the claim
 constexpr db::statement finish{"access.finish", R"(
     update audits
     set state = case when $7::text is null then 'done' else 'failed' end,

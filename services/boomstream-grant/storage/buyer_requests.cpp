@@ -9,6 +9,8 @@ using db::get;
 
 namespace {
 
+// $1 request, $2 kind, $3 course, $4 student or null, $5 who requested it, $6 the lesson of a playback
+// request
 constexpr db::statement insert_buyer_request{"access.insert_buyer_request", R"(
     insert into buyer_requests (request_id, kind, course_id, user_id, actor, lesson_id)
     values ($1, $2, $3, $4, $5, $6)

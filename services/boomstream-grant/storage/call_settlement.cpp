@@ -294,6 +294,8 @@ constexpr db::statement delete_former{"access.delete_former", R"(
       and (o.settled_at, o.buyer_id) < (b.settled_at, b.buyer_id))"};
 
 // The call is over and had no effect. A null due_at means that the call waits for manual action.
+// One element for each call: $1 buyer, $2 call number, $3 when to retry, $4 Boomstream rejected it, $5 it
+// counts as not sent, $6 the error message
 constexpr db::statement release_calls{"access.release_calls", R"(
     update buyers b
     set state = case when b.state = 'requested' then 'pending' else b.state end,

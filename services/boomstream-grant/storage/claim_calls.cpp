@@ -145,7 +145,8 @@ constexpr db::statement select_call_parameters{"access.select_call_parameters", 
       b.replaced_buyer_id is not null as is_migration,
       u.email,
       b.is_repeat and not b.renew as is_repeat,
-      -- A call for a group may name any of its videos, so one that is missing or replaced must not hold up the others.
+      -- A call for a group may name any of its videos, so one that is missing or replaced must not hold up
+      -- the others.
       case
         when b.scope = '*' then (
           select m.boom_media

@@ -86,6 +86,8 @@ constexpr db::statement store_result{"access.store_result", R"(
     set allows_duplicate_email = $4
     where course_id = $1 and subscription_code = $2 and claim_count = $3)"};
 
+// $1 course, $2 subscription, $3 the number of the claim, $4 failures so far, $5 milliseconds until the next
+// attempt, or null for none
 constexpr db::statement end_attempt{"access.end_attempt", R"(
     update duplicate_email_probes
     set failures = $4,

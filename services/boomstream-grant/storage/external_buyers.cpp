@@ -19,6 +19,8 @@ namespace {
 constexpr db::statement select_external_buyers{"access.select_external_buyers",
     "select external_buyer_id, hash_hmac from external_buyers where subscription_code = $1"};
 
+// $1 course, $2 subscription. One element for each buyer: $3 new ID, $4 the code's HMAC, $5 the encrypted
+// code, $6 email address, $7 expiry, $8 activations left or -1
 constexpr db::statement insert_found{"access.insert_found", R"(
     insert into external_buyers as f (external_buyer_id, course_id, subscription_code, hash_hmac,
       hash_ciphertext, email, ends_at, activations_left)
@@ -104,6 +106,8 @@ constexpr db::statement select_lessons{"access.select_lessons", R"(
     order by m.lesson_id)"};
 
 // No student has code version 0, so the planner sees that the student needs a code of their own.
+// $1 buyer, $2 student, $3 course, $4 subscription, $5 video, $6 state, $7 the encrypted code, $8 its HMAC,
+// $9 the course's expiry, $10 the expiry at Boomstream, $11 activations left, $12 scope
 constexpr db::statement insert_imported{"access.insert_imported", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
       boom_code_version, hash_ciphertext, hash_hmac, ends_at, end_date, due_at, activations_left,

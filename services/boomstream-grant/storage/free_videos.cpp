@@ -117,6 +117,8 @@ constexpr db::statement record_done{"access.record_done", R"(
           ))
     where free_video_id = $1 and claim_count = $2)"};
 
+// $1 video, $2 the number of the claim, $3 the problem to report or '', $4 the error message, $5 milliseconds
+// until a retry
 constexpr db::statement record_failure{"access.record_failure", R"(
     update free_videos
     set claimed_until = null,

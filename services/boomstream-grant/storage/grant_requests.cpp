@@ -8,6 +8,8 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
+// $1 request, $2 kind, $3 student, $4 course, $5 lesson, $6 who requested it, $7 their reason, $8 when they
+// did, $9 the explanation for the student
 constexpr db::statement insert_grant_request{"access.insert_grant_request", R"(
     insert into requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at,
       message_to_student)
@@ -15,6 +17,8 @@ constexpr db::statement insert_grant_request{"access.insert_grant_request", R"(
     on conflict do nothing)"};
 
 // The request may arrive after its undo; it then finds this row and changes nothing.
+// $1 the request to undo, $2 its new kind, $3 student, $4 course, $5 lesson, $6 who undid it, $7 when they
+// did
 constexpr db::statement undo_request{"access.undo_request", R"(
     insert into requests as r (request_id, kind, user_id, course_id, lesson_id, actor, reason,
       requested_at)

@@ -22,6 +22,8 @@ constexpr db::statement refuse_requests{"access.refuse_requests", R"(
         at = now()
     where user_id = any($1::uuid[]) and state = 'pending')"};
 
+// One element for each decision: $1 student, $2 course, $3 lesson, $4 it is unlocked, $5 reason, $6 the
+// reason in English
 constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
     insert into lesson_decisions (user_id, course_id, lesson_id, open, reason, detail)
     select *
@@ -34,6 +36,11 @@ constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
 
 // The nil uuid stands for none. Returns only the confirmed grants, for their events. The SELECT around $1
 // lets PostgreSQL keep its plan, and LIMIT makes that plan look each buyer up.
+// $15 is the claim's duration in milliseconds. The others have one element for each grant: $1 grant,
+// $2 student, $3 course, $4 lesson, $5 subscription, $6 first video, $7 Stepik ID or 0, $8 state, $9 cause,
+// $10 priority, $11 and $12 the earliest and latest time of the pass, $13 when it was seen, $14 the buyer
+// that confirms the grant, $16 the entitling slice or '', $17 it migrates from a group, $18 videos,
+// $19 scopes, $20 playable scopes
 constexpr db::statement insert_grants{"access.insert_grants", R"(
     with i as (
       insert into grants as g (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media,
@@ -222,6 +229,9 @@ constexpr db::statement reopen_grants{"access.reopen_grants", R"(
     where grant_id = any($1::uuid[]) and closing)"};
 
 // The buyers are due a microsecond apart, so that their calls keep the order of the plan.
+// $12 is the claim's duration in milliseconds. The others have one element for each buyer: $1 buyer,
+// $2 student, $3 course, $4 subscription, $5 video, $6 priority, $7 code version, $8 the encrypted code,
+// $9 its HMAC, $10 expiry, $11 its call goes out right after the commit, $13 its call is deferred, $14 scope
 constexpr db::statement insert_buyers{"access.insert_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
       boom_code_version, hash_ciphertext, hash_hmac, ends_at, due_at, call_number, requested_at,

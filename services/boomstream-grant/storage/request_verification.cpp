@@ -6,6 +6,7 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
+// $1 request, $2 kind, $3 course, $4 lesson or null, $5 student or null, $6 it must have been undone
 constexpr db::statement select_recorded{"accounts.select_recorded", R"(
     select exists (
       select from accounts.v_requests r

@@ -59,6 +59,8 @@ constexpr db::statement claim_due{"access.claim_due", R"(
     returning boom_media, coalesce(subscription_code, '') as subscription_code, poster_url, is_rejected)"};
 
 // Until a changed poster is stored, the video is due again in ten minutes.
+// $1 course, $2 video, $3 the subscription that was checked or '', $4 length in seconds, $5 status or null to
+// keep it, $6 poster URL, $7 title
 constexpr db::statement record_video_check{"access.record_video_check", R"(
     update media m
     set seconds = coalesce($4::int, m.seconds),

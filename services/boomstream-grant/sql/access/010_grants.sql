@@ -47,14 +47,14 @@ create or replace view v_requests as
       message_to_student
     from requests;
 
--- Keeps grants when the slice that entitled them is removed from the build, since nobody revoked them. A module that
--- is only disabled held no entitlements, so its grants are revoked as usual.
+-- Keeps grants when the slice that entitled them is removed from the build, since nobody revoked them. A
+-- module that is only disabled held no entitlements, so its grants are revoked as usual.
 create or replace function keep_grants_of_removed_slices(known text[]) returns void language sql as
     $$ update access.grants set entitled_by = null
     where entitled_by <> all (known) and entitled_by not in ('canary', 'rules') and revoked_by is null $$;
 
--- An entitlement with the source 'canary' only tests that videos unlock. Its grants have that value as entitled_by,
--- and stay out of v_grants, and so out of authors' lists.
+-- An entitlement with the source 'canary' only tests that videos unlock. Its grants have that value as
+-- entitled_by, and stay out of v_grants, and so out of authors' lists.
 create or replace view v_trials as
     select user_id, course_id, lesson_id, state, closing, provider_reason
     from grants

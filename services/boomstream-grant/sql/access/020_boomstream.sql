@@ -104,7 +104,8 @@ create or replace view v_audit_findings as
     from code_migrations
     where state = 'stopped';
 
--- Buyers whose code does not play until a call succeeds: new ones, and those that have expired at Boomstream but not here.
+-- Buyers whose code does not play until a call succeeds: new ones, and those that have expired at Boomstream
+-- but not here.
 create or replace view v_waiting_buyers as
     select user_id, course_id, subscription_code, scope, state
     from buyers
@@ -124,16 +125,16 @@ create or replace view v_waiting_calls as
       and (state <> 'closing' or due_at < now() + interval '1 day')
     group by course_id;
 
--- The code that unlocks one video to a student, or with a null video a group; encrypted for (access.buyers, hash_ciphertext,
--- buyer_id).
+-- The code that unlocks one video to a student, or with a null video a group; encrypted for (access.buyers,
+-- hash_ciphertext, buyer_id).
 create or replace view v_buyer_hashes as
     select user_id, subscription_code, buyer_id, hash_ciphertext, nullif(scope, '*') as boom_media
     from buyers
     where state = 'live';
 
--- Due calls that may turn out to be bulk work (storage/bulk_calls.hpp). A waiting student's call is due at 'epoch'.
--- A rule change or a merge also creates grants for passes, but long after they were seen. OFFSET keeps the planner from
--- hashing all grants instead of looking up one student's.
+-- Due calls that may turn out to be bulk work (storage/bulk_calls.hpp). A waiting student's call is due at
+-- 'epoch'. A rule change or a merge also creates grants for passes, but long after they were seen. OFFSET
+-- keeps the planner from hashing all grants instead of looking up one student's.
 create or replace view undeferred_calls as
     select buyer_id, course_id, due_at,
       exists (

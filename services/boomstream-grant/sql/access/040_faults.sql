@@ -1,7 +1,7 @@
 -- Problems at Boomstream that only a person can fix (libs/faults).
 
--- Buyers whose call has been failing, or has had no readable outcome, for two minutes. A retry in the backfill queue
--- may wait behind a long queue, so one or two errors there are not yet a problem.
+-- Buyers whose call has been failing, or has had no readable outcome, for two minutes. A retry in the
+-- backfill queue may wait behind a long queue, so one or two errors there are not yet a problem.
 create or replace view failing_calls as
     select kind, course_id, user_id, since, reason
     from (
@@ -41,8 +41,9 @@ create or replace view failing_calls as
     ) unsuccessful
     where counts and since < now() - interval '2 minutes';
 
--- Calls that have been due for three minutes without an attempt, whatever holds them up. Backfill may take longer
--- while Boomstream responds. 'epoch' marks a call that was moved to the front (storage/awaited_lesson_priority.hpp).
+-- Calls that have been due for three minutes without an attempt, whatever holds them up. Backfill may take
+-- longer while Boomstream responds. 'epoch' marks a call that was moved to the front
+-- (storage/awaited_lesson_priority.hpp).
 create or replace view late_calls as
     select 'calls_late' as kind, course_id, user_id,
       greatest(due_at, created_at) as since,
