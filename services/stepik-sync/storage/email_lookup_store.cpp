@@ -17,51 +17,89 @@ namespace {
 constexpr db::statement enqueue_accounts{"learning.enqueue_accounts", R"(
     insert into email_lookups as l (user_id, course_id, account_updated_at)
     select a.user_id, v.course_id, a.updated_at
-    from accounts.v_without_stepik a join catalog.v_courses v
-      on a.in_any_course or v.course_id = any (a.courses)
+    from accounts.v_without_stepik a
+    join catalog.v_courses v on a.in_any_course or v.course_id = any (a.courses)
     where v.state = 'connected'
-      and case when $1::bigint is null then a.updated_at > now() - interval '5 minutes'
-        else v.course_id = $1::bigint end
-      and not exists (select from email_lookups k where k.user_id = a.user_id and k.course_id = v.course_id
-        and k.account_updated_at >= a.updated_at)
+      and case
+        when $1::bigint is null then a.updated_at > now() - interval '5 minutes'
+        else v.course_id = $1::bigint
+      end
+      and not exists (
+        select from email_lookups k
+        where k.user_id = a.user_id and k.course_id = v.course_id and k.account_updated_at >= a.updated_at)
     order by a.user_id, v.course_id
-    on conflict (user_id, course_id) do update set account_updated_at = excluded.account_updated_at, due_at = now(),
-      not_found_count = 0
+    on conflict (user_id, course_id) do update
+    set account_updated_at = excluded.account_updated_at,
+        due_at = now(),
+        not_found_count = 0
     where l.account_updated_at < excluded.account_updated_at)"};
 
 // Newest first, so that a student who has just registered does not wait behind a large import.
 constexpr db::statement claim_email{"learning.claim_email", R"(
     with next as (
       select l.user_id, l.course_id, a.email, a.updated_at, c.learners_group
-      from email_lookups l join catalog.v_courses v using (course_id) join courses c using (course_id)
+      from email_lookups l
+      join catalog.v_courses v using (course_id)
+      join courses c using (course_id)
       join accounts.v_without_stepik a using (user_id)
-      where v.state = 'connected' and c.learners_group is not null and l.due_at <= now()
-        and coalesce(l.claimed_until < now(), true) and l.course_id not in (select course_id from paused_applications)
-      order by l.not_found_count, l.due_at desc limit 1 for update of l skip locked),
-      claimed as (
-      update email_lookups l set claimed_until = now() + interval '2 minutes', account_updated_at = n.updated_at
-      from next n where l.user_id = n.user_id and l.course_id = n.course_id returning l.not_found_count)
-    select n.course_id, n.user_id, n.email, n.updated_at as account_updated_at, n.learners_group, c.not_found_count,
-      v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at
-    from next n cross join claimed c join catalog.v_courses v using (course_id))"};
+      where v.state = 'connected'
+        and c.learners_group is not null
+        and l.due_at <= now()
+        and coalesce(l.claimed_until < now(), true)
+        and l.course_id not in (select course_id from paused_applications)
+      order by l.not_found_count, l.due_at desc
+      limit 1
+      for update of l skip locked),
+    claimed as (
+      update email_lookups l
+      set claimed_until = now() + interval '2 minutes',
+          account_updated_at = n.updated_at
+      from next n
+      where l.user_id = n.user_id and l.course_id = n.course_id
+      returning l.not_found_count)
+    select n.course_id, n.user_id, n.email,
+      n.updated_at as account_updated_at,
+      n.learners_group, c.not_found_count, v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext,
+      v.sweep_interval_seconds, v.updated_at
+    from next n
+    cross join claimed c
+    join catalog.v_courses v using (course_id))"};
 
 // If the account has changed since its email was read ($6), the lookup is already due and stays due.
 constexpr db::statement settle_email{"learning.settle_email", R"(
-    update email_lookups set looked_up_at = now(), outcome = $3::text, stepik_user_id = $7::bigint, claimed_until = null,
-      not_found_count = case when account_updated_at > $6::timestamptz then not_found_count else $4::int end,
-      due_at = case when account_updated_at > $6::timestamptz then due_at
-        else now() + $5::bigint * interval '1 second' end
+    update email_lookups
+    set looked_up_at = now(),
+        outcome = $3::text,
+        stepik_user_id = $7::bigint,
+        claimed_until = null,
+        not_found_count = case
+          when account_updated_at > $6::timestamptz then not_found_count
+          else $4::int
+        end,
+        due_at = case
+          when account_updated_at > $6::timestamptz then due_at
+          else now() + $5::bigint * interval '1 second'
+        end
     where user_id = $1::uuid and course_id = $2::bigint)"};
+
 constexpr db::statement back_off_rejected_email{"learning.back_off_rejected_email", R"(
-    update email_lookups set not_found_count = not_found_count + 1, claimed_until = null,
-      due_at = now() + $3::bigint * interval '1 second'
+    update email_lookups
+    set not_found_count = not_found_count + 1,
+        claimed_until = null,
+        due_at = now() + $3::bigint * interval '1 second'
     where user_id = $1::uuid and course_id = $2::bigint)"};
+
 constexpr db::statement postpone_emails{"learning.postpone_emails", R"(
-    update email_lookups set due_at = now() + $2::bigint * interval '1 second', claimed_until = null
+    update email_lookups
+    set due_at = now() + $2::bigint * interval '1 second',
+        claimed_until = null
     where course_id = $1::bigint and due_at <= now() + $2::bigint * interval '1 second')"};
-constexpr db::statement purge_emails{"learning.purge_emails",
-    "delete from email_lookups l where not exists "
-    "(select from accounts.v_without_stepik a where a.user_id = l.user_id)"};
+
+constexpr db::statement purge_emails{"learning.purge_emails", R"(
+    delete from email_lookups l
+    where not exists (
+      select from accounts.v_without_stepik a
+      where a.user_id = l.user_id))"};
 
 } // namespace
 

@@ -21,88 +21,129 @@ namespace {
 
 // The SELECT hides the list from the planner, which would otherwise plan again for each short list.
 constexpr db::statement lock_rows{"learning.lock_rows", R"(
-    select stepik_user_id, results_digest, layout, last_viewed, last_read_at, left_at is not null as has_left,
+    select stepik_user_id, results_digest, layout, last_viewed, last_read_at,
+      left_at is not null as has_left,
       is_teacher
     from enrollments
     where course_id = $1::bigint and stepik_user_id = any (array(select unnest($2::bigint[])))
-    order by stepik_user_id for update)"};
+    order by stepik_user_id
+    for update)"};
 
 // One statement for all unchanged rows, which are most of every sweep.
-constexpr db::statement touch_rows{"learning.touch_rows",
-    "update enrollments set last_read_at = $3::timestamptz "
-    "where course_id = $1::bigint and stepik_user_id = any ($2::bigint[])"};
+constexpr db::statement touch_rows{"learning.touch_rows", R"(
+    update enrollments
+    set last_read_at = $3::timestamptz
+    where course_id = $1::bigint and stepik_user_id = any ($2::bigint[]))"};
+
 constexpr db::statement view_rows{"learning.view_rows", R"(
-    update enrollments e set last_read_at = $3::timestamptz, last_viewed = t.viewed
+    update enrollments e
+    set last_read_at = $3::timestamptz,
+        last_viewed = t.viewed
     from unnest($2::bigint[], $4::timestamptz[]) as t (student, viewed)
     where e.course_id = $1::bigint and e.stepik_user_id = t.student)"};
 
 constexpr db::statement read_lesson_states{"learning.read_lesson_states", R"(
     select stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps, earliest_passed_at,
-      latest_passed_at,
-      seen_at, backfill
-    from lesson_progress where course_id = (select $1::bigint)
-      and stepik_user_id = any (array(select unnest($2::bigint[]))))"};
+      latest_passed_at, seen_at, backfill
+    from lesson_progress
+    where course_id = (select $1::bigint) and stepik_user_id = any (array(select unnest($2::bigint[]))))"};
+
 // An empty digest stands for null: decide again next time. discovery_source keeps the inserting transaction's mark, so if two
 // transactions find the same new student, only one publishes student_enrolled. Never replaces a newer sync. effective_joined_at:
 // a returning student keeps the days spent in the course, without the time away. A student who left and came back
 // between two syncs has a new date_joined and counts as never away.
 constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
     with written as (
-      insert into enrollments as e (course_id, stepik_user_id, date_joined, last_viewed, results_digest,
-          layout, is_teacher, last_read_at, first_seen_at, in_first_sweep, discovery_source)
-      select $1::bigint, t.student, t.joined, t.viewed, nullif(t.digest, ''), nullif(t.layout, ''),
+      insert into enrollments as e (
+        course_id, stepik_user_id, date_joined, last_viewed, results_digest, layout, is_teacher, last_read_at,
+        first_seen_at, in_first_sweep, discovery_source)
+      select $1::bigint, t.student, t.joined, t.viewed,
+        nullif(t.digest, ''),
+        nullif(t.layout, ''),
         t.is_teacher, $7::timestamptz, $7::timestamptz, $8::boolean, $9::uuid
-      from unnest($2::bigint[], $3::timestamptz[], $4::timestamptz[], $5::bytea[], $6::bytea[], $10::boolean[])
+      from unnest(
+        $2::bigint[], $3::timestamptz[], $4::timestamptz[], $5::bytea[], $6::bytea[], $10::boolean[])
         as t (student, joined, viewed, digest, layout, is_teacher)
-      on conflict (course_id, stepik_user_id) do update set date_joined = excluded.date_joined,
-        last_viewed = excluded.last_viewed, results_digest = excluded.results_digest,
-        layout = excluded.layout, is_teacher = excluded.is_teacher, left_at = null,
-        last_read_at = excluded.last_read_at,
-        effective_joined_at = case when e.left_at is not null
-          then coalesce(e.effective_joined_at, e.date_joined, e.first_seen_at) - e.left_at
-            + case when excluded.date_joined > e.left_at then excluded.date_joined else excluded.last_read_at end
-          when excluded.date_joined > coalesce(e.effective_joined_at, e.date_joined)
-          then coalesce(e.effective_joined_at, e.date_joined) else e.effective_joined_at end
+      on conflict (course_id, stepik_user_id) do update
+      set date_joined = excluded.date_joined,
+          last_viewed = excluded.last_viewed,
+          results_digest = excluded.results_digest,
+          layout = excluded.layout,
+          is_teacher = excluded.is_teacher,
+          left_at = null,
+          last_read_at = excluded.last_read_at,
+          effective_joined_at = case
+            when e.left_at is not null
+              then coalesce(e.effective_joined_at, e.date_joined, e.first_seen_at) - e.left_at + case
+                when excluded.date_joined > e.left_at then excluded.date_joined
+                else excluded.last_read_at
+              end
+            when excluded.date_joined > coalesce(e.effective_joined_at, e.date_joined)
+              then coalesce(e.effective_joined_at, e.date_joined)
+            else e.effective_joined_at
+          end
       where e.last_read_at <= excluded.last_read_at
       returning stepik_user_id, discovery_source)
-    select stepik_user_id, discovery_source = $9::uuid as is_new from written order by stepik_user_id)"};
+    select stepik_user_id, discovery_source = $9::uuid as is_new
+    from written
+    order by stepik_user_id)"};
 
 // `passed` never goes back to false, and the transaction that sets it stores its mark in discovery_source. So exactly
 // one transaction gets the row back.
 constexpr db::statement upsert_lesson_rows{"learning.upsert_lesson_rows", R"(
     with written as (
-      insert into lesson_progress as p (course_id, stepik_user_id, lesson_id, passed, steps_passed,
-          steps_total,
-          missing_steps, earliest_passed_at, latest_passed_at, seen_at, backfill, discovery_source)
+      insert into lesson_progress as p (
+        course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,
+        earliest_passed_at, latest_passed_at, seen_at, backfill, discovery_source)
       select $1::bigint, t.student, t.lesson, t.passed, t.steps_passed, t.steps_total, t.missing::bigint[],
-        t.earliest_passed_at, t.latest_passed_at, t.seen_at, t.backfill, case when t.passed then $12::uuid end
-      from unnest($2::bigint[], $3::bigint[], $4::boolean[], $5::int[], $6::int[], $7::text[],
-          $8::timestamptz[],
-          $9::timestamptz[], $10::timestamptz[], $11::boolean[]) as t (student, lesson, passed, steps_passed,
-          steps_total, missing, earliest_passed_at, latest_passed_at, seen_at, backfill)
-      on conflict (course_id, stepik_user_id, lesson_id) do update set
-        passed = p.passed or excluded.passed, steps_passed = excluded.steps_passed,
-        steps_total = excluded.steps_total, missing_steps = excluded.missing_steps,
-        earliest_passed_at = case when p.passed then p.earliest_passed_at else excluded.earliest_passed_at end,
-        latest_passed_at = case when p.passed then p.latest_passed_at else excluded.latest_passed_at end,
-        seen_at = case when p.passed then p.seen_at else excluded.seen_at end,
-        backfill = case when p.passed then p.backfill else excluded.backfill end,
-        discovery_source = case when p.passed then p.discovery_source else excluded.discovery_source end
-      returning stepik_user_id, lesson_id, earliest_passed_at, latest_passed_at, seen_at, backfill, discovery_source)
-    select stepik_user_id, lesson_id, earliest_passed_at, latest_passed_at, seen_at, backfill from written
-    where discovery_source = $12::uuid order by stepik_user_id, lesson_id)"};
+        t.earliest_passed_at, t.latest_passed_at, t.seen_at, t.backfill,
+        case when t.passed then $12::uuid end
+      from unnest(
+        $2::bigint[], $3::bigint[], $4::boolean[], $5::int[], $6::int[], $7::text[], $8::timestamptz[],
+        $9::timestamptz[], $10::timestamptz[], $11::boolean[])
+        as t (student, lesson, passed, steps_passed, steps_total, missing, earliest_passed_at,
+          latest_passed_at, seen_at, backfill)
+      on conflict (course_id, stepik_user_id, lesson_id) do update
+      set passed = p.passed or excluded.passed,
+          steps_passed = excluded.steps_passed,
+          steps_total = excluded.steps_total,
+          missing_steps = excluded.missing_steps,
+          earliest_passed_at = case
+            when p.passed then p.earliest_passed_at
+            else excluded.earliest_passed_at
+          end,
+          latest_passed_at = case when p.passed then p.latest_passed_at else excluded.latest_passed_at end,
+          seen_at = case when p.passed then p.seen_at else excluded.seen_at end,
+          backfill = case when p.passed then p.backfill else excluded.backfill end,
+          discovery_source = case when p.passed then p.discovery_source else excluded.discovery_source end
+      returning stepik_user_id, lesson_id, earliest_passed_at, latest_passed_at, seen_at, backfill,
+        discovery_source)
+    select stepik_user_id, lesson_id, earliest_passed_at, latest_passed_at, seen_at, backfill
+    from written
+    where discovery_source = $12::uuid
+    order by stepik_user_id, lesson_id)"};
 
-constexpr db::statement insert_layout{"learning.insert_layout",
-    "insert into row_layouts (course_id, layout, step_ids) values ($1::bigint, $2::bytea, $3::bigint[]) "
-    "on conflict do nothing returning true as is_new"};
+constexpr db::statement insert_layout{"learning.insert_layout", R"(
+    insert into row_layouts (course_id, layout, step_ids)
+    values ($1::bigint, $2::bytea, $3::bigint[])
+    on conflict do nothing
+    returning true as is_new)"};
+
 // If the rows list a step that the structure lacks, an author added it, and the structure is due. A sync in progress
 // may have begun before the edit, so the due time is set to now and another sync follows.
 constexpr db::statement mark_structure_due{"learning.mark_structure_due", R"(
-    update courses set structure_due_at = case when structure_claimed_until > now() then now()
-      else least(structure_due_at, now()) end
-    where course_id = $1::bigint and structure_read_at is not null and exists (
-      select from unnest($2::bigint[]) as t (step)
-      where not exists (select from stepik_steps s where s.course_id = $1::bigint and s.step_id = t.step)))"};
+    update courses
+    set structure_due_at = case
+          when structure_claimed_until > now() then now()
+          else least(structure_due_at, now())
+        end
+    where course_id = $1::bigint
+      and structure_read_at is not null
+      and exists (
+        select from unnest($2::bigint[]) as t (step)
+        where not exists (
+          select from stepik_steps s
+          where s.course_id = $1::bigint and s.step_id = t.step)))"};
 
 std::string as_bytes(const digest& d)
 {

@@ -8,18 +8,38 @@ namespace {
 // for which a row lists an unpassed step ($3) that the structure lacks. A step that no student's grades list is not a
 // task.
 constexpr db::statement read_steps_of_lessons{"learning.read_steps_of_lessons", R"(
-    select s.lesson_id, s.step_id, 'young' as what, null::timestamptz as steps_read_at
-    from courses c join stepik_steps s using (course_id)
-    where c.course_id = $1::bigint and s.gradable and s.is_enabled and s.removed_at is null
+    select s.lesson_id, s.step_id,
+      'young' as what,
+      null::timestamptz as steps_read_at
+    from courses c
+    join stepik_steps s using (course_id)
+    where c.course_id = $1::bigint
+      and s.gradable
+      and s.is_enabled
+      and s.removed_at is null
       and s.first_seen_at > coalesce(c.good_sweep_started_at, '-infinity')
     union all
-    select s.lesson_id, s.step_id, case when s.removed_at is not null or not s.is_enabled then 'gone'
-        when s.gradable and s.step_id <> all (c.ungraded_step_ids) then 'task' else 'other' end, l.steps_read_at
-    from courses c join stepik_lessons l using (course_id) join stepik_steps s using (course_id, lesson_id)
-    where c.course_id = $1::bigint and l.removed_at is null and l.lesson_id in (
-      select t.lesson from unnest($2::bigint[], $3::bigint[]) as t (lesson, step)
-      where not exists (select from stepik_steps k where k.course_id = $1::bigint and k.step_id = t.step
-        and k.removed_at is null and k.is_enabled)))"};
+    select s.lesson_id, s.step_id,
+      case
+        when s.removed_at is not null or not s.is_enabled then 'gone'
+        when s.gradable and s.step_id <> all (c.ungraded_step_ids) then 'task'
+        else 'other'
+      end,
+      l.steps_read_at
+    from courses c
+    join stepik_lessons l using (course_id)
+    join stepik_steps s using (course_id, lesson_id)
+    where c.course_id = $1::bigint
+      and l.removed_at is null
+      and l.lesson_id in (
+        select t.lesson
+        from unnest($2::bigint[], $3::bigint[]) as t (lesson, step)
+        where not exists (
+          select from stepik_steps k
+          where k.course_id = $1::bigint
+            and k.step_id = t.step
+            and k.removed_at is null
+            and k.is_enabled)))"};
 
 } // namespace
 

@@ -14,29 +14,55 @@ namespace {
 
 // A new course's first sweep waits a while for the structure.
 constexpr db::statement select_polled_courses{"learning.select_polled_courses", R"(
-    select v.course_id, v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at,
-      extract(epoch from now() - greatest(v.connected_at, (select max(results_changed_at) from enrollments e
-        where e.course_id = v.course_id)))::double precision as idle_for,
-      extract(epoch from now() - (select max(started_at) from sweeps s
+    select v.course_id, v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext,
+      v.sweep_interval_seconds, v.updated_at,
+      extract(epoch from now() - greatest(
+        v.connected_at,
+        (select max(results_changed_at)
+         from enrollments e
+         where e.course_id = v.course_id)))::double precision as idle_for,
+      extract(epoch from now() - (
+        select max(started_at)
+        from sweeps s
         where s.course_id = v.course_id))::double precision as swept_ago,
-      c.sweep_due_at <= now() as is_requested, c.progress_source = 'grade_book' as has_gradebook,
-      case when c.progress_source <> 'grade_book' and c.discovery = 'pages' then 'students' else c.discovery end as discovery,
-      (c.structure_read_at is not null or c.structure_failures > 0
-        or c.structure_requested_at < now() - interval '30 seconds') is true
-        and not exists (select from sweeps s where s.course_id = v.course_id and s.finished_at is null) as may_sweep
-    from catalog.v_courses v join courses c using (course_id) where v.state = 'connected')"};
+      c.sweep_due_at <= now() as is_requested,
+      c.progress_source = 'grade_book' as has_gradebook,
+      case
+        when c.progress_source <> 'grade_book' and c.discovery = 'pages' then 'students'
+        else c.discovery
+      end as discovery,
+      (c.structure_read_at is not null
+          or c.structure_failures > 0
+          or c.structure_requested_at < now() - interval '30 seconds') is true
+        and not exists (
+          select from sweeps s
+          where s.course_id = v.course_id and s.finished_at is null) as may_sweep
+    from catalog.v_courses v
+    join courses c using (course_id)
+    where v.state = 'connected')"};
 
 // One row for each running sweep, or one without a course. A page counts as in progress for 20 s at most, so that a
 // lost message does not hold up other calls. A pause that ends before the next plan is ignored.
 constexpr db::statement select_page_demand{"learning.select_page_demand", R"(
-    select case when b.paused_until > now() + interval '1 second' then 0 else budget_share(b, now()) end as share,
+    select
+      case when b.paused_until > now() + interval '1 second' then 0 else budget_share(b, now()) end as share,
       d.course_id, d.due, d.in_progress, d.is_background
-    from call_budgets b left join (
-      select s.course_id, count(*) filter (where p.retry_at <= now())::int as due,
-        count(*) filter (where p.retry_at is null and p.sent_at > now() - interval '20 seconds')::int as in_progress,
-        bool_and(c.progress_source = 'grade_book' and c.discovery <> 'pages' and not s.is_requested and c.sweep_due_at > now()) as is_background
-      from sweeps s join sweep_pages p using (sweep_id) join courses c using (course_id)
-      where s.finished_at is null and p.done_at is null and p.page <= coalesce(s.last_page, p.page)
+    from call_budgets b
+    left join (
+      select s.course_id,
+        count(*) filter (where p.retry_at <= now())::int as due,
+        count(*) filter (where p.retry_at is null and p.sent_at > now() - interval '20 seconds')::int
+          as in_progress,
+        bool_and(c.progress_source = 'grade_book'
+          and c.discovery <> 'pages'
+          and not s.is_requested
+          and c.sweep_due_at > now()) as is_background
+      from sweeps s
+      join sweep_pages p using (sweep_id)
+      join courses c using (course_id)
+      where s.finished_at is null
+        and p.done_at is null
+        and p.page <= coalesce(s.last_page, p.page)
         and s.course_id not in (select course_id from paused_applications)
       group by s.course_id) d on true
     where b.provider = 'stepik')"};
@@ -45,38 +71,82 @@ constexpr db::statement select_page_demand{"learning.select_page_demand", R"(
 // $6: min_round_seconds.
 constexpr db::statement select_student_demand{"learning.select_student_demand", R"(
     with readable as not materialized (
-      select course_id, stepik_user_id, poll_backoff, is_awaited, has_solved_last_task, (tasks_left = 1) is true as has_one_task_left,
+      select course_id, stepik_user_id, poll_backoff, is_awaited, has_solved_last_task,
+        (tasks_left = 1) is true as has_one_task_left,
         date_part('epoch', now() - greatest(last_read_at, polled_at)) as read_ago,
-        date_part('epoch', now() - coalesce(greatest(results_changed_at, read_requested_at), first_seen_at)) as idle_for
-      from readable_students join accounts.v_students using (stepik_user_id) where poll_not_before <= now()
+        date_part('epoch', now() - coalesce(greatest(results_changed_at, read_requested_at), first_seen_at))
+          as idle_for
+      from readable_students
+      join accounts.v_students using (stepik_user_id)
+      where poll_not_before <= now()
         and course_id not in (select course_id from paused_courses)
         and (course_id, stepik_user_id) not in (table paused_students)),
-      visits as materialized (select * from accounts.v_visits where at > now() - $4::int * interval '1 second')
-    select s.*, now() as planned_at from unnest($1::bigint[], $2::bigint[]) as t (course_id, fixed_seconds) join courses c using (course_id)
-    cross join lateral (select array(
-      select stepik_user_id from enrollments where course_id = c.course_id and results_changed_at > now() - $4::int * interval '1 second'
-      union select stepik_user_id from enrollments where course_id = c.course_id and read_requested_at > now() - $4::int * interval '1 second'
-      union select stepik_user_id from enrollments where course_id = c.course_id and is_awaited
-      union select stepik_user_id from visits where coalesce(course_id = c.course_id, true) and stepik_user_id is not null) as ids offset 0) active
+    visits as materialized (
+      select *
+      from accounts.v_visits
+      where at > now() - $4::int * interval '1 second')
+    select s.*, now() as planned_at
+    from unnest($1::bigint[], $2::bigint[]) as t (course_id, fixed_seconds)
+    join courses c using (course_id)
     cross join lateral (
-      select w.*, true as is_watched,
-        row_number() over (partition by is_active, is_awaited, has_one_task_left, has_solved_last_task order by read_ago desc) as place
-      from (select *, stepik_user_id in (select unnest(active.ids)) as is_active from readable where course_id = c.course_id
-        and stepik_user_id = any (active.ids || array(select stepik_user_id from accounts.v_online_students))) w
+      select array(
+        select stepik_user_id
+        from enrollments
+        where course_id = c.course_id and results_changed_at > now() - $4::int * interval '1 second'
+        union
+        select stepik_user_id
+        from enrollments
+        where course_id = c.course_id and read_requested_at > now() - $4::int * interval '1 second'
+        union
+        select stepik_user_id
+        from enrollments
+        where course_id = c.course_id and is_awaited
+        union
+        select stepik_user_id
+        from visits
+        where coalesce(course_id = c.course_id, true) and stepik_user_id is not null) as ids
+      offset 0) active
+    cross join lateral (
+      select w.*,
+        true as is_watched,
+        row_number() over (
+          partition by is_active, is_awaited, has_one_task_left, has_solved_last_task
+          order by read_ago desc) as place
+      from (
+        select *, stepik_user_id in (select unnest(active.ids)) as is_active
+        from readable
+        where course_id = c.course_id
+          and stepik_user_id = any (active.ids || array(
+            select stepik_user_id
+            from accounts.v_online_students))) w
       union all
-      select i.*, false, false, row_number() over (order by read_ago / poll_backoff desc) from (
-        select * from readable where (c.progress_source = 'student_tokens' or c.discovery = 'students') and course_id = c.course_id
+      select i.*, false, false, row_number() over (order by read_ago / poll_backoff desc)
+      from (
+        select *
+        from readable
+        where (c.progress_source = 'student_tokens' or c.discovery = 'students')
+          and course_id = c.course_id
           and stepik_user_id not in (select unnest(active.ids))
-          and read_ago >= case fixed_seconds when 0 then $6::int else greatest(fixed_seconds * poll_backoff, $5::int) end
-        order by read_ago / poll_backoff desc limit $3::int) i) s
-    where s.place <= $3::int order by s.place)",
+          and read_ago >= case fixed_seconds
+            when 0 then $6::int
+            else greatest(fixed_seconds * poll_backoff, $5::int)
+          end
+        order by read_ago / poll_backoff desc
+        limit $3::int) i) s
+    where s.place <= $3::int
+    order by s.place)",
     db::keep_custom_plan};
 
 constexpr db::statement select_due_lessons{"learning.select_due_lessons", R"(
-    select lesson_id, step_id, submission_ids, listed_at, now() as planned_at from lesson_polls join courses using (course_id)
-    where course_id = $1 and polled_at <= now() - $2::int * interval '1 second' and hints_suspended_until < now()
+    select lesson_id, step_id, submission_ids, listed_at, now() as planned_at
+    from lesson_polls
+    join courses using (course_id)
+    where course_id = $1
+      and polled_at <= now() - $2::int * interval '1 second'
+      and hints_suspended_until < now()
       and course_id not in (select course_id from paused_applications)
-    order by polled_at, lesson_id limit $3::int)"};
+    order by polled_at, lesson_id
+    limit $3::int)"};
 
 struct demand_reader
 {

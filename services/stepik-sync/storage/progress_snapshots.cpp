@@ -17,18 +17,28 @@ BOOST_DESCRIBE_STRUCT(student_context, (),
 namespace {
 
 constexpr db::statement select_context{"learning.select_context", R"(
-    select stepik_user_id, coalesce(c.progress_source = 'student_tokens', false) as uses_token,
-      clock_timestamp() as loaded_at, c.structure_read_at is not null as has_structure, c.learners_group,
-      r.passed_steps is null as is_first, e.last_read_at is not null and e.left_at is null as is_enrolled,
-      coalesce(e.is_teacher, false) as is_teacher, e.date_joined, e.last_viewed, r.enrollment_checked_at
+    select stepik_user_id,
+      coalesce(c.progress_source = 'student_tokens', false) as uses_token,
+      clock_timestamp() as loaded_at,
+      c.structure_read_at is not null as has_structure,
+      c.learners_group,
+      r.passed_steps is null as is_first,
+      e.last_read_at is not null and e.left_at is null as is_enrolled,
+      coalesce(e.is_teacher, false) as is_teacher,
+      e.date_joined, e.last_viewed, r.enrollment_checked_at
     from (values ($1::bigint, $2::bigint)) as student (course_id, stepik_user_id)
-    left join courses c using (course_id) left join enrollments e using (course_id, stepik_user_id)
+    left join courses c using (course_id)
+    left join enrollments e using (course_id, stepik_user_id)
     left join token_readings r using (course_id, stepik_user_id))"};
 
 constexpr db::statement select_tasks{"learning.select_tasks", R"(
-    select lesson_id, s.step_id, s.step_id in (select unnest(passed_steps) from token_readings
+    select lesson_id, s.step_id,
+      s.step_id in (
+        select unnest(passed_steps)
+        from token_readings
         where course_id = $1::bigint and stepik_user_id = $2::bigint) as is_passed
-    from v_steps s join v_structure l using (course_id, lesson_id)
+    from v_steps s
+    join v_structure l using (course_id, lesson_id)
     where course_id = $1::bigint and s.gradable and s.is_enabled
     order by l.module_position, l.lesson_position, lesson_id, s.position)"};
 
@@ -38,23 +48,41 @@ constexpr db::statement upsert_token_reading{"learning.upsert_token_reading", R"
     values ($1::bigint, $2::bigint, $3::bigint[], case when $4::boolean then now() end)
     on conflict (course_id, stepik_user_id) do update
     set passed_steps = array(select distinct unnest(r.passed_steps || excluded.passed_steps)),
-      enrollment_checked_at = coalesce(excluded.enrollment_checked_at, r.enrollment_checked_at)
+        enrollment_checked_at = coalesce(excluded.enrollment_checked_at, r.enrollment_checked_at)
     where $4::boolean or not r.passed_steps @> excluded.passed_steps)"};
 
-constexpr db::statement lock_enrollment{"learning.lock_enrollment",
-    "select 1 from enrollments where course_id = $1 and stepik_user_id = $2 and left_at is null for update"};
+constexpr db::statement lock_enrollment{"learning.lock_enrollment", R"(
+    select 1
+    from enrollments
+    where course_id = $1 and stepik_user_id = $2 and left_at is null
+    for update)"};
+
 constexpr db::statement end_enrollment{"learning.end_enrollment", R"(
-    update enrollments set left_at = $3::timestamptz, last_read_at = $3::timestamptz
+    update enrollments
+    set left_at = $3::timestamptz,
+        last_read_at = $3::timestamptz
     where course_id = $1 and stepik_user_id = $2 and left_at is null and last_read_at < $3::timestamptz)"};
 
-constexpr db::statement add_token_failure{"learning.add_token_failure",
-    "update courses set token_failures = token_failures + 1, token_error = $2 where course_id = $1"};
-constexpr db::statement reset_token_failures{"learning.reset_token_failures",
-    "update courses set token_failures = 0 where course_id = $1 and token_failures > 0"};
+constexpr db::statement add_token_failure{"learning.add_token_failure", R"(
+    update courses
+    set token_failures = token_failures + 1,
+        token_error = $2
+    where course_id = $1)"};
+
+constexpr db::statement reset_token_failures{"learning.reset_token_failures", R"(
+    update courses
+    set token_failures = 0
+    where course_id = $1 and token_failures > 0)"};
+
 // "Not enrolled" does not show that progress can be read, so it counts only where there is nobody else to read.
 constexpr db::statement reset_failures_of_empty_course{"learning.reset_failures_of_empty_course", R"(
-    update courses set token_failures = 0 where course_id = $1 and token_failures > 0
-      and not exists (select from enrollments e join student_tokens t using (stepik_user_id)
+    update courses
+    set token_failures = 0
+    where course_id = $1
+      and token_failures > 0
+      and not exists (
+        select from enrollments e
+        join student_tokens t using (stepik_user_id)
         where e.course_id = $1 and stepik_user_id <> $2 and e.left_at is null and t.lost_at is null))"};
 
 rows_saved save_row(db::transaction& tx, const progress_snapshot& result, const events::cause& because)

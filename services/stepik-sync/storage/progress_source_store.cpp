@@ -13,48 +13,98 @@ namespace coursegate::stepik_sync {
 namespace {
 
 constexpr db::statement store_refusal{"learning.store_refusal", R"(
-    update courses set grade_book_refused_since = coalesce(grade_book_refused_since, now()), needed_plan = $2
+    update courses
+    set grade_book_refused_since = coalesce(grade_book_refused_since, now()),
+        needed_plan = $2
     where course_id = $1
-    returning progress_source = 'student_tokens' as uses_tokens, first_sweep_done_at is not null as was_read_before,
+    returning progress_source = 'student_tokens' as uses_tokens,
+      first_sweep_done_at is not null as was_read_before,
       extract(epoch from now() - grade_book_refused_since)::bigint as seconds)"};
 
 // Drops what only the gradebook can tell. If it returns, its first sweep is backfill again, because it finds the old
 // passes of all students who never connected.
 constexpr db::statement use_tokens{"learning.use_tokens", R"(
-    update courses set progress_source = 'student_tokens', first_sweep_done_at = null,
-      good_sweep_started_at = now(), good_sweep_ended_at = now(), last_page = 1, last_sweep_good = true,
-      skipped_rows = 0, skipped_pages = 0, ungraded_step_ids = '{}', unconfirmed_absences = 0,
-      students = (select count(*) from enrollments where course_id = $1 and left_at is null and not is_teacher),
-      token_failures = case when exists (select from student_tokens where lost_at is null) then token_failures else 0 end
+    update courses
+    set progress_source = 'student_tokens',
+        first_sweep_done_at = null,
+        good_sweep_started_at = now(),
+        good_sweep_ended_at = now(),
+        last_page = 1,
+        last_sweep_good = true,
+        skipped_rows = 0,
+        skipped_pages = 0,
+        ungraded_step_ids = '{}',
+        unconfirmed_absences = 0,
+        students = (
+          select count(*)
+          from enrollments
+          where course_id = $1 and left_at is null and not is_teacher),
+        token_failures = case
+          when exists (
+            select from student_tokens
+            where lost_at is null)
+            then token_failures
+          else 0
+        end
     where course_id = $1)"};
 
 constexpr db::statement enqueue_connected{"learning.enqueue_connected", R"(
     insert into lookups (course_id, stepik_user_id, was_enrolled, due_at)
-    select $1::bigint, t.stepik_user_id, false, now() from student_tokens t
-    where t.lost_at is null and not exists (select from enrollments e where e.course_id = $1::bigint
-      and e.stepik_user_id = t.stepik_user_id and e.left_at is null and not e.is_teacher)
-    order by t.stepik_user_id on conflict do nothing)"};
+    select $1::bigint, t.stepik_user_id, false, now()
+    from student_tokens t
+    where t.lost_at is null
+      and not exists (
+        select from enrollments e
+        where e.course_id = $1::bigint
+          and e.stepik_user_id = t.stepik_user_id
+          and e.left_at is null
+          and not e.is_teacher)
+    order by t.stepik_user_id
+    on conflict do nothing)"};
+
 // No sweep finds a person who enrols after connecting, so those who have our pages open skip their backoff.
 constexpr db::statement expedite_lookups{"learning.expedite_lookups", R"(
-    update lookups set due_at = now() where course_id = $1::bigint and due_at > now()
+    update lookups
+    set due_at = now()
+    where course_id = $1::bigint
+      and due_at > now()
       and stepik_user_id in (select stepik_user_id from accounts.v_online_students))"};
 
 // A student whose token was lost has been notified of that.
 constexpr db::statement mark_unconnected{"learning.mark_unconnected", R"(
     with ended as (
-      update enrollments set unconnected_since = null where course_id = $1 and stepik_user_id in (
-        select stepik_user_id from enrollments e where course_id = $1 and unconnected_since is not null
-          and (exists (select from student_tokens t where t.stepik_user_id = e.stepik_user_id and t.lost_at is null)
-            or not exists (select from accounts.v_students u where u.stepik_user_id = e.stepik_user_id))
-        for update skip locked)),
+      update enrollments
+      set unconnected_since = null
+      where course_id = $1
+        and stepik_user_id in (
+          select stepik_user_id
+          from enrollments e
+          where course_id = $1
+            and unconnected_since is not null
+            and (exists (
+                select from student_tokens t
+                where t.stepik_user_id = e.stepik_user_id and t.lost_at is null)
+              or not exists (
+                select from accounts.v_students u
+                where u.stepik_user_id = e.stepik_user_id))
+          for update skip locked)),
     found as (
       select e.stepik_user_id, u.user_id, t.lost_at is null as is_unnotified
-      from enrollments e join accounts.v_students u using (stepik_user_id) left join student_tokens t using (stepik_user_id)
-      where e.course_id = $1 and e.left_at is null and not e.is_teacher and (t.stepik_user_id is null or t.lost_at is not null)
+      from enrollments e
+      join accounts.v_students u using (stepik_user_id)
+      left join student_tokens t using (stepik_user_id)
+      where e.course_id = $1
+        and e.left_at is null
+        and not e.is_teacher
+        and (t.stepik_user_id is null or t.lost_at is not null)
         and e.unconnected_since is null
-      limit 2000 for update of e skip locked)
-    update enrollments e set unconnected_since = now() from found
-    where e.course_id = $1 and e.stepik_user_id = found.stepik_user_id returning user_id, is_unnotified, current_date::text as day)"};
+      limit 2000
+      for update of e skip locked)
+    update enrollments e
+    set unconnected_since = now()
+    from found
+    where e.course_id = $1 and e.stepik_user_id = found.stepik_user_id
+    returning user_id, is_unnotified, current_date::text as day)"};
 
 // The mark and the notification commit together, so each student is asked once.
 void ask_students_to_connect(db::transaction& tx, std::int64_t course_id)

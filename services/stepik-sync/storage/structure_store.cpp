@@ -19,131 +19,223 @@ BOOST_DESCRIBE_STRUCT(known_step, (), (lesson_id, position, block, gradable, is_
 namespace {
 
 constexpr db::statement connect_course{"learning.connect_course", R"(
-    insert into courses as c (course_id, structure_requested_at) values ($1::bigint, now())
-    on conflict (course_id) do update set structure_due_at = now(), structure_requested_at = now(),
-      announce_structure = true, sweep_due_at = now())"};
+    insert into courses as c (course_id, structure_requested_at)
+    values ($1::bigint, now())
+    on conflict (course_id) do update
+    set structure_due_at = now(),
+        structure_requested_at = now(),
+        announce_structure = true,
+        sweep_due_at = now())"};
 
 constexpr db::statement upsert_cover{"learning.upsert_cover", R"(
-    insert into covers (course_id, url, cover_id, cover) values ($1, $2, gen_random_uuid(), $3)
-    on conflict (course_id) do update set url = excluded.url, cover_id = excluded.cover_id, cover = excluded.cover)"};
+    insert into covers (course_id, url, cover_id, cover)
+    values ($1, $2, gen_random_uuid(), $3)
+    on conflict (course_id) do update
+    set url = excluded.url,
+        cover_id = excluded.cover_id,
+        cover = excluded.cover)"};
+
 constexpr db::statement delete_cover{"learning.delete_cover", "delete from covers where course_id = $1"};
 
-constexpr db::statement read_term{
-    "learning.read_term", "select coalesce((select term from leases where name = 'schedule'), 0) as term"};
+constexpr db::statement read_term{"learning.read_term", R"(
+    select coalesce(
+      (select term
+       from leases
+       where name = 'schedule'),
+      0) as term)"};
 
 constexpr db::statement claim_structure{"learning.claim_structure", R"(
     with claimed as (
-      update courses set structure_claimed_by = $2::uuid,
-        structure_claimed_until = now() + interval '10 minutes'
-      where course_id = $1::bigint and structure_due_at <= now()
-        and (structure_claimed_until is null or structure_claimed_until < now()
+      update courses
+      set structure_claimed_by = $2::uuid,
+          structure_claimed_until = now() + interval '10 minutes'
+      where course_id = $1::bigint
+        and structure_due_at <= now()
+        and (structure_claimed_until is null
+          or structure_claimed_until < now()
           or structure_claimed_by = $2::uuid)
       returning course_id)
-    select v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at, now() as claimed_at,
-      coalesce((select url from covers where course_id = $1), '') as cover
-    from claimed c left join catalog.v_courses v using (course_id))"};
+    select v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds,
+      v.updated_at,
+      now() as claimed_at,
+      coalesce(
+        (select url
+         from covers
+         where course_id = $1),
+        '') as cover
+    from claimed c
+    left join catalog.v_courses v using (course_id))"};
 
 // Serialises the writers of one course's structure.
 constexpr db::statement lock_course{"learning.lock_course", R"(
-    select structure_read_at is null as is_first, coalesce(structure_read_at > $2::timestamptz, false) as
-      overtaken,
-      announce_structure from courses where course_id = $1::bigint for update)"};
-constexpr db::statement read_modules{"learning.read_modules",
-    "select module_id, position, title from stepik_modules where course_id = "
-    "$1::bigint and removed_at is null"};
+    select structure_read_at is null as is_first,
+      coalesce(structure_read_at > $2::timestamptz, false) as overtaken,
+      announce_structure
+    from courses
+    where course_id = $1::bigint
+    for update)"};
+
+constexpr db::statement read_modules{"learning.read_modules", R"(
+    select module_id, position, title
+    from stepik_modules
+    where course_id = $1::bigint and removed_at is null)"};
+
 constexpr db::statement read_lessons{"learning.read_lessons", R"(
     select lesson_id, module_id, position, title, steps_amount, gradable_steps,
       removed_at is not null as is_removed
-    from stepik_lessons where course_id = $1::bigint)"};
-constexpr db::statement read_steps{"learning.read_steps",
-    "select step_id, lesson_id, position, block, gradable, is_enabled, removed_at is not null as is_removed "
-    "from stepik_steps where course_id = $1::bigint"};
-constexpr db::statement read_graded_steps{"learning.read_graded_steps",
-    "select distinct unnest(step_ids) as step_id from row_layouts where course_id = $1::bigint"};
+    from stepik_lessons
+    where course_id = $1::bigint)"};
+
+constexpr db::statement read_steps{"learning.read_steps", R"(
+    select step_id, lesson_id, position, block, gradable, is_enabled, removed_at is not null as is_removed
+    from stepik_steps
+    where course_id = $1::bigint)"};
+
+constexpr db::statement read_graded_steps{"learning.read_graded_steps", R"(
+    select distinct unnest(step_ids) as step_id
+    from row_layouts
+    where course_id = $1::bigint)"};
 
 constexpr db::statement upsert_modules{"learning.upsert_modules", R"(
     insert into stepik_modules as m (course_id, module_id, position, title)
-    select $1::bigint, t.* from unnest($2::bigint[], $3::int[], $4::text[]) as t
-    on conflict (course_id, module_id) do update set position = excluded.position, title = excluded.title,
-      removed_at = null
+    select $1::bigint, t.*
+    from unnest($2::bigint[], $3::int[], $4::text[]) as t
+    on conflict (course_id, module_id) do update
+    set position = excluded.position,
+        title = excluded.title,
+        removed_at = null
     where (m.position, m.title) is distinct from (excluded.position, excluded.title)
       or m.removed_at is not null)"};
+
 constexpr db::statement upsert_lessons{"learning.upsert_lessons", R"(
-    insert into stepik_lessons as l (course_id, lesson_id, module_id, position, title, steps_amount,
-        gradable_steps,
-        first_seen_at)
+    insert into stepik_lessons as l (
+      course_id, lesson_id, module_id, position, title, steps_amount, gradable_steps, first_seen_at)
     select $1::bigint, t.*, now()
     from unnest($2::bigint[], $3::bigint[], $4::int[], $5::text[], $6::int[], $7::int[]) as t
-    on conflict (course_id, lesson_id) do update set module_id = excluded.module_id,
-      position = excluded.position,
-      title = excluded.title, steps_amount = excluded.steps_amount, gradable_steps = excluded.gradable_steps,
-      removed_at = null
-    where (l.module_id, l.position, l.title, l.steps_amount, l.gradable_steps) is distinct from
-      (excluded.module_id, excluded.position, excluded.title, excluded.steps_amount, excluded.gradable_steps)
+    on conflict (course_id, lesson_id) do update
+    set module_id = excluded.module_id,
+        position = excluded.position,
+        title = excluded.title,
+        steps_amount = excluded.steps_amount,
+        gradable_steps = excluded.gradable_steps,
+        removed_at = null
+    where (l.module_id, l.position, l.title, l.steps_amount, l.gradable_steps) is distinct from (
+        excluded.module_id, excluded.position, excluded.title, excluded.steps_amount, excluded.gradable_steps)
       or l.removed_at is not null)"};
+
 // Like a deleted task, a disabled one may have been somebody's last, so the next sweep decides their row again.
 constexpr db::statement note_disabled_steps{"learning.note_disabled_steps", R"(
-    update courses set deleted_step_ids = deleted_step_ids || array(
-      select step_id from unnest($2::bigint[], $3::boolean[]) as t (step_id, is_enabled) join stepik_steps s using (step_id)
-      where s.course_id = $1 and s.is_enabled and not t.is_enabled)
+    update courses
+    set deleted_step_ids = deleted_step_ids || array(
+          select step_id
+          from unnest($2::bigint[], $3::boolean[]) as t (step_id, is_enabled)
+          join stepik_steps s using (step_id)
+          where s.course_id = $1 and s.is_enabled and not t.is_enabled)
     where course_id = $1::bigint and false = any ($3))"};
+
 // A step that comes back, or becomes gradable, is recent again.
 constexpr db::statement upsert_steps{"learning.upsert_steps", R"(
-    insert into stepik_steps as s (course_id, step_id, lesson_id, position, block, gradable, is_enabled, first_seen_at)
+    insert into stepik_steps as s (
+      course_id, step_id, lesson_id, position, block, gradable, is_enabled, first_seen_at)
     select $1::bigint, t.*, case when $7::boolean then '-infinity' else now() end
     from unnest($2::bigint[], $3::bigint[], $4::int[], $5::text[], $6::boolean[], $8::boolean[]) as t
-    on conflict (course_id, step_id) do update set lesson_id = excluded.lesson_id,
-      position = excluded.position,
-      block = excluded.block, gradable = excluded.gradable, is_enabled = excluded.is_enabled, removed_at = null,
-      first_seen_at = case when s.removed_at is not null or (excluded.gradable and not s.gradable)
-      then excluded.first_seen_at else s.first_seen_at end
+    on conflict (course_id, step_id) do update
+    set lesson_id = excluded.lesson_id,
+        position = excluded.position,
+        block = excluded.block,
+        gradable = excluded.gradable,
+        is_enabled = excluded.is_enabled,
+        removed_at = null,
+        first_seen_at = case
+          when s.removed_at is not null or (excluded.gradable and not s.gradable) then excluded.first_seen_at
+          else s.first_seen_at
+        end
     where (s.lesson_id, s.position, s.block, s.gradable, s.is_enabled) is distinct from
-      (excluded.lesson_id, excluded.position, excluded.block, excluded.gradable, excluded.is_enabled)
+          (excluded.lesson_id, excluded.position, excluded.block, excluded.gradable, excluded.is_enabled)
       or s.removed_at is not null)"};
-constexpr db::statement mark_modules_removed{"learning.mark_modules_removed",
-    "update stepik_modules set removed_at = now() where course_id = $1::bigint "
-    "and module_id = any ($2::bigint[])"};
-constexpr db::statement mark_lessons_removed{"learning.mark_lessons_removed",
-    "update stepik_lessons set removed_at = now() where course_id = $1::bigint "
-    "and lesson_id = any ($2::bigint[])"};
-constexpr db::statement mark_steps_removed{"learning.mark_steps_removed",
-    "update stepik_steps set removed_at = now() where course_id = $1::bigint and "
-    "step_id = any ($2::bigint[])"};
 
-constexpr db::statement lessons_read{"learning.lessons_read",
-    "update stepik_lessons set steps_read_at = $3::timestamptz where course_id = $1::bigint "
-    "and lesson_id = any ($2::bigint[])"};
+constexpr db::statement mark_modules_removed{"learning.mark_modules_removed", R"(
+    update stepik_modules
+    set removed_at = now()
+    where course_id = $1::bigint and module_id = any ($2::bigint[]))"};
+
+constexpr db::statement mark_lessons_removed{"learning.mark_lessons_removed", R"(
+    update stepik_lessons
+    set removed_at = now()
+    where course_id = $1::bigint and lesson_id = any ($2::bigint[]))"};
+
+constexpr db::statement mark_steps_removed{"learning.mark_steps_removed", R"(
+    update stepik_steps
+    set removed_at = now()
+    where course_id = $1::bigint and step_id = any ($2::bigint[]))"};
+
+constexpr db::statement lessons_read{"learning.lessons_read", R"(
+    update stepik_lessons
+    set steps_read_at = $3::timestamptz
+    where course_id = $1::bigint and lesson_id = any ($2::bigint[]))"};
 
 // Deleting steps may complete lessons, so the next sweep, which decides those students again, is due at once. A
 // request for another sync that came during this sync stays due. structure_read_at is the version of what this
 // transaction wrote: web-gateway caches the structure while v_course_health shows the same time.
 constexpr db::statement structure_done{"learning.structure_done", R"(
-    update courses set structure_read_at = $2::timestamptz, structure_failures = 0, structure_fingerprint = $3::text,
-      learners_count = coalesce($4::int, learners_count), unreadable_lessons = $5::int,
-      announce_structure = false, learners_group = $7::bigint, deleted_step_ids = deleted_step_ids || $8::bigint[],
-      sweep_due_at = case when $8::bigint[] = '{}' then sweep_due_at else least(sweep_due_at, now()) end,
-      structure_due_at = case when structure_due_at > $2::timestamptz then structure_due_at
-      else now() + $6::bigint * interval '1 second' end,
-      structure_requested_at = null, structure_claimed_by = null, structure_claimed_until = null
+    update courses
+    set structure_read_at = $2::timestamptz,
+        structure_failures = 0,
+        structure_fingerprint = $3::text,
+        learners_count = coalesce($4::int, learners_count),
+        unreadable_lessons = $5::int,
+        announce_structure = false,
+        learners_group = $7::bigint,
+        deleted_step_ids = deleted_step_ids || $8::bigint[],
+        sweep_due_at = case when $8::bigint[] = '{}' then sweep_due_at else least(sweep_due_at, now()) end,
+        structure_due_at = case
+          when structure_due_at > $2::timestamptz then structure_due_at
+          else now() + $6::bigint * interval '1 second'
+        end,
+        structure_requested_at = null,
+        structure_claimed_by = null,
+        structure_claimed_until = null
     where course_id = $1::bigint)"};
-constexpr db::statement record_rating{"learning.record_rating",
-    "update courses set rating = $2::float8, reviews = $3::int where course_id = $1::bigint"};
+
+constexpr db::statement record_rating{"learning.record_rating", R"(
+    update courses
+    set rating = $2::float8,
+        reviews = $3::int
+    where course_id = $1::bigint)"};
+
 constexpr db::statement count_failure{"learning.count_failure", R"(
-    update courses set structure_failures = structure_failures + 1, structure_requested_at = null,
-      structure_claimed_by = null, structure_claimed_until = null
-    where course_id = $1::bigint returning structure_failures,
-      structure_due_at > $2::timestamptz as asked_again)"};
-constexpr db::statement postpone_structure{"learning.postpone_structure",
-    "update courses set structure_due_at = greatest(now() + $2::bigint * interval '1 second', "
-    "  (select paused_until from paused_applications where course_id = $1::bigint), "
-    "  (select paused_until from call_budgets where provider = 'stepik')) where course_id = $1::bigint"};
+    update courses
+    set structure_failures = structure_failures + 1,
+        structure_requested_at = null,
+        structure_claimed_by = null,
+        structure_claimed_until = null
+    where course_id = $1::bigint
+    returning structure_failures, structure_due_at > $2::timestamptz as asked_again)"};
+
+constexpr db::statement postpone_structure{"learning.postpone_structure", R"(
+    update courses
+    set structure_due_at = greatest(
+          now() + $2::bigint * interval '1 second',
+          (select paused_until
+           from paused_applications
+           where course_id = $1::bigint),
+          (select paused_until
+           from call_budgets
+           where provider = 'stepik'))
+    where course_id = $1::bigint)"};
 
 constexpr db::statement update_course_info{"learning.update_course_info", R"(
-    update courses set learners_count = coalesce($2::int, learners_count), learners_group = $4::bigint,
-      structure_due_at = case when structure_read_at is not null and structure_fingerprint <> $3::text
-      then least(structure_due_at, now()) else structure_due_at end
+    update courses
+    set learners_count = coalesce($2::int, learners_count),
+        learners_group = $4::bigint,
+        structure_due_at = case
+          when structure_read_at is not null and structure_fingerprint <> $3::text
+            then least(structure_due_at, now())
+          else structure_due_at
+        end
     where course_id = $1::bigint
-      and (learners_count is distinct from coalesce($2::int, learners_count) or structure_fingerprint <> $3::text
+      and (learners_count is distinct from coalesce($2::int, learners_count)
+        or structure_fingerprint <> $3::text
         or learners_group is distinct from $4::bigint))"};
 
 known_structure load_stored_structure(db::transaction& tx, std::int64_t course_id)

@@ -15,46 +15,82 @@ constexpr int max_retry_seconds = 30;
 constexpr db::statement mark_active{"learning.mark_active", R"(
     with lessons as (
       select lesson_id, gradable_steps, row_number() over (order by module_position, lesson_position) as place
-      from v_structure where course_id = $1::bigint and not is_removed and gradable_steps > 0),
-      changed as (
+      from v_structure
+      where course_id = $1::bigint and not is_removed and gradable_steps > 0),
+    changed as (
       select t.student, max(l.place) as place
       from unnest((select $2::bigint[]), (select $3::bigint[])) as t (student, lesson_id)
       left join lessons l using (lesson_id)
       group by t.student)
-    update enrollments e set results_changed_at = greatest(e.results_changed_at, $4::timestamptz),
-      poll_backoff = 1, (tasks_left, has_solved_last_task) = (
-        select e.tasks_left, e.has_solved_last_task where c.place is null and e.tasks_left is not null
-        union all (
-        select coalesce(p.steps_total - p.steps_passed, l.gradable_steps), (p.steps_passed > 0 and (select step_id from last_tasks t
-          where t.course_id = $1::bigint and t.lesson_id = l.lesson_id) <> all (p.missing_steps)) is true
-        from lessons l left join lesson_progress p
-          on p.course_id = $1::bigint and p.stepik_user_id = c.student and p.lesson_id = l.lesson_id
-        where l.place >= coalesce(c.place, 0) and p.passed is not true order by l.place limit 1)
-        union all select null, false limit 1)
-    from changed c where e.course_id = $1::bigint and e.stepik_user_id = c.student
+    update enrollments e
+    set results_changed_at = greatest(e.results_changed_at, $4::timestamptz),
+        poll_backoff = 1,
+        (tasks_left, has_solved_last_task) = (
+          select e.tasks_left, e.has_solved_last_task
+          where c.place is null and e.tasks_left is not null
+          union all (
+            select coalesce(p.steps_total - p.steps_passed, l.gradable_steps),
+              (p.steps_passed > 0
+                and (
+                  select step_id
+                  from last_tasks t
+                  where t.course_id = $1::bigint and t.lesson_id = l.lesson_id)
+                <> all (p.missing_steps)) is true
+            from lessons l
+            left join lesson_progress p
+              on p.course_id = $1::bigint and p.stepik_user_id = c.student and p.lesson_id = l.lesson_id
+            where l.place >= coalesce(c.place, 0) and p.passed is not true
+            order by l.place
+            limit 1)
+          union all
+          select null, false
+          limit 1)
+    from changed c
+    where e.course_id = $1::bigint
+      and e.stepik_user_id = c.student
       and e.stepik_user_id = any (array(select student from changed)))"};
 
 // If the sync has found a change, the planned backoff is out of date.
 constexpr db::statement mark_polled{"learning.mark_polled", R"(
-    update enrollments set polled_at = now(), poll_not_before = now() + $4::int * interval '1 second',
-      is_awaited = is_awaited and ($6::boolean or read_requested_at > $7::timestamptz),
-      poll_backoff = case when results_changed_at > now() - $5::int * interval '1 second' then least(1, $3::double precision)
-        else $3::double precision end
+    update enrollments
+    set polled_at = now(),
+        poll_not_before = now() + $4::int * interval '1 second',
+        is_awaited = is_awaited and ($6::boolean or read_requested_at > $7::timestamptz),
+        poll_backoff = case
+          when results_changed_at > now() - $5::int * interval '1 second' then least(1, $3::double precision)
+          else $3::double precision
+        end
     where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
 
 // A student whom the course does not have yet is looked up instead.
 constexpr db::statement mark_awaited{"learning.mark_awaited", R"(
     with known as (
-      update enrollments set is_awaited = true, read_requested_at = now(), poll_backoff = least(poll_backoff, 1)
-      where course_id = $1 and stepik_user_id in (select stepik_user_id from enrollments
-        where course_id = $1 and stepik_user_id = any ($2::bigint[]) and left_at is null order by 1 for update)
+      update enrollments
+      set is_awaited = true,
+          read_requested_at = now(),
+          poll_backoff = least(poll_backoff, 1)
+      where course_id = $1
+        and stepik_user_id in (
+          select stepik_user_id
+          from enrollments
+          where course_id = $1 and stepik_user_id = any ($2::bigint[]) and left_at is null
+          order by 1
+          for update)
       returning stepik_user_id)
     insert into lookups (course_id, stepik_user_id, was_enrolled, due_at)
-    select $1, id, false, '-infinity' from unnest($2::bigint[]) id where id not in (table known) order by id
-    on conflict (course_id, stepik_user_id) do update set due_at = excluded.due_at, not_found_count = 0)"};
+    select $1, id, false, '-infinity'
+    from unnest($2::bigint[]) id
+    where id not in (table known)
+    order by id
+    on conflict (course_id, stepik_user_id) do update
+    set due_at = excluded.due_at,
+        not_found_count = 0)"};
 
 constexpr db::statement mark_request_served{"learning.mark_request_served", R"(
-    update enrollments set is_awaited = false, read_requested_at = now(), poll_backoff = least(poll_backoff, 1)
+    update enrollments
+    set is_awaited = false,
+        read_requested_at = now(),
+        poll_backoff = least(poll_backoff, 1)
     where course_id = $1 and stepik_user_id = $2)"};
 
 } // namespace

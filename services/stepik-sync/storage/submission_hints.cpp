@@ -14,39 +14,69 @@ namespace {
 constexpr db::statement insert_hints{"learning.insert_hints", R"(
     with hinted as (
       insert into submission_hints (course_id, lesson_id, stepik_user_id)
-      select $1, $2, stepik_user_id from accounts.v_students where stepik_user_id = any ($3::bigint[])
-      on conflict (course_id, lesson_id, stepik_user_id) do update set seen_at = now() returning *)
-    select stepik_user_id from hinted h where not exists (select from lesson_progress p
-      where (p.course_id, p.stepik_user_id, p.lesson_id) = (h.course_id, h.stepik_user_id, h.lesson_id) and p.passed))"};
+      select $1, $2, stepik_user_id
+      from accounts.v_students
+      where stepik_user_id = any ($3::bigint[])
+      on conflict (course_id, lesson_id, stepik_user_id) do update
+      set seen_at = now()
+      returning *)
+    select stepik_user_id
+    from hinted h
+    where not exists (
+      select from lesson_progress p
+      where (p.course_id, p.stepik_user_id, p.lesson_id) = (h.course_id, h.stepik_user_id, h.lesson_id)
+        and p.passed))"};
 
 // The passes that were seen between the starts of two polls ($3, $4). The second poll must have listed each of them.
 constexpr db::statement compare_hints_with_passes{"learning.compare_hints_with_passes", R"(
-    select count(h.seen_at)::int as hits, (count(*) - count(h.seen_at))::int as misses
-    from readable_students s join accounts.v_students using (stepik_user_id)
+    select count(h.seen_at)::int as hits,
+      (count(*) - count(h.seen_at))::int as misses
+    from readable_students s
+    join accounts.v_students using (stepik_user_id)
     join lesson_progress p using (course_id, stepik_user_id)
     left join submission_hints h using (course_id, lesson_id, stepik_user_id)
-    where course_id = $1 and lesson_id = $2 and s.results_changed_at > $3::timestamptz - interval '1 minute'
-      and p.passed and not p.backfill and p.seen_at > $3 and p.seen_at <= $4)",
+    where course_id = $1
+      and lesson_id = $2
+      and s.results_changed_at > $3::timestamptz - interval '1 minute'
+      and p.passed
+      and not p.backfill
+      and p.seen_at > $3
+      and p.seen_at <= $4)",
     db::keep_custom_plan};
 
 // A complete list that is shorter than the number of known passes is filtered.
 constexpr db::statement compare_list_with_passes{"learning.compare_list_with_passes", R"(
-    select (count(*) between 1 and $3::int)::int as hits, (count(*) > $3::int)::int as misses
-    from (select from lesson_progress where course_id = $1 and lesson_id = $2 and passed limit $3::int + 1) passes)"};
+    select (count(*) between 1 and $3::int)::int as hits,
+      (count(*) > $3::int)::int as misses
+    from (
+      select from lesson_progress
+      where course_id = $1 and lesson_id = $2 and passed
+      limit $3::int + 1) passes)"};
 
 constexpr db::statement update_lesson_poll{"learning.update_lesson_poll", R"(
-    update lesson_polls set polled_at = now(), listed_at = $3, submission_ids = $4 where course_id = $1 and step_id = $2)"};
+    update lesson_polls
+    set polled_at = now(),
+        listed_at = $3,
+        submission_ids = $4
+    where course_id = $1 and step_id = $2)"};
 
 // Usually there is nothing to change, and then the course is not locked. Polls that end during a suspension don't count.
 constexpr db::statement lock_miss_score{"learning.lock_miss_score", R"(
-    select hint_miss_score from courses
-    where course_id = $1 and hint_miss_score + $2::int > 0 and hints_suspended_until < now() for no key update)"};
+    select hint_miss_score
+    from courses
+    where course_id = $1 and hint_miss_score + $2::int > 0 and hints_suspended_until < now()
+    for no key update)"};
 
-constexpr db::statement update_miss_score{
-    "learning.update_miss_score", "update courses set hint_miss_score = $2 where course_id = $1"};
+constexpr db::statement update_miss_score{"learning.update_miss_score", R"(
+    update courses
+    set hint_miss_score = $2
+    where course_id = $1)"};
 
-constexpr db::statement suspend_hints{"learning.suspend_hints",
-    "update courses set hint_miss_score = 0, hints_suspended_until = now() + $2::bigint * interval '1 second' where course_id = $1"};
+constexpr db::statement suspend_hints{"learning.suspend_hints", R"(
+    update courses
+    set hint_miss_score = 0,
+        hints_suspended_until = now() + $2::bigint * interval '1 second'
+    where course_id = $1)"};
 
 constexpr db::statement delete_old_hints{
     "learning.delete_old_hints", "delete from submission_hints where seen_at < now() - interval '7 days'"};

@@ -33,91 +33,172 @@ constexpr double max_idle_seconds = 3;
 //   stuck      a sweep without progress
 //   request    an unanswered "Refresh progress": its message is a dead letter
 constexpr db::statement find_due{"learning.find_due", R"(
-    select 'structure' as kind, v.course_id, null::uuid as id, 0 as stuck_seconds
-    from catalog.v_courses v left join courses c using (course_id)
-    where v.state = 'connected' and (c.course_id is null or (c.structure_due_at <= now()
+    select 'structure' as kind,
+      v.course_id,
+      null::uuid as id,
+      0 as stuck_seconds
+    from catalog.v_courses v
+    left join courses c using (course_id)
+    where v.state = 'connected'
+      and (c.course_id is null
+        or (c.structure_due_at <= now()
           and coalesce(c.structure_requested_at < now() - interval '2 minutes', true)
           and coalesce(c.structure_claimed_until < now(), true)))
     union all
     select 'stuck', s.course_id, s.sweep_id,
       extract(epoch from now() - greatest(s.last_progress_at, b.paused_until))::int
-    from sweeps s cross join lateral (select greatest(paused_until, (select max(paused_until) from credential_pauses p
-      where p.course_id = s.course_id)) as paused_until from call_budgets where provider = 'stepik') b
-    where s.finished_at is null and greatest(s.last_progress_at, b.paused_until) < now() - interval
-      '60 seconds'
+    from sweeps s
+    cross join lateral (
+      select greatest(
+        paused_until,
+        (select max(paused_until)
+         from credential_pauses p
+         where p.course_id = s.course_id)) as paused_until
+      from call_budgets
+      where provider = 'stepik') b
+    where s.finished_at is null
+      and greatest(s.last_progress_at, b.paused_until) < now() - interval '60 seconds'
     union all
-    select 'request', r.course_id, r.request_id, 0 from sync_requests r
+    select 'request', r.course_id, r.request_id, 0
+    from sync_requests r
     where r.finished_at is null and r.requested_at < now() - interval '15 minutes')"};
 
-constexpr db::statement mark_structure_requested{"learning.mark_structure_requested",
-    "insert into courses (course_id, structure_requested_at) values ($1::bigint, now()) "
-    "on conflict (course_id) do update set structure_requested_at = now()"};
+constexpr db::statement mark_structure_requested{"learning.mark_structure_requested", R"(
+    insert into courses (course_id, structure_requested_at)
+    values ($1::bigint, now())
+    on conflict (course_id) do update
+    set structure_requested_at = now())"};
 
 constexpr db::statement begin_sweep{"learning.begin_sweep", R"(
-    update courses c set sweep_due_at = 'infinity' from courses old where c.course_id = $1::bigint and old.course_id = c.course_id
-    returning old.sweep_due_at <= now() as is_requested, c.last_page, c.learners_count, c.page_rows, c.last_sweep_good,
-      c.first_sweep_done_at is null as is_first, c.deleted_step_ids <> '{}' as lacks_steps)"};
+    update courses c
+    set sweep_due_at = 'infinity'
+    from courses old
+    where c.course_id = $1::bigint and old.course_id = c.course_id
+    returning old.sweep_due_at <= now() as is_requested,
+      c.last_page, c.learners_count, c.page_rows, c.last_sweep_good,
+      c.first_sweep_done_at is null as is_first,
+      c.deleted_step_ids <> '{}' as lacks_steps)"};
+
 // When an author deletes a task, the rows of students who had not solved it don't change, although it may
 // have been their last open task. Clear their digests, so that this sweep decides them again.
 constexpr db::statement invalidate_row_digests{"learning.invalidate_row_digests", R"(
-    with gone as (select deleted_step_ids from courses where course_id = $1::bigint),
-      concerned as (
-      select e.stepik_user_id from enrollments e, gone where e.course_id = $1::bigint and exists (
-        select from lesson_progress p where p.course_id = e.course_id and p.stepik_user_id = e.stepik_user_id
-          and not p.passed and p.steps_passed > 0 and p.missing_steps && gone.deleted_step_ids)
-      order by e.stepik_user_id for update of e),
-      done as (update courses set deleted_step_ids = '{}' where course_id = $1::bigint)
-    update enrollments e set results_digest = null from concerned c
+    with gone as (
+      select deleted_step_ids
+      from courses
+      where course_id = $1::bigint),
+    concerned as (
+      select e.stepik_user_id
+      from enrollments e, gone
+      where e.course_id = $1::bigint
+        and exists (
+          select from lesson_progress p
+          where p.course_id = e.course_id
+            and p.stepik_user_id = e.stepik_user_id
+            and not p.passed
+            and p.steps_passed > 0
+            and p.missing_steps && gone.deleted_step_ids)
+      order by e.stepik_user_id
+      for update of e),
+    done as (
+      update courses
+      set deleted_step_ids = '{}'
+      where course_id = $1::bigint)
+    update enrollments e
+    set results_digest = null
+    from concerned c
     where e.course_id = $1::bigint and e.stepik_user_id = c.stepik_user_id)"};
+
 // Pages of ended sweeps are deleted here, not when the sweep ends: other transactions may still hold a page,
 // and the lock order is pages before sweeps.
-constexpr db::statement drop_old_pages{"learning.drop_old_pages",
-    "delete from sweep_pages p using sweeps s "
-    "where s.course_id = $1::bigint and s.finished_at is not null and p.sweep_id = s.sweep_id"};
-constexpr db::statement insert_sweep{"learning.insert_sweep",
-    "insert into sweeps (sweep_id, course_id, term, is_first, pages_expected, pages_scheduled, is_requested) "
-    "values ($1::uuid, $2::bigint, $3::bigint, $4::boolean, $5::int, $6::int, $7::boolean)"};
-constexpr db::statement insert_pages{"learning.insert_pages",
-    "insert into sweep_pages (sweep_id, page) select $1::uuid, n from generate_series($2::int, $3::int) n "
-    "on conflict do nothing"};
+constexpr db::statement drop_old_pages{"learning.drop_old_pages", R"(
+    delete from sweep_pages p
+    using sweeps s
+    where s.course_id = $1::bigint and s.finished_at is not null and p.sweep_id = s.sweep_id)"};
+
+constexpr db::statement insert_sweep{"learning.insert_sweep", R"(
+    insert into sweeps (sweep_id, course_id, term, is_first, pages_expected, pages_scheduled, is_requested)
+    values ($1::uuid, $2::bigint, $3::bigint, $4::boolean, $5::int, $6::int, $7::boolean))"};
+
+constexpr db::statement insert_pages{"learning.insert_pages", R"(
+    insert into sweep_pages (sweep_id, page)
+    select $1::uuid, n
+    from generate_series($2::int, $3::int) n
+    on conflict do nothing)"};
 
 // Takes the first $2 due pages of a course's running sweep. It skips locked pages, because its caller may
 // already hold the sweep's row.
 constexpr db::statement take_due_pages{"learning.take_due_pages", R"(
     with due as (
-      select p.sweep_id, p.page, p.sent_at is not null as is_again from sweeps s join sweep_pages p using (sweep_id)
-      where s.course_id = $1::bigint and s.finished_at is null and p.done_at is null and p.retry_at <= now()
+      select p.sweep_id, p.page, p.sent_at is not null as is_again
+      from sweeps s
+      join sweep_pages p using (sweep_id)
+      where s.course_id = $1::bigint
+        and s.finished_at is null
+        and p.done_at is null
+        and p.retry_at <= now()
         and p.page <= coalesce(s.last_page, p.page)
-      order by p.page limit $2::int for update of p skip locked),
-      sent as (
-      update sweep_pages p set retry_at = null, sent_at = now() from due
+      order by p.page
+      limit $2::int
+      for update of p skip locked),
+    sent as (
+      update sweep_pages p
+      set retry_at = null,
+          sent_at = now()
+      from due
       where p.sweep_id = due.sweep_id and p.page = due.page)
-    select * from due order by page)"};
-constexpr db::statement adopt_sweep{"learning.adopt_sweep",
-    "update sweeps set term = $2::bigint, last_progress_at = now() where sweep_id = "
-    "$1::uuid and finished_at is null"};
-constexpr db::statement count_outstanding{"learning.count_outstanding",
-    "select count(*)::int as pages from sweep_pages p join sweeps s using (sweep_id) "
-    "where s.finished_at is null and p.done_at is null and p.page <= coalesce(s.last_page, p.page)"};
+    select *
+    from due
+    order by page)"};
+
+constexpr db::statement adopt_sweep{"learning.adopt_sweep", R"(
+    update sweeps
+    set term = $2::bigint,
+        last_progress_at = now()
+    where sweep_id = $1::uuid and finished_at is null)"};
+
+constexpr db::statement count_outstanding{"learning.count_outstanding", R"(
+    select count(*)::int as pages
+    from sweep_pages p
+    join sweeps s using (sweep_id)
+    where s.finished_at is null and p.done_at is null and p.page <= coalesce(s.last_page, p.page))"};
+
 // Skips pages that wait for their turn, and claimed pages. The claim of a killed instance expires.
 constexpr db::statement stuck_pages{"learning.stuck_pages", R"(
-    update sweep_pages p set failures = p.failures + 1, retry_at = now() from sweeps s
-    where p.sweep_id = $1::uuid and s.sweep_id = p.sweep_id and p.done_at is null and p.retry_at is null
-      and coalesce(p.claimed_until < now(), true) and p.page <= coalesce(s.last_page, p.page)
+    update sweep_pages p
+    set failures = p.failures + 1,
+        retry_at = now()
+    from sweeps s
+    where p.sweep_id = $1::uuid
+      and s.sweep_id = p.sweep_id
+      and p.done_at is null
+      and p.retry_at is null
+      and coalesce(p.claimed_until < now(), true)
+      and p.page <= coalesce(s.last_page, p.page)
     returning p.failures)"};
 
-constexpr db::statement expire_request{"learning.expire_request",
-    "update sync_requests set finished_at = now(), outcome = 'failed', detail = $2::text "
-    "where request_id = $1::uuid and finished_at is null returning course_id, stepik_user_id, finished_at"};
+constexpr db::statement expire_request{"learning.expire_request", R"(
+    update sync_requests
+    set finished_at = now(),
+        outcome = 'failed',
+        detail = $2::text
+    where request_id = $1::uuid and finished_at is null
+    returning course_id, stepik_user_id, finished_at)"};
 
 // Deletes rows that are no longer read. Once an hour is enough.
-constexpr db::statement purge_sweeps{"learning.purge_sweeps",
-    "delete from sweeps s where s.finished_at < now() - interval '7 days' and s.started_at < "
-    "  (select max(started_at) from sweeps l where l.course_id = s.course_id)"};
+constexpr db::statement purge_sweeps{"learning.purge_sweeps", R"(
+    delete from sweeps s
+    where s.finished_at < now() - interval '7 days'
+      and s.started_at < (
+        select max(started_at)
+        from sweeps l
+        where l.course_id = s.course_id))"};
+
 constexpr db::statement purge_requests{
     "learning.purge_requests", "delete from sync_requests where finished_at < now() - interval '90 days'"};
+
 constexpr db::statement purge_pauses{
     "learning.purge_pauses", "delete from credential_pauses where paused_until < now() - interval '1 hour'"};
+
 constexpr db::statement purge_checks{
     "learning.purge_checks", "delete from student_checks where requested_at < now() - interval '1 day'"};
 
@@ -127,97 +208,184 @@ constexpr db::statement purge_checks{
 // sweep over meanwhile; another message may not until the claim expires.
 constexpr db::statement claim_page{"learning.claim_page", R"(
     with claimed as (
-      update sweep_pages p set claimed_by = $3::uuid, claimed_until = now() + interval '15 minutes'
+      update sweep_pages p
+      set claimed_by = $3::uuid,
+          claimed_until = now() + interval '15 minutes'
       from sweeps s
-      where p.sweep_id = $1::uuid and p.page = $2::int and s.sweep_id = p.sweep_id and s.finished_at is null
-        and (s.term <= $4::bigint or p.claimed_by = $3::uuid) and p.done_at is null
+      where p.sweep_id = $1::uuid
+        and p.page = $2::int
+        and s.sweep_id = p.sweep_id
+        and s.finished_at is null
+        and (s.term <= $4::bigint or p.claimed_by = $3::uuid)
+        and p.done_at is null
         and p.page <= coalesce(s.last_page, p.page)
         and (p.claimed_until is null or p.claimed_until < now() or p.claimed_by = $3::uuid)
       returning s.course_id, s.is_first)
-    select c.course_id, c.is_first, clock_timestamp() as claimed_at,
-      (select learners_count from courses where course_id = c.course_id),
+    select c.course_id, c.is_first,
+      clock_timestamp() as claimed_at,
+      (select learners_count
+       from courses
+       where course_id = c.course_id),
       coalesce(h.failed_calls > 0 or h.token_state <> 'ok' or not h.can_view_grades, true) as unwell,
       v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at
-    from claimed c left join catalog.v_courses v using (course_id) left join course_health h using (course_id))"};
+    from claimed c
+    left join catalog.v_courses v using (course_id)
+    left join course_health h using (course_id))"};
 
 // Counts the page once, even if two transactions finish it. The sweep's row is locked last, and briefly.
 constexpr db::statement page_done{"learning.page_done", R"(
     with done as (
-      update sweep_pages set done_at = now(), retry_at = null where sweep_id = $1::uuid and page = $2::int
-        and done_at is null returning 1)
-    update sweeps s set pages_done = s.pages_done + (select count(*) from done),
-      rows_read = s.rows_read + $3::int * (select count(*) from done),
-      rows_changed = s.rows_changed + $4::int, rows_skipped = s.rows_skipped + $5::int * (select count(*)
-      from done),
-      passes = s.passes + $6::int, last_progress_at = now(),
-      last_page = least(s.last_page, $7::int), pages_expected = greatest(s.pages_expected, $2::int)
+      update sweep_pages
+      set done_at = now(),
+          retry_at = null
+      where sweep_id = $1::uuid and page = $2::int and done_at is null
+      returning 1)
+    update sweeps s
+    set pages_done = s.pages_done + (select count(*) from done),
+        rows_read = s.rows_read + $3::int * (select count(*) from done),
+        rows_changed = s.rows_changed + $4::int,
+        rows_skipped = s.rows_skipped + $5::int * (select count(*) from done),
+        passes = s.passes + $6::int,
+        last_progress_at = now(),
+        last_page = least(s.last_page, $7::int),
+        pages_expected = greatest(s.pages_expected, $2::int)
     where s.sweep_id = $1::uuid and s.finished_at is null
     returning s.course_id, s.term, s.pages_expected, s.pages_scheduled, s.last_page, s.pages_done)"};
-constexpr db::statement extend_sweep{"learning.extend_sweep",
-    "update sweeps set pages_scheduled = $2::int, pages_expected = greatest(pages_expected, $2::int) "
-    "where sweep_id = $1::uuid"};
-constexpr db::statement count_done{"learning.count_done",
-    "select count(*)::int as pages from sweep_pages where sweep_id = $1::uuid and page <= $2::int "
-    "and done_at is not null"};
+
+constexpr db::statement extend_sweep{"learning.extend_sweep", R"(
+    update sweeps
+    set pages_scheduled = $2::int,
+        pages_expected = greatest(pages_expected, $2::int)
+    where sweep_id = $1::uuid)"};
+
+constexpr db::statement count_done{"learning.count_done", R"(
+    select count(*)::int as pages
+    from sweep_pages
+    where sweep_id = $1::uuid and page <= $2::int and done_at is not null)"};
 
 // A sweep that has skipped a page and read nobody does not show that a withheld gradebook is back. Believing it would
 // delete the students' tokens.
 constexpr db::statement end_sweep{"learning.end_sweep", R"(
-    update sweeps set finished_at = now(), outcome = case when $2::text = 'good' and pages_skipped > 0 and rows_read = 0
-        and course_id in (select course_id from v_token_courses) then 'failed' else $2::text end
+    update sweeps
+    set finished_at = now(),
+        outcome = case
+          when $2::text = 'good'
+            and pages_skipped > 0
+            and rows_read = 0
+            and course_id in (select course_id from v_token_courses)
+            then 'failed'
+          else $2::text
+        end
     where sweep_id = $1::uuid and finished_at is null
     returning outcome, course_id, started_at, last_page, rows_read, rows_skipped, pages_skipped,
       extract(epoch from now() - started_at)::double precision as seconds)"};
+
 // ungraded_step_ids: gradable steps that were known before the sweep and that no row of it lists. Rows without any
 // result (students who never opened the course) say nothing about them.
 constexpr db::statement mark_sweep_succeeded{"learning.mark_sweep_succeeded", R"(
     with layouts as (
-      select distinct layout from enrollments where course_id = $1::bigint and last_read_at >= $2::timestamptz
-        and layout is not null),
-      seen as (
-      select distinct unnest(r.step_ids) as step_id from row_layouts r join layouts using (layout)
+      select distinct layout
+      from enrollments
+      where course_id = $1::bigint and last_read_at >= $2::timestamptz and layout is not null),
+    seen as (
+      select distinct unnest(r.step_ids) as step_id
+      from row_layouts r
+      join layouts using (layout)
       where r.course_id = $1::bigint)
-    update courses set first_sweep_done_at = coalesce(first_sweep_done_at, now()),
-      good_sweep_started_at = $2::timestamptz, good_sweep_ended_at = now(), last_page = $3::int,
-      progress_source = 'grade_book', grade_book_refused_since = null, needed_plan = '',
-      last_sweep_good = true, students = $4::int, skipped_rows = $5::int, skipped_pages = $6::int,
-      structure_due_at = case when structure_failures > 0 then least(structure_due_at, now())
-      else structure_due_at end,
-      ungraded_step_ids = case when not exists (select from seen) then '{}' else array(
-      select s.step_id from stepik_steps s join stepik_lessons l using (course_id, lesson_id)
-      where s.course_id = $1::bigint and s.gradable and s.removed_at is null and l.removed_at is null
-        and s.first_seen_at < $2::timestamptz and not exists (select from seen where seen.step_id = s.step_id)
-      order by s.step_id) end
+    update courses
+    set first_sweep_done_at = coalesce(first_sweep_done_at, now()),
+        good_sweep_started_at = $2::timestamptz,
+        good_sweep_ended_at = now(),
+        last_page = $3::int,
+        progress_source = 'grade_book',
+        grade_book_refused_since = null,
+        needed_plan = '',
+        last_sweep_good = true,
+        students = $4::int,
+        skipped_rows = $5::int,
+        skipped_pages = $6::int,
+        structure_due_at = case
+          when structure_failures > 0 then least(structure_due_at, now())
+          else structure_due_at
+        end,
+        ungraded_step_ids = case
+          when not exists (select from seen) then '{}'
+          else array(
+            select s.step_id
+            from stepik_steps s
+            join stepik_lessons l using (course_id, lesson_id)
+            where s.course_id = $1::bigint
+              and s.gradable
+              and s.removed_at is null
+              and l.removed_at is null
+              and s.first_seen_at < $2::timestamptz
+              and not exists (
+                select from seen
+                where seen.step_id = s.step_id)
+            order by s.step_id)
+        end
     where course_id = $1::bigint)"};
-constexpr db::statement end_refusal{"learning.end_refusal",
-    "update courses set grade_book_refused_since = null where course_id = $1::bigint and grade_book_refused_since is not null"};
-constexpr db::statement mark_sweep_failed{
-    "learning.mark_sweep_failed", "update courses set last_sweep_good = false where course_id = $1::bigint"};
-constexpr db::statement update_page_rows{"learning.update_page_rows",
-    "update courses set page_rows = $2::int where course_id = $1::bigint and page_rows <> $2::int"};
 
-constexpr db::statement lock_page{"learning.lock_page",
-    "select failures from sweep_pages where sweep_id = $1::uuid and page = $2::int and "
-    "done_at is null for update"};
-constexpr db::statement page_failed{"learning.page_failed",
-    "update sweep_pages set failures = $3::int, claimed_by = null, claimed_until = null, "
-    "  retry_at = now() + $4::bigint * interval '1 second' where sweep_id = $1::uuid and page = $2::int"};
-constexpr db::statement sweep_alive{"learning.sweep_alive",
-    "update sweeps set last_progress_at = now() where sweep_id = $1::uuid and finished_at is null"};
+constexpr db::statement end_refusal{"learning.end_refusal", R"(
+    update courses
+    set grade_book_refused_since = null
+    where course_id = $1::bigint and grade_book_refused_since is not null)"};
+
+constexpr db::statement mark_sweep_failed{"learning.mark_sweep_failed", R"(
+    update courses
+    set last_sweep_good = false
+    where course_id = $1::bigint)"};
+
+constexpr db::statement update_page_rows{"learning.update_page_rows", R"(
+    update courses
+    set page_rows = $2::int
+    where course_id = $1::bigint and page_rows <> $2::int)"};
+
+constexpr db::statement lock_page{"learning.lock_page", R"(
+    select failures
+    from sweep_pages
+    where sweep_id = $1::uuid and page = $2::int and done_at is null
+    for update)"};
+
+constexpr db::statement page_failed{"learning.page_failed", R"(
+    update sweep_pages
+    set failures = $3::int,
+        claimed_by = null,
+        claimed_until = null,
+        retry_at = now() + $4::bigint * interval '1 second'
+    where sweep_id = $1::uuid and page = $2::int)"};
+
+constexpr db::statement sweep_alive{"learning.sweep_alive", R"(
+    update sweeps
+    set last_progress_at = now()
+    where sweep_id = $1::uuid and finished_at is null)"};
 
 constexpr db::statement count_skipped_page{"learning.count_skipped_page", R"(
-    update sweeps set pages_skipped = pages_skipped + 1 where sweep_id = $1::uuid and finished_at is null
-    returning pages_skipped, pages_done + 1 - pages_skipped as pages_read, greatest(pages_expected,
-      (select (learners_count - 1) / nullif(page_rows, 0) + 1 from courses c where c.course_id = sweeps.course_id)) as pages_expected)"};
+    update sweeps
+    set pages_skipped = pages_skipped + 1
+    where sweep_id = $1::uuid and finished_at is null
+    returning pages_skipped,
+      pages_done + 1 - pages_skipped as pages_read,
+      greatest(
+        pages_expected,
+        (select (learners_count - 1) / nullif(page_rows, 0) + 1
+         from courses c
+         where c.course_id = sweeps.course_id)) as pages_expected)"};
 
 constexpr db::statement select_previous_page{"learning.select_previous_page", R"(
     select coalesce(s.last_page < $2::int, false) or s.finished_at is not null as ends_before,
-      exists (select from sweep_pages p where p.sweep_id = s.sweep_id and p.page = $2::int - 1
-        and p.done_at is not null) as is_promised
-    from sweeps s where s.sweep_id = $1::uuid)"};
+      exists (
+        select from sweep_pages p
+        where p.sweep_id = s.sweep_id and p.page = $2::int - 1 and p.done_at is not null) as is_promised
+    from sweeps s
+    where s.sweep_id = $1::uuid)"};
+
 constexpr db::statement postpone_page{"learning.postpone_page", R"(
-    update sweep_pages p set claimed_by = null, claimed_until = null,
-      retry_at = greatest(b.paused_until, now() + interval '2 seconds') from call_budgets b
+    update sweep_pages p
+    set claimed_by = null,
+        claimed_until = null,
+        retry_at = greatest(b.paused_until, now() + interval '2 seconds')
+    from call_budgets b
     where p.sweep_id = $1::uuid and p.page = $2::int and p.done_at is null and b.provider = 'stepik')"};
 
 // Puts up to `count` due pages of a course into the outbox. Returns how many of them were sent before.

@@ -15,11 +15,15 @@ namespace {
 constexpr db::statement open_request{"learning.open_request", R"(
     with inserted as (
       insert into sync_requests (request_id, course_id, stepik_user_id, requested_by)
-      values ($1::uuid, $2::bigint, $3::bigint, $4::text) on conflict (request_id) do nothing)
+      values ($1::uuid, $2::bigint, $3::bigint, $4::text)
+      on conflict (request_id) do nothing)
     select coalesce(r.finished_at is not null, false) as answered,
-      exists (select from catalog.v_courses where state = 'connected' and course_id <> $2::bigint) as has_other_courses,
+      exists (
+        select from catalog.v_courses
+        where state = 'connected' and course_id <> $2::bigint) as has_other_courses,
       v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at
-    from (select 1) one left join sync_requests r on r.request_id = $1::uuid
+    from (select 1) one
+    left join sync_requests r on r.request_id = $1::uuid
     left join catalog.v_courses v on v.course_id = $2::bigint)"};
 
 // One row per student. A request may call Stepik only if this returns the row. The same request gets the row
@@ -27,21 +31,30 @@ constexpr db::statement open_request{"learning.open_request", R"(
 constexpr db::statement start_check{"learning.start_check", R"(
     insert into student_checks as c (course_id, stepik_user_id, request_id, requested_at)
     values ($1::bigint, $2::bigint, $3::uuid, now())
-    on conflict (course_id, stepik_user_id) do update set request_id = excluded.request_id, requested_at = now()
+    on conflict (course_id, stepik_user_id) do update
+    set request_id = excluded.request_id,
+        requested_at = now()
     where c.request_id = excluded.request_id or c.requested_at < now() - $4::bigint * interval '1 second'
     returning true as may)"};
+
 constexpr db::statement read_check{"learning.read_check", R"(
-    select ceil(extract(epoch from requested_at + $3::bigint * interval '1 second' - now()))::int as seconds_left
-    from student_checks where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
+    select ceil(extract(epoch from requested_at + $3::bigint * interval '1 second' - now()))::int
+      as seconds_left
+    from student_checks
+    where course_id = $1::bigint and stepik_user_id = $2::bigint)"};
 
 // A failed check does not start the cooldown.
-constexpr db::statement delete_check{"learning.delete_check",
-    "delete from student_checks where course_id = $1::bigint and stepik_user_id = "
-    "$2::bigint and request_id = $3::uuid"};
+constexpr db::statement delete_check{"learning.delete_check", R"(
+    delete from student_checks
+    where course_id = $1::bigint and stepik_user_id = $2::bigint and request_id = $3::uuid)"};
 
-constexpr db::statement finish_request{"learning.finish_request",
-    "update sync_requests set finished_at = now(), outcome = $2::text, detail = $3::text "
-    "where request_id = $1::uuid and finished_at is null returning finished_at"};
+constexpr db::statement finish_request{"learning.finish_request", R"(
+    update sync_requests
+    set finished_at = now(),
+        outcome = $2::text,
+        detail = $3::text
+    where request_id = $1::uuid and finished_at is null
+    returning finished_at)"};
 
 // Publishes the events in `before`, and then the response unless the request is already answered.
 void finish_and_publish_response(db::transaction& tx, const events::sync_requested& e,

@@ -15,16 +15,28 @@ namespace {
 constexpr db::statement insert_connections{"learning.insert_connections", R"(
     with adopted as (
       insert into student_tokens as t (stepik_user_id, connection_id, connected_at)
-      select stepik_user_id, connection_id, connected_at from accounts.v_stepik_tokens g
-      where stepik_user_id between $1::bigint and $2::bigint and not exists (select from student_tokens k
-        where k.stepik_user_id = g.stepik_user_id and k.connection_id = g.connection_id)
+      select stepik_user_id, connection_id, connected_at
+      from accounts.v_stepik_tokens g
+      where stepik_user_id between $1::bigint and $2::bigint
+        and not exists (
+          select from student_tokens k
+          where k.stepik_user_id = g.stepik_user_id and k.connection_id = g.connection_id)
       order by stepik_user_id
-      on conflict (stepik_user_id) do update set connection_id = excluded.connection_id,
-        connected_at = excluded.connected_at, refresh_count = 0, access_token_ciphertext = null, refresh_token_ciphertext = null,
-        expires_at = null, refresh_claimed_until = null, lost_at = null
+      on conflict (stepik_user_id) do update
+      set connection_id = excluded.connection_id,
+          connected_at = excluded.connected_at,
+          refresh_count = 0,
+          access_token_ciphertext = null,
+          refresh_token_ciphertext = null,
+          expires_at = null,
+          refresh_claimed_until = null,
+          lost_at = null
       where t.connected_at < excluded.connected_at
       returning stepik_user_id)
-    update lookups l set due_at = now(), not_found_count = 0 from adopted a, v_token_courses c
+    update lookups l
+    set due_at = now(),
+        not_found_count = 0
+    from adopted a, v_token_courses c
     where l.course_id = c.course_id and l.stepik_user_id = a.stepik_user_id)"};
 
 constexpr db::statement select_tokens{"learning.select_tokens", R"(
@@ -32,35 +44,58 @@ constexpr db::statement select_tokens{"learning.select_tokens", R"(
       coalesce(t.access_token_ciphertext, g.access_token_ciphertext) as access_token_ciphertext,
       coalesce(t.refresh_token_ciphertext, g.refresh_token_ciphertext) as refresh_token_ciphertext,
       coalesce(t.expires_at, g.expires_at) < now() + interval '1 minute' as is_expiring
-    from student_tokens t join accounts.v_stepik_tokens g using (stepik_user_id, connection_id)
+    from student_tokens t
+    join accounts.v_stepik_tokens g using (stepik_user_id, connection_id)
     where stepik_user_id = $1::bigint and t.lost_at is null)"};
 
 constexpr db::statement claim_tokens{"learning.claim_tokens", R"(
-    update student_tokens set refresh_claimed_until = now() + interval '1 minute'
-    where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3 and lost_at is null
+    update student_tokens
+    set refresh_claimed_until = now() + interval '1 minute'
+    where stepik_user_id = $1
+      and connection_id = $2
+      and refresh_count = $3
+      and lost_at is null
       and coalesce(refresh_claimed_until <= now(), true))"};
+
 constexpr db::statement release_tokens{"learning.release_tokens", R"(
-    update student_tokens set refresh_claimed_until = now() + $4::bigint * interval '1 second'
+    update student_tokens
+    set refresh_claimed_until = now() + $4::bigint * interval '1 second'
     where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3)"};
+
 // Clears lost_at: if this instance outlasted its claim, another one may have been rejected the used token.
 constexpr db::statement replace_tokens{"learning.replace_tokens", R"(
-    update student_tokens set refresh_count = refresh_count + 1, access_token_ciphertext = $4, refresh_token_ciphertext = $5,
-      expires_at = now() + $6::bigint * interval '1 second', refresh_claimed_until = null, lost_at = null
+    update student_tokens
+    set refresh_count = refresh_count + 1,
+        access_token_ciphertext = $4,
+        refresh_token_ciphertext = $5,
+        expires_at = now() + $6::bigint * interval '1 second',
+        refresh_claimed_until = null,
+        lost_at = null
     where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3)"};
 
 // Returns the account and one of its courses, if any course depends on the tokens.
 constexpr db::statement discard_tokens{"learning.discard_tokens", R"(
     with lost as (
-      update student_tokens set lost_at = now(), access_token_ciphertext = null, refresh_token_ciphertext = null
+      update student_tokens
+      set lost_at = now(),
+          access_token_ciphertext = null,
+          refresh_token_ciphertext = null
       where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3 and lost_at is null
       returning stepik_user_id, connection_id)
-    select g.user_id, e.course_id from lost join accounts.v_stepik_tokens g using (stepik_user_id, connection_id)
-    join enrollments e using (stepik_user_id) join v_token_courses c using (course_id)
-    where e.left_at is null and not e.is_teacher order by e.course_id limit 1)"};
+    select g.user_id, e.course_id
+    from lost
+    join accounts.v_stepik_tokens g using (stepik_user_id, connection_id)
+    join enrollments e using (stepik_user_id)
+    join v_token_courses c using (course_id)
+    where e.left_at is null and not e.is_teacher
+    order by e.course_id
+    limit 1)"};
 
 constexpr db::statement delete_tokens{"learning.delete_tokens", R"(
     delete from student_tokens t
-    where not exists (select from accounts.v_stepik_tokens g where g.stepik_user_id = t.stepik_user_id))"};
+    where not exists (
+      select from accounts.v_stepik_tokens g
+      where g.stepik_user_id = t.stepik_user_id))"};
 
 constexpr const char* refreshed_table = "learning.student_tokens";
 constexpr const char* sign_in_table = "accounts.stepik_connections";
