@@ -66,6 +66,8 @@ constexpr db::statement claim_email{"learning.claim_email", R"(
     join catalog.v_courses v using (course_id))"};
 
 // If the account has changed since its email was read ($6), the lookup is already due and stays due.
+// $1 account, $2 course, $3 outcome, $4 lookups so far, $5 seconds until the next one, $6 the account's last
+// change before the email was read, $7 the student who was found
 constexpr db::statement settle_email{"learning.settle_email", R"(
     update email_lookups
     set looked_up_at = now(),

@@ -48,10 +48,15 @@ constexpr db::statement read_lesson_states{"learning.read_lesson_states", R"(
     from lesson_progress
     where course_id = (select $1::bigint) and stepik_user_id = any (array(select unnest($2::bigint[]))))"};
 
-// An empty digest stands for null: decide again next time. discovery_source keeps the inserting transaction's mark, so if two
-// transactions find the same new student, only one publishes student_enrolled. Never replaces a newer sync. effective_joined_at:
-// a returning student keeps the days spent in the course, without the time away. A student who left and came back
-// between two syncs has a new date_joined and counts as never away.
+// Never replaces a newer sync. discovery_source keeps the inserting transaction's mark, so if two transactions
+// find the same new student, only one publishes student_enrolled.
+//
+// effective_joined_at: a returning student keeps the days spent in the course, without the time away. A student
+// who left and came back between two syncs has a new date_joined and counts as never away.
+//
+// $1 course, $2 students, $3 when they joined, $4 when they last viewed it, $5 digests of their results
+// (empty: decide again next time), $6 digests of their sets of steps, $7 when the rows were read, $8 this is
+// the first sweep, $9 the transaction's mark, $10 who is staff
 constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
     with written as (
       insert into enrollments as e (
@@ -90,6 +95,7 @@ constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
 
 // `passed` never goes back to false, and the transaction that sets it stores its mark in discovery_source. So exactly
 // one transaction gets the row back.
+// $1 course, $2 to $11 one array for each column of `t`, $12 the transaction's mark
 constexpr db::statement upsert_lesson_rows{"learning.upsert_lesson_rows", R"(
     with written as (
       insert into lesson_progress as p (

@@ -14,6 +14,9 @@ BOOST_DESCRIBE_STRUCT(connection_facts, (),
 
 namespace {
 
+// $1 course, $2 token state, $3 the course was found, $4 grades are visible, $5 the student list is visible,
+// $6 how the call ended, $7 its error, $8 the version of the course's settings that it used. Null in $2 to
+// $5 or $7 keeps the stored value.
 constexpr db::statement upsert_health{"learning.upsert_health", R"(
     insert into course_health as h (
       course_id, token_state, course_found, can_view_grades, has_learners_group, failed_calls, failing_since,
@@ -103,6 +106,8 @@ constexpr db::statement read_facts{"learning.read_facts", R"(
         and s.removed_at is null) absent
     where $1::bigint is null or c.course_id = $1)"};
 
+// $1 course, $2 no problem is blocking, $3 the problems in English, $4 their names, $5 their translatable
+// phrases
 constexpr db::statement store_verdict{"learning.store_verdict", R"(
     insert into course_health as h (course_id, ok, problems, problem_names, reasons, checked_at)
     values ($1::bigint, $2::boolean, $3::text[], $4::text[], $5::jsonb, now())

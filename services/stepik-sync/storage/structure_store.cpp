@@ -107,6 +107,7 @@ constexpr db::statement upsert_modules{"learning.upsert_modules", R"(
     where (m.position, m.title) is distinct from (excluded.position, excluded.title)
       or m.removed_at is not null)"};
 
+// $1 course, $2 lessons, $3 their modules, $4 positions, $5 titles, $6 numbers of steps, $7 numbers of tasks
 constexpr db::statement upsert_lessons{"learning.upsert_lessons", R"(
     insert into stepik_lessons as l (
       course_id, lesson_id, module_id, position, title, steps_amount, gradable_steps, first_seen_at)
@@ -134,6 +135,8 @@ constexpr db::statement note_disabled_steps{"learning.note_disabled_steps", R"(
     where course_id = $1::bigint and false = any ($3))"};
 
 // A step that comes back, or becomes gradable, is recent again.
+// $1 course, $2 steps, $3 their lessons, $4 positions, $5 block types, $6 which are gradable, $7 this is the
+// first sync, so no step is recent, $8 which are enabled
 constexpr db::statement upsert_steps{"learning.upsert_steps", R"(
     insert into stepik_steps as s (
       course_id, step_id, lesson_id, position, block, gradable, is_enabled, first_seen_at)
@@ -177,6 +180,8 @@ constexpr db::statement lessons_read{"learning.lessons_read", R"(
 // Deleting steps may complete lessons, so the next sweep, which decides those students again, is due at once. A
 // request for another sync that came during this sync stays due. structure_read_at is the version of what this
 // transaction wrote: web-gateway caches the structure while v_course_health shows the same time.
+// $1 course, $2 when the sync began, $3 the structure's fingerprint, $4 number of students, $5 number of
+// unreadable lessons, $6 seconds until the next sync, $7 the students' group, $8 deleted steps
 constexpr db::statement structure_done{"learning.structure_done", R"(
     update courses
     set structure_read_at = $2::timestamptz,

@@ -51,6 +51,8 @@ constexpr db::statement mark_active{"learning.mark_active", R"(
       and e.stepik_user_id = any (array(select student from changed)))"};
 
 // If the sync has found a change, the planned backoff is out of date.
+// $1 course, $2 student, $3 backoff, $4 seconds until a retry, $5 seconds that a student counts as active,
+// $6 the read failed, $7 when the read was planned
 constexpr db::statement mark_polled{"learning.mark_polled", R"(
     update enrollments
     set polled_at = now(),

@@ -115,6 +115,8 @@ constexpr db::statement drop_old_pages{"learning.drop_old_pages", R"(
     using sweeps s
     where s.course_id = $1::bigint and s.finished_at is not null and p.sweep_id = s.sweep_id)"};
 
+// $1 sweep, $2 course, $3 the leader's term, $4 it is the course's first, $5 pages expected, $6 pages
+// scheduled, $7 somebody waits for it
 constexpr db::statement insert_sweep{"learning.insert_sweep", R"(
     insert into sweeps (sweep_id, course_id, term, is_first, pages_expected, pages_scheduled, is_requested)
     values ($1::uuid, $2::bigint, $3::bigint, $4::boolean, $5::int, $6::int, $7::boolean))"};
@@ -233,6 +235,8 @@ constexpr db::statement claim_page{"learning.claim_page", R"(
     left join course_health h using (course_id))"};
 
 // Counts the page once, even if two transactions finish it. The sweep's row is locked last, and briefly.
+// $1 sweep, $2 page, $3 rows read, $4 rows changed, $5 rows skipped, $6 new passes, $7 the page again if it
+// is the last one, otherwise null
 constexpr db::statement page_done{"learning.page_done", R"(
     with done as (
       update sweep_pages
@@ -282,6 +286,7 @@ constexpr db::statement end_sweep{"learning.end_sweep", R"(
 
 // ungraded_step_ids: gradable steps that were known before the sweep and that no row of it lists. Rows without any
 // result (students who never opened the course) say nothing about them.
+// $1 course, $2 when the sweep began, $3 its last page, $4 rows read, $5 rows skipped, $6 pages skipped
 constexpr db::statement mark_sweep_succeeded{"learning.mark_sweep_succeeded", R"(
     with layouts as (
       select distinct layout

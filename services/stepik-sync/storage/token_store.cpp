@@ -63,6 +63,8 @@ constexpr db::statement release_tokens{"learning.release_tokens", R"(
     where stepik_user_id = $1 and connection_id = $2 and refresh_count = $3)"};
 
 // Clears lost_at: if this instance outlasted its claim, another one may have been rejected the used token.
+// $1 student, $2 connection, $3 refreshes before this one, $4 access token, $5 refresh token, $6 seconds
+// until the access token expires
 constexpr db::statement replace_tokens{"learning.replace_tokens", R"(
     update student_tokens
     set refresh_count = refresh_count + 1,
