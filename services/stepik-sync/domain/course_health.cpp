@@ -28,32 +28,6 @@ bool lacks_gradebook(const connection_facts& f)
 
 } // namespace
 
-std::string_view to_string(token_state s)
-{
-    switch (s) {
-    case token_state::ok:
-        return "ok";
-    case token_state::wrong_secret:
-        return "wrong_secret";
-    case token_state::refused:
-        return "refused";
-    case token_state::unreadable_key:
-        return "unreadable_key";
-    case token_state::unknown:
-        break;
-    }
-    return "unknown";
-}
-
-token_state parse_token_state(std::string_view word)
-{
-    for (const auto s :
-        {token_state::ok, token_state::wrong_secret, token_state::refused, token_state::unreadable_key})
-        if (to_string(s) == word)
-            return s;
-    return token_state::unknown;
-}
-
 std::chrono::seconds sweep_overdue_by(const connection_facts& f, base::time_point now)
 {
     const bool has_key = f.token == token_state::ok || f.token == token_state::unknown;

@@ -2,16 +2,17 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/texts/phrase.hpp"
 
 #include <chrono>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace coursegate::stepik_sync {
 
+// Column: learning.course_health.token_state.
 enum class token_state
 {
     unknown, // no token was requested yet
@@ -20,8 +21,12 @@ enum class token_state
     refused,        // Stepik gave a token and refuses it
     unreadable_key, // the stored secret can't be decrypted with our SECRET_KEY
 };
-std::string_view to_string(token_state s);
-token_state parse_token_state(std::string_view word); // `unknown` for any other value
+BOOST_DESCRIBE_ENUM(token_state, unknown, ok, wrong_secret, refused, unreadable_key)
+
+constexpr token_state fallback_of(token_state)
+{
+    return token_state::unknown;
+}
 
 struct absent_step
 {
@@ -92,5 +97,6 @@ struct health_update
     // out of date.
     std::optional<base::time_point> as_of;
 };
+BOOST_DESCRIBE_ENUM(health_update::call, none, succeeded, failed)
 
 } // namespace coursegate::stepik_sync

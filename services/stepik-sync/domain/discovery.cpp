@@ -1,7 +1,5 @@
 #include "domain/discovery.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 #include <algorithm>
 
 namespace coursegate::stepik_sync {
@@ -11,20 +9,7 @@ namespace {
 constexpr int short_sweep_pages = 10;
 constexpr int max_miss_score = 6; // three misses in a row
 
-constexpr base::enum_names<discovery_method, 3> discovery_names{{{{discovery_method::pages, "pages"},
-    {discovery_method::students, "students"}, {discovery_method::submissions, "submissions"}}}};
-
 } // namespace
-
-std::string_view to_string(discovery_method method)
-{
-    return discovery_names.name_of(method);
-}
-
-discovery_method parse_discovery_method(std::string_view name)
-{
-    return discovery_names.find(name).value();
-}
 
 discovery_method cheapest_discovery(const course_size& course)
 {

@@ -1,10 +1,11 @@
 // How a course finds the students who have begun to work. Each course takes the way with the fewest calls for one round.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
+
 #include <chrono>
 #include <cstdint>
 #include <optional>
-#include <string_view>
 
 namespace coursegate::stepik_sync {
 
@@ -14,10 +15,7 @@ enum class discovery_method
     students,    // a call for each student who has an account
     submissions, // a call for each lesson: the newest correct submissions of its last task
 };
-
-std::string_view to_string(discovery_method method);
-// Throws std::bad_optional_access for an unknown name.
-discovery_method parse_discovery_method(std::string_view name);
+BOOST_DESCRIBE_ENUM(discovery_method, pages, students, submissions)
 
 struct course_size
 {

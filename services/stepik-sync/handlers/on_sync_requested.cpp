@@ -33,7 +33,7 @@ async::task<events::verdict> on_sync_requested::operator()(
 {
     const auto because = context.envelope.as_cause();
     const auto claim = co_await requests_->begin_request(e, because);
-    if (claim.what == request_claim::state::answered)
+    if (claim.is_answered)
         co_return events::verdict::ack();
     if (!claim.course.is_connected) {
         const std::string detail = "This course is not connected, or its author has paused it.";

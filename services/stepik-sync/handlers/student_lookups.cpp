@@ -16,10 +16,10 @@ constexpr int max_doubts = 5; // in a row; more tries would tell nothing new
 constexpr int yield_ticks = 3;
 constexpr int idle_ticks = 10; // no hurry: a missing student has been missing since the last sweep
 
-void count_lookup(const char* what, const char* outcome)
+void count_lookup(const char* what, std::string_view outcome)
 {
     metrics::get_counter("coursegate_stepik_lookups_total", "Individual student lookups",
-        {{"what", what}, {"outcome", outcome}})
+        {{"what", what}, {"outcome", std::string(outcome)}})
         .increment();
 }
 
@@ -226,7 +226,7 @@ async::task<bool> lookups::look_up_next_email()
     }
     refusals_.erase(claim->course.course_id);
     co_await emails_.save_search_result(*claim, *search);
-    count_lookup("email", search->outcome());
+    count_lookup("email", base::name_of(search->outcome()));
     co_return true;
 }
 

@@ -1,6 +1,7 @@
 // Reading catalog.v_courses in the storage's own statements.
 #pragma once
 
+#include "coursegate/courses/states.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "storage/course_row.hpp"
 
@@ -12,7 +13,8 @@ inline course_row read_course(const pqxx::row& row, std::int64_t course_id)
 {
     course_row out;
     out.course_id = course_id;
-    out.is_connected = db::get_optional<std::string>(row, "state") == "connected";
+    out.is_connected =
+        db::get_optional<courses::course_state>(row, "state") == courses::course_state::connected;
     out.client_id = db::get_optional<std::string>(row, "stepik_client_id").value_or("");
     if (!row["stepik_client_secret_ciphertext"].is_null())
         out.secret_ciphertext = db::get_bytes(row, "stepik_client_secret_ciphertext");

@@ -71,7 +71,7 @@ void choose_discovery_methods(db::transaction& tx, bool has_fixed_interval)
 {
     for (const auto& row : tx.exec(select_course_sizes, has_fixed_interval)) {
         const auto course_id = db::get<std::int64_t>(row, "course_id");
-        const auto before = parse_discovery_method(db::get<std::string>(row, "discovery"));
+        const auto before = db::get<discovery_method>(row, "discovery");
         const auto method = cheapest_discovery(db::read<course_size>(row));
         if (method == discovery_method::submissions) {
             const auto lesson_ids = db::get<std::vector<std::int64_t>>(row, "lesson_ids");
@@ -81,7 +81,7 @@ void choose_discovery_methods(db::transaction& tx, bool has_fixed_interval)
         else if (before == discovery_method::submissions)
             tx.exec(delete_lesson_polls, course_id, std::vector<std::int64_t>());
         if (method != before)
-            tx.exec(update_discovery, course_id, std::string(to_string(method)));
+            tx.exec(update_discovery, course_id, method);
     }
 }
 

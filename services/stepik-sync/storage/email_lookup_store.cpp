@@ -105,11 +105,11 @@ constexpr db::statement purge_emails{"learning.purge_emails", R"(
 
 } // namespace
 
-const char* email_search::outcome() const
+email_outcome email_search::outcome() const
 {
     if (learners.size() == 1)
-        return is_exact ? "found" : "unclear";
-    return learners.empty() ? "not_found" : "several";
+        return is_exact ? email_outcome::found : email_outcome::unclear;
+    return learners.empty() ? email_outcome::not_found : email_outcome::several;
 }
 
 void enqueue_email_lookups(db::transaction& tx, std::int64_t course_id)

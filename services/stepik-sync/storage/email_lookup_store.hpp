@@ -4,6 +4,7 @@
 // Claims work as in lookup_store: a crash during the calls to Stepik only repeats them.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "storage/course_row.hpp"
@@ -25,12 +26,16 @@ struct email_claim
     int not_found_count = 0;
 };
 
+// `unclear` is a single match that may be inexact.
+// Column: learning.email_lookups.outcome.
+BOOST_DEFINE_ENUM_CLASS(email_outcome, found, not_found, several, unclear)
+
 struct email_search
 {
     std::vector<std::int64_t> learners{};
     bool is_exact = false; // there is one student, who has exactly this address
 
-    const char* outcome() const; // as in email_lookups.outcome
+    email_outcome outcome() const;
 };
 
 class email_store

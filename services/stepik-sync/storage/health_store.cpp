@@ -40,12 +40,12 @@ constexpr db::statement upsert_health{"learning.upsert_health", R"(
         has_learners_group = coalesce($5::boolean, h.has_learners_group),
         failed_calls = case $6::text
           when 'failed' then h.failed_calls + 1
-          when 'worked' then 0
+          when 'succeeded' then 0
           else h.failed_calls
         end,
         failing_since = case $6::text
           when 'failed' then coalesce(h.failing_since, now())
-          when 'worked' then null
+          when 'succeeded' then null
           else h.failing_since
         end,
         last_error = coalesce($7::text, h.last_error),
@@ -124,7 +124,7 @@ connection_facts read_connection_facts(const pqxx::row& row, std::chrono::second
     f.is_paused = db::get<bool>(row, "paused");
     const int own = db::get<int>(row, "sweep_interval_seconds");
     f.sweep_every = own > 0 ? std::chrono::seconds(own) : fallback;
-    f.token = parse_token_state(db::get<std::string>(row, "token_state"));
+    f.token = db::get<token_state>(row, "token_state");
     f.last_good_sweep_at = db::get_optional<base::time_point>(row, "good_sweep_ended_at");
     f.structure_synced_at = db::get_optional<base::time_point>(row, "structure_read_at");
     const auto positions = db::get<std::vector<std::int64_t>>(row, "absent_positions");
@@ -175,17 +175,9 @@ health_store::health_store(db::pool& pool, std::chrono::seconds sweep_every)
 async::task<health_report> health_store::record_update(std::int64_t course_id, health_update n)
 {
     co_return co_await pool_.transact([&](db::transaction& tx) {
-        std::optional<std::string> token;
-        if (n.token)
-            token = std::string(to_string(*n.token));
-        std::optional<std::string> error;
-        if (!n.error.empty())
-            error = n.error;
-        const char* call = n.last_call == health_update::call::succeeded ? "worked"
-                           : n.last_call == health_update::call::failed  ? "failed"
-                                                                         : "none";
-        tx.exec(upsert_health, course_id, token, n.course_found, n.can_view_grades, n.has_learners_group,
-            call, error, n.as_of);
+        const auto error = n.error.empty() ? std::nullopt : std::optional(n.error);
+        tx.exec(upsert_health, course_id, n.token, n.course_found, n.can_view_grades, n.has_learners_group,
+            n.last_call, error, n.as_of);
         auto judged = evaluate_courses(tx, course_id, sweep_every_);
         return judged.empty() ? health_report{} : std::move(judged.front());
     });

@@ -2,6 +2,9 @@
 
 namespace coursegate::stepik_sync {
 
+// The column `kind` of read_steps_of_lessons.
+BOOST_DEFINE_ENUM_CLASS(step_kind, recent, gone, task, other)
+
 namespace {
 
 // Selects recent steps, and all steps of lessons whose row may be older than the lesson. Those are the lessons ($2)
@@ -9,7 +12,7 @@ namespace {
 // task.
 constexpr db::statement read_steps_of_lessons{"learning.read_steps_of_lessons", R"(
     select s.lesson_id, s.step_id,
-      'young' as what,
+      'recent' as kind,
       null::timestamptz as steps_read_at
     from courses c
     join stepik_steps s using (course_id)
@@ -63,14 +66,25 @@ course_steps parse_course_steps(const pqxx::result& rows)
     for (const auto& row : rows) {
         const auto lesson_id = db::get<std::int64_t>(row, "lesson_id");
         const auto step_id = db::get<std::int64_t>(row, "step_id");
-        const auto what = db::get<std::string>(row, "what");
-        if (what == "young") {
+        const auto lesson = [&]() -> lesson_steps& {
+            auto& steps = out.lessons[lesson_id];
+            steps.read_at = db::get_optional<base::time_point>(row, "steps_read_at");
+            return steps;
+        };
+        switch (db::get<step_kind>(row, "kind")) {
+        case step_kind::recent:
             out.recent[lesson_id].insert(step_id);
-            continue;
+            break;
+        case step_kind::gone:
+            lesson().gone.insert(step_id);
+            break;
+        case step_kind::task:
+            lesson().tasks.insert(step_id);
+            break;
+        case step_kind::other:
+            lesson().others.insert(step_id);
+            break;
         }
-        auto& l = out.lessons[lesson_id];
-        l.read_at = db::get_optional<base::time_point>(row, "steps_read_at");
-        (what == "task" ? l.tasks : what == "gone" ? l.gone : l.others).insert(step_id);
     }
     return out;
 }

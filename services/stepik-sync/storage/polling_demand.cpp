@@ -220,7 +220,7 @@ polled_courses read_polled_courses(db::transaction& tx, std::optional<int> setti
                          : std::max(0.0, interval - db::get_optional<double>(row, "swept_ago").value_or(0));
         const bool begins = due_in == 0 && db::get<bool>(row, "may_sweep");
         out[id] = {read_course(row, id), interval, begins, begins && !is_requested ? interval : due_in,
-            fixed.has_value(), parse_discovery_method(db::get<std::string>(row, "discovery"))};
+            fixed.has_value(), db::get<discovery_method>(row, "discovery")};
     }
     return out;
 }

@@ -14,10 +14,30 @@
 #include "storage/email_lookup_store.hpp"
 #include "storage/progress_source_store.hpp"
 #include "storage/student_lookup_store.hpp"
+#include "storage/sync_request_store.hpp"
 
 #include <algorithm>
 
 namespace coursegate::stepik_sync {
+
+// Column: learning.sweeps.outcome.
+enum class sweep_outcome
+{
+    good,
+    failed,
+    refused,   // Stepik denied the gradebook
+    abandoned, // the course was paused or removed
+};
+BOOST_DESCRIBE_ENUM(sweep_outcome, good, failed, refused, abandoned)
+
+// What the leader finds due besides sweeps and polls.
+enum class due_work
+{
+    structure,       // never read or due, and not claimed; a lost message is sent again after two minutes
+    stalled_sweep,   // it has made no progress
+    expired_request, // an unanswered "Refresh progress", whose message is a dead letter
+};
+BOOST_DESCRIBE_ENUM(due_work, structure, stalled_sweep, expired_request)
 
 namespace {
 
@@ -28,10 +48,7 @@ constexpr double max_idle_seconds = 3;
 
 // ---- the schedule -----------------------------------------------------------------------------------------
 
-// What is due besides sweeps, in one statement, because it runs in every tick and mostly finds nothing.
-//   structure  never read or due, and not claimed; a lost message is sent again after 2 min
-//   stuck      a sweep without progress
-//   request    an unanswered "Refresh progress": its message is a dead letter
+// One statement for all due_work, because it runs in every tick and mostly finds nothing.
 constexpr db::statement find_due{"learning.find_due", R"(
     select 'structure' as kind,
       v.course_id,
@@ -45,7 +62,7 @@ constexpr db::statement find_due{"learning.find_due", R"(
           and coalesce(c.structure_requested_at < now() - interval '2 minutes', true)
           and coalesce(c.structure_claimed_until < now(), true)))
     union all
-    select 'stuck', s.course_id, s.sweep_id,
+    select 'stalled_sweep', s.course_id, s.sweep_id,
       extract(epoch from now() - greatest(s.last_progress_at, b.paused_until))::int
     from sweeps s
     cross join lateral (
@@ -59,7 +76,7 @@ constexpr db::statement find_due{"learning.find_due", R"(
     where s.finished_at is null
       and greatest(s.last_progress_at, b.paused_until) < now() - interval '60 seconds'
     union all
-    select 'request', r.course_id, r.request_id, 0
+    select 'expired_request', r.course_id, r.request_id, 0
     from sync_requests r
     where r.finished_at is null and r.requested_at < now() - interval '15 minutes')"};
 
@@ -412,26 +429,27 @@ int publish_due_pages(
     return again;
 }
 
-void record_sweep_metrics(const std::string& outcome, std::chrono::duration<double> took)
+void record_sweep_metrics(sweep_outcome outcome, std::chrono::duration<double> took)
 {
     static auto& seconds = metrics::get_histogram("coursegate_stepik_sweep_seconds",
         "Full sweeps of a course", {}, {0.1, 0.3, 1, 3, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21600});
-    metrics::get_counter("coursegate_stepik_sweeps_total", "Sweeps, by outcome", {{"outcome", outcome}})
+    metrics::get_counter("coursegate_stepik_sweeps_total", "Sweeps, by outcome",
+        {{"outcome", std::string(base::name_of(outcome))}})
         .increment();
-    if (outcome == "good")
+    if (outcome == sweep_outcome::good)
         seconds.observe(took);
 }
 
 // True if this transaction ended the sweep.
-bool finish_sweep(db::transaction& tx, const base::uuid& sweep_id, const char* outcome)
+bool finish_sweep(db::transaction& tx, const base::uuid& sweep_id, sweep_outcome outcome)
 {
     const auto ended = tx.exec(end_sweep, sweep_id, outcome);
     if (ended.empty())
         return false;
     const auto row = ended[0];
     const auto course_id = db::get<std::int64_t>(row, "course_id");
-    const auto stored_outcome = db::get<std::string>(row, "outcome");
-    if (stored_outcome == "good") {
+    const auto stored_outcome = db::get<sweep_outcome>(row, "outcome");
+    if (stored_outcome == sweep_outcome::good) {
         const auto started_at = db::get<base::time_point>(row, "started_at");
         tx.exec(mark_sweep_succeeded, course_id, started_at, db::get<int>(row, "last_page"),
             db::get<int>(row, "rows_read"), db::get<int>(row, "rows_skipped"),
@@ -468,7 +486,7 @@ void mark_page_done(db::transaction& tx, const page_claim& claim, const page_fac
         if (db::get<int>(row, "pages_done") < *last_page ||
             db::get<int>(tx.exec(count_done, claim.sweep_id, *last_page)[0], "pages") < *last_page)
             return;
-        out.sweep_ended = finish_sweep(tx, claim.sweep_id, "good");
+        out.sweep_ended = finish_sweep(tx, claim.sweep_id, sweep_outcome::good);
         return;
     }
     const int scheduled = db::get<int>(row, "pages_scheduled");
@@ -512,7 +530,7 @@ void record_page_failure(db::transaction& tx, const page_claim& claim, bool is_p
     const auto how_long = page_backoff(failures);
     if (is_permanent || !how_long) {
         if (is_permanent || !skip_page(tx, claim))
-            finish_sweep(tx, claim.sweep_id, "failed");
+            finish_sweep(tx, claim.sweep_id, sweep_outcome::failed);
         return;
     }
     tx.exec(page_failed, claim.sweep_id, claim.page, failures, static_cast<std::int64_t>(how_long->count()));
@@ -537,6 +555,26 @@ struct schedule_run
         e.term = term;
         envelopes.push_back(events::wrap(service, e));
         ++out.structures_due;
+    }
+
+    void handle_due_work()
+    {
+        for (const auto& row : tx.exec(find_due)) {
+            const auto course_id = db::get<std::int64_t>(row, "course_id");
+            switch (db::get<due_work>(row, "kind")) {
+            case due_work::structure:
+                request_structure_sync(course_id);
+                break;
+            case due_work::stalled_sweep:
+                reschedule_stalled_sweep(row);
+                break;
+            case due_work::expired_request:
+                fail_request(row, course_id);
+                break;
+            }
+        }
+        if (!envelopes.empty())
+            outbox::add_envelopes(tx, envelopes);
     }
 
     void start_sweep(std::int64_t course_id)
@@ -593,7 +631,7 @@ struct schedule_run
             failed |= !page_backoff(db::get<int>(stuck, "failures"));
         tx.exec(adopt_sweep, sweep_id, term); // messages of an earlier leader are void from here on
         if (failed)
-            finish_sweep(tx, sweep_id, "failed");
+            finish_sweep(tx, sweep_id, sweep_outcome::failed);
     }
 
     void fail_request(const pqxx::row& row, std::int64_t course_id)
@@ -606,7 +644,7 @@ struct schedule_run
             e.course_id = course_id;
             e.stepik_user_id = db::get<std::int64_t>(request, "stepik_user_id");
             request_reads(tx, course_id, {e.stepik_user_id});
-            e.outcome = "failed";
+            e.outcome = base::name_of(sync_outcome::failed);
             e.detail = detail;
             e.checked_at = db::get<base::time_point>(request, "finished_at");
             envelopes.push_back(events::wrap(service, e));
@@ -627,18 +665,7 @@ async::task<schedule_report> sweep_store::run_schedule_tick(std::set<planned_cal
         if (!lease)
             return schedule_report{};
         schedule_run run{tx, settings_, lease->term};
-        for (const auto& row : tx.exec(find_due)) {
-            const auto kind = db::get<std::string>(row, "kind");
-            const auto course_id = db::get<std::int64_t>(row, "course_id");
-            if (kind == "structure")
-                run.request_structure_sync(course_id);
-            else if (kind == "stuck")
-                run.reschedule_stalled_sweep(row);
-            else
-                run.fail_request(row, course_id);
-        }
-        if (!run.envelopes.empty())
-            outbox::add_envelopes(tx, run.envelopes);
+        run.handle_due_work();
         const auto courses = read_polled_courses(tx, settings_.sweep_interval_seconds);
         for (const auto& [course_id, course] : courses)
             if (course.is_sweep_due)
@@ -755,14 +782,15 @@ async::task<bool> sweep_store::handle_gradebook_denied(
     const page_claim& claim, std::string needed_plan, bool is_admin)
 {
     co_return co_await pool_.transact([&](db::transaction& tx) {
-        finish_sweep(tx, claim.sweep_id, "refused");
+        finish_sweep(tx, claim.sweep_id, sweep_outcome::refused);
         return record_gradebook_denial(tx, claim.course.course_id, needed_plan, is_admin);
     });
 }
 
 async::task<void> sweep_store::abandon_sweep(const page_claim& claim)
 {
-    co_await pool_.transact([&](db::transaction& tx) { finish_sweep(tx, claim.sweep_id, "abandoned"); });
+    co_await pool_.transact(
+        [&](db::transaction& tx) { finish_sweep(tx, claim.sweep_id, sweep_outcome::abandoned); });
 }
 
 } // namespace coursegate::stepik_sync

@@ -57,10 +57,9 @@ constexpr db::statement finish_request{"learning.finish_request", R"(
     returning finished_at)"};
 
 // Publishes the events in `before`, and then the response unless the request is already answered.
-void finish_and_publish_response(db::transaction& tx, const events::sync_requested& e,
-    const std::string& outcome, std::vector<std::int64_t> newly_passed_lesson_ids,
-    const std::optional<std::string>& detail, const events::cause& because,
-    std::vector<events::envelope> before = {})
+void finish_and_publish_response(db::transaction& tx, const events::sync_requested& e, sync_outcome outcome,
+    std::vector<std::int64_t> newly_passed_lesson_ids, const std::optional<std::string>& detail,
+    const events::cause& because, std::vector<events::envelope> before = {})
 {
     const auto rows = tx.exec(finish_request, e.request_id, outcome, detail);
     if (rows.empty()) {
@@ -71,7 +70,7 @@ void finish_and_publish_response(db::transaction& tx, const events::sync_request
     completed.request_id = e.request_id;
     completed.course_id = e.course_id;
     completed.stepik_user_id = e.stepik_user_id;
-    completed.outcome = outcome;
+    completed.outcome = base::name_of(outcome);
     completed.newly_passed_lesson_ids = std::move(newly_passed_lesson_ids);
     completed.detail = detail;
     completed.checked_at = db::get<base::time_point>(rows[0], "finished_at");
@@ -99,11 +98,11 @@ async::task<request_claim> request_store::begin_request(
         if (tx.exec(start_check, e.course_id, e.stepik_user_id, e.request_id, cooldown).empty()) {
             const auto left = tx.exec(read_check, e.course_id, e.stepik_user_id, cooldown);
             const int seconds = left.empty() ? 0 : std::max(0, db::get<int>(left[0], "seconds_left"));
-            finish_and_publish_response(tx, e, "cooldown", {},
+            finish_and_publish_response(tx, e, sync_outcome::cooldown, {},
                 "Progress was just refreshed. Try again in " + std::to_string(seconds) + " s.", because);
             return out;
         }
-        out.what = request_claim::state::open;
+        out.is_answered = false;
         return out;
     });
 }
@@ -125,7 +124,8 @@ async::task<rows_saved> request_store::complete_request(
             detail = "This Stepik account teaches the course, so it has no progress.";
         if (!result.row)
             detail = "This Stepik account is not enrolled in the course.";
-        finish_and_publish_response(tx, e, saved.teachers > 0 || !result.row ? "not_enrolled" : "checked",
+        finish_and_publish_response(tx, e,
+            saved.teachers > 0 || !result.row ? sync_outcome::not_enrolled : sync_outcome::checked,
             std::move(lessons), detail, because, std::move(saved.events));
         return saved;
     });
@@ -137,7 +137,7 @@ async::task<void> request_store::fail_request(
     co_await pool_.transact([&](db::transaction& tx) {
         request_reads(tx, e.course_id, {e.stepik_user_id});
         tx.exec(delete_check, e.course_id, e.stepik_user_id, e.request_id);
-        finish_and_publish_response(tx, e, "failed", {}, detail, because);
+        finish_and_publish_response(tx, e, sync_outcome::failed, {}, detail, because);
     });
 }
 

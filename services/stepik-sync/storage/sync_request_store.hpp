@@ -4,6 +4,7 @@
 // ends in one response: the response's event commits with the row that marks the request as answered.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/events/envelope.hpp"
 #include "coursegate/events/sync_requested.hpp"
@@ -16,14 +17,13 @@
 
 namespace coursegate::stepik_sync {
 
+// The same words are in sync_completed.
+// Column: learning.sync_requests.outcome.
+BOOST_DEFINE_ENUM_CLASS(sync_outcome, checked, cooldown, not_enrolled, failed)
+
 struct request_claim
 {
-    enum class state
-    {
-        answered, // earlier, or just now as "cooldown": nothing to do
-        open,     // ask Stepik
-    };
-    state what = state::answered;
+    bool is_answered = true; // earlier, or just now because of the cooldown, so Stepik is not called
     course_row course;
     bool has_other_courses = false; // that share the budget
 };

@@ -142,10 +142,7 @@ TEST_CASE("many absent steps are counted, not all listed")
         in_english(found[0].message), Catch::Contains("8 tasks") && Catch::Contains("step 5; and 3 more."));
 }
 
-TEST_CASE("token states survive the database")
+TEST_CASE("a token state of a later version counts as unknown")
 {
-    for (const auto s : {token_state::unknown, token_state::ok, token_state::wrong_secret,
-             token_state::refused, token_state::unreadable_key})
-        CHECK(parse_token_state(to_string(s)) == s);
-    CHECK(parse_token_state("nonsense") == token_state::unknown);
+    CHECK(coursegate::base::find_enum_or_fallback<token_state>("nonsense") == token_state::unknown);
 }

@@ -71,7 +71,7 @@ TEST_CASE_METHOD(
     const auto e = make_request();
     const auto event = events::unwrap<events::sync_requested>(e).value();
     const auto claim = run_on_loop([&]() { return one->requests.begin_request(event, events::cause{}); });
-    CHECK(claim.what == request_claim::state::open);
+    CHECK_FALSE(claim.is_answered);
     CHECK(deliver_request(e)["outcome"] == "checked"); // its own first try is no reason for a cooldown
 }
 

@@ -33,7 +33,7 @@ async::task<events::verdict> on_questions_requested::operator()(
         co_return events::verdict::ack();
     const auto found = co_await fetch_step_sources(stepik, keys, *wanted);
     std::map<std::int64_t, std::string> blocks;
-    std::string outcome = "read";
+    auto outcome = step_reading_outcome::read;
     if (found.has_value()) {
         for (const auto id : found->missing)
             blocks[id] = "";
@@ -41,7 +41,8 @@ async::task<events::verdict> on_questions_requested::operator()(
             blocks[step.id] = step.block;
     }
     else {
-        outcome = is_transient_error(found.error()) ? "failed" : "refused";
+        outcome =
+            is_transient_error(found.error()) ? step_reading_outcome::failed : step_reading_outcome::refused;
         context.log.warning("could not fetch course questions",
             {{"course_id", e.course_id}, {"reason", found.error().detail}});
     }

@@ -58,7 +58,7 @@ std::optional<steps_to_read> find_steps_to_read(
 }
 
 void save_step_sources(db::transaction& tx, std::int64_t course_id, const base::uuid& request_id,
-    const std::string& outcome, const std::map<std::int64_t, std::string>& blocks)
+    step_reading_outcome outcome, const std::map<std::int64_t, std::string>& blocks)
 {
     if (tx.exec(upsert_step_reading, course_id, request_id, outcome).affected_rows() == 0)
         return;

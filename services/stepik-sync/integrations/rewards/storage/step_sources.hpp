@@ -1,6 +1,7 @@
 // learning.step_readings and learning.step_sources: steps with their right answers, as last read for an exam.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "storage/course_row.hpp"
@@ -12,6 +13,9 @@
 #include <vector>
 
 namespace coursegate::stepik_sync {
+
+// Column: learning.step_readings.outcome.
+BOOST_DEFINE_ENUM_CLASS(step_reading_outcome, read, refused, failed)
 
 struct steps_to_read
 {
@@ -26,6 +30,6 @@ std::optional<steps_to_read> find_steps_to_read(
 
 // Replaces the course's sync, unless this request or a later one was answered. `blocks` are by step.
 void save_step_sources(db::transaction& tx, std::int64_t course_id, const base::uuid& request_id,
-    const std::string& outcome, const std::map<std::int64_t, std::string>& blocks);
+    step_reading_outcome outcome, const std::map<std::int64_t, std::string>& blocks);
 
 } // namespace coursegate::stepik_sync
