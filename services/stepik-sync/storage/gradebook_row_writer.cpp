@@ -151,9 +151,9 @@ constexpr db::statement mark_structure_due{"learning.mark_structure_due", R"(
           select from stepik_steps s
           where s.course_id = $1::bigint and s.step_id = t.step)))"};
 
-std::string as_bytes(const digest& d)
+std::string as_bytes(const digest& value)
 {
-    return {reinterpret_cast<const char*>(d.data()), d.size()};
+    return {reinterpret_cast<const char*>(value.data()), value.size()};
 }
 
 std::optional<digest> read_digest(const pqxx::row& row, const char* column)
@@ -184,50 +184,24 @@ struct stored_row
     known_row known;
     std::optional<digest> layout;
 };
+using stored_rows = std::map<std::int64_t, stored_row>; // by student
 
-struct parsed_row
+// A row that is new, or whose results or role differ from the stored ones.
+struct changed_row
 {
     const grade_row* row = nullptr;
-    const stored_row* before = nullptr; // nullptr: new
-    grade_results results;              // empty for staff
-    row_decision decision;
+    const stored_row* stored = nullptr; // nullptr: the row is new
+    grade_results results{};            // empty for staff
+    row_decision decision{};
 
-    // True if the person is new, has come back, or changed between student and staff.
-    bool has_enrollment_changed() const
+    bool is_known_student() const { return stored != nullptr && !row->is_teacher; }
+    bool has_returned_or_changed_role() const
     {
-        return before == nullptr || before->known.has_left || before->known.is_teacher != row->is_teacher;
+        return stored->known.has_left || stored->known.is_teacher != row->is_teacher;
     }
 };
 
-// The arrays of upsert_lesson_rows.
-struct lesson_columns
-{
-    std::vector<std::int64_t> students, lessons, steps_passed, steps_total;
-    std::vector<bool> passed, backfill;
-    std::vector<std::string> missing;
-    std::vector<std::optional<base::time_point>> after, before, seen;
-
-    void add(std::int64_t student, const lesson_change& c)
-    {
-        students.push_back(student);
-        lessons.push_back(c.lesson_id);
-        passed.push_back(c.state.passed);
-        steps_passed.push_back(c.state.steps_passed);
-        steps_total.push_back(c.state.steps_total);
-        missing.push_back(to_sql_array_literal(c.state.missing_steps));
-        after.push_back(c.state.earliest_passed_at);
-        before.push_back(c.state.latest_passed_at);
-        seen.push_back(c.state.seen_at);
-        backfill.push_back(c.state.backfill);
-    }
-
-    db::query upsert_query(std::int64_t course_id, const base::uuid& mark) const
-    {
-        return {upsert_lesson_rows, {course_id, students, lessons, passed, steps_passed, steps_total, missing,
-                                        db::timestamp_array(after), db::timestamp_array(before),
-                                        db::timestamp_array(seen), backfill, mark}};
-    }
-};
+// ---- step 1: compare the rows with the stored ones --------------------------------------------------------
 
 // The rows, ordered by id, each once.
 std::vector<const grade_row*> sorted_unique_rows(const std::vector<grade_row>& rows)
@@ -241,281 +215,403 @@ std::vector<const grade_row*> sorted_unique_rows(const std::vector<grade_row>& r
     return out;
 }
 
-std::map<std::int64_t, std::map<std::int64_t, lesson_state>> parse_lesson_states(const pqxx::result& rows)
+stored_rows lock_stored_rows(
+    db::transaction& tx, std::int64_t course_id, const std::vector<const grade_row*>& rows)
 {
-    std::map<std::int64_t, std::map<std::int64_t, lesson_state>> out;
-    for (const auto& row : rows) {
-        auto s = db::read<lesson_state>(row);
-        out[db::get<std::int64_t>(row, "stepik_user_id")][db::get<std::int64_t>(row, "lesson_id")] =
-            std::move(s);
-    }
+    std::vector<std::int64_t> students;
+    for (const auto* row : rows)
+        students.push_back(row->user);
+    stored_rows out;
+    for (const auto& row : tx.exec(lock_rows, course_id, students))
+        out[db::get<std::int64_t>(row, "stepik_user_id")] = {
+            .known = {.results_digest = read_digest(row, "results_digest"),
+                .last_viewed = db::get_optional<base::time_point>(row, "last_viewed"),
+                .last_read_at = db::get<base::time_point>(row, "last_read_at"),
+                .has_left = db::get<bool>(row, "has_left"),
+                .is_teacher = db::get<bool>(row, "is_teacher")},
+            .layout = read_digest(row, "layout")};
     return out;
 }
+
+void count_skipped_row(rows_saved& saved, const std::string& error)
+{
+    ++saved.skipped;
+    if (saved.first_error.empty())
+        saved.first_error = error;
+}
+
+// Returns nullopt if the results are unreadable. Staff have no progress, so theirs are not parsed.
+std::optional<grade_results> parse_row_results(
+    const rows_to_save& input, const grade_row& row, rows_saved& saved)
+{
+    if (row.is_teacher)
+        return grade_results{};
+    auto results = input.read_results(row.results);
+    if (!results.has_value()) {
+        count_skipped_row(saved, results.error().detail);
+        return std::nullopt;
+    }
+    // The readable entries count, and a lesson with an unreadable entry is not passed.
+    if (results->malformed > 0)
+        count_skipped_row(saved, "a result has no step ID or no is_passed");
+    return std::move(*results);
+}
+
+struct classified_rows
+{
+    std::vector<changed_row> changed;
+    std::vector<std::int64_t> unchanged_students;
+    std::vector<std::int64_t> viewing_students; // only their last_viewed has changed
+    std::vector<std::optional<base::time_point>> viewed_at;
+};
+
+// Also counts the rows in `saved`.
+classified_rows classify_rows(const rows_to_save& input, const std::vector<const grade_row*>& rows,
+    const stored_rows& all_stored, rows_saved& saved)
+{
+    classified_rows classified;
+    for (const auto* row : rows) {
+        const auto found = all_stored.find(row->user);
+        const stored_row* stored = found == all_stored.end() ? nullptr : &found->second;
+        ++(row->is_teacher ? saved.teachers : saved.read);
+        if (row->is_teacher && stored == nullptr && !input.is_single_lookup)
+            continue;
+        switch (classify_row_change(*row, stored == nullptr ? nullptr : &stored->known, input.read_at)) {
+        case row_change::older:
+            break;
+        case row_change::unchanged:
+            classified.unchanged_students.push_back(row->user);
+            break;
+        case row_change::viewed:
+            classified.viewing_students.push_back(row->user);
+            classified.viewed_at.push_back(row->last_viewed);
+            break;
+        case row_change::appeared:
+        case row_change::changed:
+            if (auto results = parse_row_results(input, *row, saved))
+                classified.changed.push_back({.row = row, .stored = stored, .results = std::move(*results)});
+            break;
+        }
+    }
+    saved.changed = static_cast<int>(classified.changed.size());
+    return classified;
+}
+
+// ---- step 2: decide which lessons are passed --------------------------------------------------------------
+
+using lesson_states = std::map<std::int64_t, lesson_state>; // of one student, by lesson
+
+// What is stored of the students' lessons, and of the course's steps.
+struct stored_progress
+{
+    std::map<std::int64_t, lesson_states> by_student;
+    course_steps steps;
+};
 
 // Sets of steps that no stored row has, each with its digest.
 std::map<digest, std::vector<std::int64_t>> new_step_layouts(
-    const std::vector<parsed_row>& rows, const std::map<std::int64_t, stored_row>& stored)
+    const std::vector<changed_row>& rows, const stored_rows& all_stored)
 {
-    std::map<digest, std::vector<std::int64_t>> out;
     std::set<digest> known;
-    for (const auto& [id, s] : stored)
-        if (s.layout)
-            known.insert(*s.layout);
-    for (const auto& r : rows) {
-        if (!r.results.layout || !known.insert(*r.results.layout).second)
+    for (const auto& [student, stored] : all_stored)
+        if (stored.layout)
+            known.insert(*stored.layout);
+    std::map<digest, std::vector<std::int64_t>> layouts;
+    for (const auto& changed : rows) {
+        if (!changed.results.layout || !known.insert(*changed.results.layout).second)
             continue;
-        auto& steps = out[*r.results.layout];
-        for (const auto& s : r.results.steps)
-            if (s.step_id != 0)
-                steps.push_back(s.step_id);
-        std::sort(steps.begin(), steps.end());
+        auto& step_ids = layouts[*changed.results.layout];
+        for (const auto& step : changed.results.steps)
+            if (step.step_id != 0)
+                step_ids.push_back(step.step_id);
+        std::ranges::sort(step_ids);
     }
-    return out;
+    return layouts;
 }
+
+// Both share one round trip, because a student waits for each. A new layout may list a step that the author has
+// just added, which makes the structure due.
+stored_progress load_progress_and_save_layouts(db::transaction& tx, std::int64_t course_id,
+    const std::vector<changed_row>& rows, const stored_rows& all_stored)
+{
+    std::vector<std::int64_t> known_students;
+    std::vector<step_result> unpassed;
+    for (const auto& changed : rows) {
+        if (changed.is_known_student())
+            known_students.push_back(changed.row->user);
+        for (const auto& step : unpassed_steps(changed.results.steps))
+            unpassed.push_back(step);
+    }
+    const auto layouts = new_step_layouts(rows, all_stored);
+    std::vector<db::query> queries{
+        {read_lesson_states, {course_id, known_students}}, course_steps_query(course_id, unpassed)};
+    for (const auto& [layout, step_ids] : layouts)
+        queries.push_back({insert_layout, {course_id, db::bytea_param(as_bytes(layout)), step_ids}});
+    const auto results = tx.exec_batch("learning.read_progress", queries);
+
+    stored_progress progress;
+    for (const auto& row : results[0]) {
+        auto& lessons = progress.by_student[db::get<std::int64_t>(row, "stepik_user_id")];
+        lessons[db::get<std::int64_t>(row, "lesson_id")] = db::read<lesson_state>(row);
+    }
+    progress.steps = parse_course_steps(results[1]);
+    auto inserted_layout = results.begin() + 2;
+    for (const auto& [layout, step_ids] : layouts)
+        if (!(inserted_layout++)->empty())
+            tx.exec(mark_structure_due, course_id, step_ids);
+    return progress;
+}
+
+row_decision decide_lessons(
+    const rows_to_save& input, const changed_row& changed, const stored_progress& progress)
+{
+    const auto* const stored = changed.stored;
+    const read_context reading{.read_at = input.read_at,
+        .previous = stored == nullptr ? std::nullopt : std::optional(stored->known.last_read_at),
+        .last_viewed = changed.row->last_viewed,
+        .backfill = input.first_sweep};
+    const bool lists_same_steps = stored != nullptr && stored->layout == changed.results.layout;
+    const auto newer = lessons_changed_since(
+        changed.results.steps, lists_same_steps ? reading.previous : std::nullopt, progress.steps.lessons);
+
+    static const lesson_states no_lessons;
+    const auto found = progress.by_student.find(changed.row->user);
+    const auto& known = found == progress.by_student.end() ? no_lessons : found->second;
+    return evaluate_lessons(changed.results.steps, known, progress.steps.recent, reading, newer);
+}
+
+// ---- step 3: write the rows and their lessons -------------------------------------------------------------
 
 db::query upsert_rows_query(
-    const rows_to_save& in, const std::vector<parsed_row>& rows, const base::uuid& mark)
+    const rows_to_save& input, const std::vector<changed_row>& rows, const base::uuid& mark)
 {
     std::vector<std::int64_t> students;
-    std::vector<std::optional<base::time_point>> joined;
-    std::vector<std::optional<base::time_point>> viewed;
-    std::vector<std::string> digests;
-    std::vector<std::string> layouts;
-    std::vector<bool> teachers;
-    for (const auto& r : rows) {
-        students.push_back(r.row->user);
-        joined.push_back(r.row->date_joined);
-        viewed.push_back(r.row->last_viewed);
-        // Store no digest if an entry was unreadable, so that the row is parsed and reported again until it
-        // is readable.
-        const bool again = r.decision.undecided || r.results.malformed > 0;
-        digests.push_back(again ? std::string{} : as_bytes(r.row->results_digest));
-        layouts.push_back(r.results.layout ? as_bytes(*r.results.layout) : std::string{});
-        teachers.push_back(r.row->is_teacher);
+    std::vector<std::optional<base::time_point>> joined_at, viewed_at;
+    std::vector<std::string> digests, layouts;
+    std::vector<bool> is_teacher;
+    for (const auto& changed : rows) {
+        students.push_back(changed.row->user);
+        joined_at.push_back(changed.row->date_joined);
+        viewed_at.push_back(changed.row->last_viewed);
+        // Without a digest, the next sync parses the row again, and reports an unreadable entry again.
+        const bool must_parse_again = changed.decision.undecided || changed.results.malformed > 0;
+        digests.push_back(must_parse_again ? std::string{} : as_bytes(changed.row->results_digest));
+        layouts.push_back(changed.results.layout ? as_bytes(*changed.results.layout) : std::string{});
+        is_teacher.push_back(changed.row->is_teacher);
     }
-    return {upsert_rows, {in.course_id, students, db::timestamp_array(joined), db::timestamp_array(viewed),
-                             db::bytea_array_param(digests), db::bytea_array_param(layouts), in.read_at,
-                             in.first_sweep, mark, teachers}};
+    return {
+        upsert_rows, {input.course_id, students, db::timestamp_array(joined_at),
+                         db::timestamp_array(viewed_at), db::bytea_array_param(digests),
+                         db::bytea_array_param(layouts), input.read_at, input.first_sweep, mark, is_teacher}};
 }
 
-// The students whose rows were written; the others have a newer sync by now. The value is true if this transaction
-// inserted the row.
-std::map<std::int64_t, bool> parse_written_students(const pqxx::result& rows)
+// The arrays of upsert_lesson_rows.
+struct lesson_columns
 {
-    std::map<std::int64_t, bool> out;
-    for (const auto& row : rows)
-        out[db::get<std::int64_t>(row, "stepik_user_id")] = db::get<bool>(row, "is_new");
-    return out;
-}
+    std::vector<std::int64_t> students, lessons, steps_passed, steps_total;
+    std::vector<bool> passed, backfill;
+    std::vector<std::string> missing_steps;
+    std::vector<std::optional<base::time_point>> earliest_passed_at, latest_passed_at, seen_at;
 
-events::envelope make_enrolled_event(const rows_to_save& in, const grade_row& row)
-{
-    events::student_enrolled e;
-    e.course_id = in.course_id;
-    e.stepik_user_id = row.user;
-    e.date_joined = row.date_joined;
-    e.seen_at = in.read_at;
-    if (row.is_teacher)
-        e.role = "teacher";
-    return events::wrap("stepik-sync", e, in.because);
-}
+    bool empty() const { return students.empty(); }
 
-std::map<std::int64_t, stored_row> lock_stored_rows(
-    db::transaction& tx, const rows_to_save& in, const std::vector<const grade_row*>& rows)
-{
-    std::vector<std::int64_t> ids;
-    for (const auto* row : rows)
-        ids.push_back(row->user);
-    std::map<std::int64_t, stored_row> stored;
-    for (const auto& row : tx.exec(lock_rows, in.course_id, ids)) {
-        stored_row s;
-        s.known.results_digest = read_digest(row, "results_digest");
-        s.known.last_viewed = db::get_optional<base::time_point>(row, "last_viewed");
-        s.known.last_read_at = db::get<base::time_point>(row, "last_read_at");
-        s.known.has_left = db::get<bool>(row, "has_left");
-        s.known.is_teacher = db::get<bool>(row, "is_teacher");
-        s.layout = read_digest(row, "layout");
-        stored.emplace(db::get<std::int64_t>(row, "stepik_user_id"), s);
+    void add_changes_of(const changed_row& changed)
+    {
+        for (const auto& change : changed.decision.changes) {
+            students.push_back(changed.row->user);
+            lessons.push_back(change.lesson_id);
+            passed.push_back(change.state.passed);
+            steps_passed.push_back(change.state.steps_passed);
+            steps_total.push_back(change.state.steps_total);
+            missing_steps.push_back(to_sql_array_literal(change.state.missing_steps));
+            earliest_passed_at.push_back(change.state.earliest_passed_at);
+            latest_passed_at.push_back(change.state.latest_passed_at);
+            seen_at.push_back(change.state.seen_at);
+            backfill.push_back(change.state.backfill);
+        }
     }
-    return stored;
-}
 
-// Fills the decision of each row. `with_history`: the students who have a stored row.
-void decide_lessons(db::transaction& tx, const rows_to_save& in,
-    const std::map<std::int64_t, stored_row>& stored, const std::vector<std::int64_t>& with_history,
-    std::vector<parsed_row>& parsed)
-{
-    std::vector<step_result> open;
-    for (const auto& p : parsed)
-        for (const auto& s : unpassed_steps(p.results.steps))
-            open.push_back(s);
-    const auto layouts = new_step_layouts(parsed, stored);
-    std::vector<db::query> questions{
-        {read_lesson_states, {in.course_id, with_history}}, course_steps_query(in.course_id, open)};
-    for (const auto& [layout, steps] : layouts)
-        questions.push_back({insert_layout, {in.course_id, db::bytea_param(as_bytes(layout)), steps}});
-    const auto results = tx.exec_batch("learning.read_progress", questions);
-    const auto states = parse_lesson_states(results[0]);
-    const auto now = parse_course_steps(results[1]);
-    auto remembered = results.begin() + 2;
-    for (const auto& [layout, steps] : layouts)
-        if (!(remembered++)->empty())
-            tx.exec(mark_structure_due, in.course_id, steps);
-    static const std::map<std::int64_t, lesson_state> none;
-    for (auto& p : parsed) {
-        read_context r;
-        r.read_at = in.read_at;
-        if (p.before != nullptr)
-            r.previous = p.before->known.last_read_at;
-        r.last_viewed = p.row->last_viewed;
-        r.backfill = in.first_sweep;
-        const auto known = states.find(p.row->user);
-        const bool lists_the_same = p.before != nullptr && p.before->layout == p.results.layout;
-        const auto newer =
-            lessons_changed_since(p.results.steps, lists_the_same ? r.previous : std::nullopt, now.lessons);
-        p.decision = evaluate_lessons(
-            p.results.steps, known == states.end() ? none : known->second, now.recent, r, newer);
+    db::query upsert_query(std::int64_t course_id, const base::uuid& mark) const
+    {
+        return {upsert_lesson_rows,
+            {course_id, students, lessons, passed, steps_passed, steps_total, missing_steps,
+                db::timestamp_array(earliest_passed_at), db::timestamp_array(latest_passed_at),
+                db::timestamp_array(seen_at), backfill, mark}};
     }
+};
+
+// What this transaction has written, and therefore has to announce.
+struct written_progress
+{
+    std::set<std::int64_t> students; // the others have a newer sync by now
+    std::set<std::int64_t> inserted_students;
+    std::vector<events::lesson_passed> passes;
+};
+
+// `rows` is the result of upsert_rows.
+written_progress parse_written_students(const pqxx::result& rows)
+{
+    written_progress written;
+    for (const auto& row : rows) {
+        const auto student = db::get<std::int64_t>(row, "stepik_user_id");
+        written.students.insert(student);
+        if (db::get<bool>(row, "is_new"))
+            written.inserted_students.insert(student);
+    }
+    return written;
 }
 
-// Writes rows and lessons, and adds their events to `out`.
-void write_progress(db::transaction& tx, const rows_to_save& in, const std::vector<parsed_row>& parsed,
-    bool all_were_there, rows_saved& out)
+// `rows` is the result of upsert_lesson_rows.
+std::vector<events::lesson_passed> parse_new_passes(std::int64_t course_id, const pqxx::result& rows)
 {
-    const base::uuid mark = base::new_uuid(); // unique to this try of the transaction
+    std::vector<events::lesson_passed> passes;
+    for (const auto& row : rows) {
+        auto& pass = passes.emplace_back();
+        pass.course_id = course_id;
+        pass.stepik_user_id = db::get<std::int64_t>(row, "stepik_user_id");
+        pass.lesson_id = db::get<std::int64_t>(row, "lesson_id");
+        pass.earliest_passed_at = db::get_optional<base::time_point>(row, "earliest_passed_at");
+        pass.latest_passed_at = db::get<base::time_point>(row, "latest_passed_at");
+        pass.seen_at = db::get<base::time_point>(row, "seen_at");
+        pass.backfill = db::get<bool>(row, "backfill");
+    }
+    return passes;
+}
+
+// Stored rows are locked, so their writes are certain to succeed, and the lessons need not wait for the result.
+written_progress write_in_one_round_trip(db::transaction& tx, const rows_to_save& input,
+    const std::vector<changed_row>& rows, const base::uuid& mark)
+{
     lesson_columns lessons;
-    // Existing rows are locked, so their writes are certain to succeed. If all rows exist, write the lessons
-    // in the same round trip.
-    std::vector<db::query> writes{upsert_rows_query(in, parsed, mark)};
-    if (all_were_there)
-        for (const auto& p : parsed)
-            for (const auto& c : p.decision.changes)
-                lessons.add(p.row->user, c);
-    if (!lessons.students.empty())
-        writes.push_back(lessons.upsert_query(in.course_id, mark));
-    auto results = tx.exec_batch("learning.write_progress", writes);
-    const auto written = parse_written_students(results[0]);
-    for (const auto& p : parsed) {
-        const auto row = written.find(p.row->user);
-        if (row == written.end())
-            continue;
-        if (!all_were_there)
-            for (const auto& c : p.decision.changes)
-                lessons.add(p.row->user, c);
-        if (p.before == nullptr ? row->second : p.has_enrollment_changed()) {
-            out.events.push_back(make_enrolled_event(in, *p.row));
-            out.appeared += p.row->is_teacher ? 0 : 1;
-        }
-    }
-    if (!all_were_there && !lessons.students.empty()) {
-        const auto late = lessons.upsert_query(in.course_id, mark);
-        results.push_back(tx.exec_list(late.what, late.params));
-    }
-    if (results.size() > 1)
-        for (const auto& row : results[1]) {
-            events::lesson_passed e;
-            e.course_id = in.course_id;
-            e.stepik_user_id = db::get<std::int64_t>(row, "stepik_user_id");
-            e.lesson_id = db::get<std::int64_t>(row, "lesson_id");
-            e.earliest_passed_at = db::get_optional<base::time_point>(row, "earliest_passed_at");
-            e.latest_passed_at = db::get<base::time_point>(row, "latest_passed_at");
-            e.seen_at = db::get<base::time_point>(row, "seen_at");
-            e.backfill = db::get<bool>(row, "backfill");
-            out.passes.emplace_back(e.stepik_user_id, e.lesson_id);
-            out.events.push_back(events::wrap("stepik-sync", e, in.because));
-        }
+    for (const auto& changed : rows)
+        lessons.add_changes_of(changed);
+    std::vector<db::query> writes{upsert_rows_query(input, rows, mark)};
+    if (!lessons.empty())
+        writes.push_back(lessons.upsert_query(input.course_id, mark));
+    const auto results = tx.exec_batch("learning.write_progress", writes);
+
+    auto written = parse_written_students(results[0]);
+    if (!lessons.empty())
+        written.passes = parse_new_passes(input.course_id, results[1]);
+    return written;
 }
 
-// The students whose own work has changed their results. An author's edit changes every row, and must not
-// make every student active.
-changed_results changed_by_students(const std::vector<parsed_row>& parsed)
+// A new row has no lock, so another transaction may insert a newer sync first. Then its lessons stay as well.
+written_progress write_rows_then_lessons(db::transaction& tx, const rows_to_save& input,
+    const std::vector<changed_row>& rows, const base::uuid& mark)
 {
-    changed_results out;
-    for (const auto& p : parsed) {
-        for (const auto& change : p.decision.changes)
-            if (change.has_solved_more)
-                out.lessons.push_back(change.lesson_id);
-        const bool differs = p.before != nullptr && p.before->known.results_digest &&
-                             p.before->known.results_digest != p.row->results_digest;
-        if (differs && p.results.layout && (!p.before->layout || p.before->layout == p.results.layout))
-            out.lessons.push_back(0);
-        out.students.resize(out.lessons.size(), p.row->user);
+    const std::vector<db::query> writes{upsert_rows_query(input, rows, mark)};
+    auto written = parse_written_students(tx.exec_batch("learning.write_progress", writes)[0]);
+
+    lesson_columns lessons;
+    for (const auto& changed : rows)
+        if (written.students.contains(changed.row->user))
+            lessons.add_changes_of(changed);
+    if (!lessons.empty()) {
+        const auto upsert = lessons.upsert_query(input.course_id, mark);
+        written.passes = parse_new_passes(input.course_id, tx.exec_list(upsert.what, upsert.params));
     }
-    return out;
+    return written;
+}
+
+written_progress write_progress(
+    db::transaction& tx, const rows_to_save& input, const std::vector<changed_row>& rows)
+{
+    // Unique to this attempt of the transaction. It tells what the attempt wrote from what others wrote.
+    const base::uuid mark = base::new_uuid();
+    if (std::ranges::all_of(rows, &changed_row::is_known_student))
+        return write_in_one_round_trip(tx, input, rows, mark);
+    return write_rows_then_lessons(tx, input, rows, mark);
+}
+
+// ---- step 4: announce what was written --------------------------------------------------------------------
+
+bool has_enrolled(const changed_row& changed, const written_progress& written)
+{
+    if (changed.stored == nullptr)
+        return written.inserted_students.contains(changed.row->user);
+    return written.students.contains(changed.row->user) && changed.has_returned_or_changed_role();
+}
+
+void add_enrollment_event(const rows_to_save& input, const grade_row& row, rows_saved& saved)
+{
+    events::student_enrolled enrolled;
+    enrolled.course_id = input.course_id;
+    enrolled.stepik_user_id = row.user;
+    enrolled.date_joined = row.date_joined;
+    enrolled.seen_at = input.read_at;
+    if (row.is_teacher)
+        enrolled.role = "teacher";
+    else
+        ++saved.appeared;
+    saved.events.push_back(events::wrap("stepik-sync", enrolled, input.because));
+}
+
+void add_events(const rows_to_save& input, const std::vector<changed_row>& rows,
+    const written_progress& written, rows_saved& saved)
+{
+    for (const auto& changed : rows)
+        if (has_enrolled(changed, written))
+            add_enrollment_event(input, *changed.row, saved);
+    for (const auto& pass : written.passes) {
+        saved.passes.emplace_back(pass.stepik_user_id, pass.lesson_id);
+        saved.events.push_back(events::wrap("stepik-sync", pass, input.because));
+    }
+}
+
+// ---- step 5: tell the polling policy who is working -------------------------------------------------------
+
+// An author's edit changes the steps of every row, and must not make every student active.
+bool has_other_results_for_same_steps(const changed_row& changed)
+{
+    const auto* const stored = changed.stored;
+    if (stored == nullptr || !stored->known.results_digest || !changed.results.layout)
+        return false;
+    return stored->known.results_digest != changed.row->results_digest &&
+           (!stored->layout || stored->layout == changed.results.layout);
+}
+
+// The students whose own work has changed their results.
+changed_results changed_by_students(const std::vector<changed_row>& rows)
+{
+    changed_results activity;
+    for (const auto& changed : rows) {
+        for (const auto& change : changed.decision.changes)
+            if (change.has_solved_more)
+                activity.lessons.push_back(change.lesson_id);
+        if (has_other_results_for_same_steps(changed))
+            activity.lessons.push_back(0); // no lesson in particular
+        activity.students.resize(activity.lessons.size(), changed.row->user);
+    }
+    return activity;
 }
 
 } // namespace
 
-rows_saved save_rows(db::transaction& tx, const rows_to_save& in)
+rows_saved save_rows(db::transaction& tx, const rows_to_save& input)
 {
-    rows_saved out;
-    const auto rows = sorted_unique_rows(*in.rows);
+    rows_saved saved;
+    const auto rows = sorted_unique_rows(*input.rows);
     if (rows.empty())
-        return out;
+        return saved;
+    const auto stored = lock_stored_rows(tx, input.course_id, rows);
+    auto classified = classify_rows(input, rows, stored, saved);
 
-    const auto stored = lock_stored_rows(tx, in, rows);
-    std::vector<std::int64_t> unchanged;
-    std::vector<std::int64_t> looked;
-    std::vector<std::optional<base::time_point>> viewed_at;
-    std::vector<parsed_row> parsed;
-    std::vector<std::int64_t> with_history;
-    for (const auto* row : rows) {
-        const auto found = stored.find(row->user);
-        const stored_row* before = found == stored.end() ? nullptr : &found->second;
-        ++(row->is_teacher ? out.teachers : out.read);
-        if (row->is_teacher && before == nullptr && !in.is_single_lookup)
-            continue;
-        const auto change =
-            classify_row_change(*row, before == nullptr ? nullptr : &before->known, in.read_at);
-        if (change == row_change::older)
-            continue;
-        if (change == row_change::unchanged) {
-            unchanged.push_back(row->user);
-            continue;
-        }
-        if (change == row_change::viewed) {
-            looked.push_back(row->user);
-            viewed_at.push_back(row->last_viewed);
-            continue;
-        }
-        parsed_row p;
-        p.row = row;
-        p.before = before;
-        if (row->is_teacher) {
-            parsed.push_back(std::move(p));
-            continue;
-        }
-        auto results = in.read_results(row->results);
-        if (!results.has_value()) {
-            ++out.skipped;
-            if (out.first_error.empty())
-                out.first_error = results.error().detail;
-            continue;
-        }
-        if (results->malformed > 0) {
-            // The readable entries count; a lesson with an unreadable entry is not passed.
-            ++out.skipped;
-            if (out.first_error.empty())
-                out.first_error = "a result has no step ID or no is_passed";
-        }
-        p.results = std::move(*results);
-        parsed.push_back(std::move(p));
-        if (before != nullptr)
-            with_history.push_back(row->user);
+    if (auto& changed_rows = classified.changed; !changed_rows.empty()) {
+        const auto progress = load_progress_and_save_layouts(tx, input.course_id, changed_rows, stored);
+        for (auto& changed : changed_rows)
+            changed.decision = decide_lessons(input, changed, progress);
+        const auto written = write_progress(tx, input, changed_rows);
+        add_events(input, changed_rows, written, saved);
+        if (!input.first_sweep)
+            record_activity(tx, input.course_id, changed_by_students(changed_rows), input.read_at);
     }
-    out.changed = static_cast<int>(parsed.size());
-
-    if (!parsed.empty()) {
-        decide_lessons(tx, in, stored, with_history, parsed);
-        write_progress(tx, in, parsed, with_history.size() == parsed.size(), out);
-        if (!in.first_sweep)
-            record_activity(tx, in.course_id, changed_by_students(parsed), in.read_at);
-    }
-    if (!unchanged.empty())
-        tx.exec(touch_rows, in.course_id, unchanged, in.read_at);
-    if (!looked.empty())
-        tx.exec(view_rows, in.course_id, looked, in.read_at, db::timestamp_array(viewed_at));
-    return out;
+    if (!classified.unchanged_students.empty())
+        tx.exec(touch_rows, input.course_id, classified.unchanged_students, input.read_at);
+    if (!classified.viewing_students.empty())
+        tx.exec(view_rows, input.course_id, classified.viewing_students, input.read_at,
+            db::timestamp_array(classified.viewed_at));
+    return saved;
 }
 
 } // namespace coursegate::stepik_sync

@@ -45,6 +45,6 @@ struct rows_saved
 // The caller adds `events` to the outbox in the same transaction. Idempotent: the same rows again are
 // unchanged rows. Two transactions with the same student wait for each other (row locks, taken in the order
 // of ids); the transaction that sets a lesson's `passed` publishes the event.
-rows_saved save_rows(db::transaction& tx, const rows_to_save& in);
+rows_saved save_rows(db::transaction& tx, const rows_to_save& input);
 
 } // namespace coursegate::stepik_sync
