@@ -1,124 +1,157 @@
 #include "domain/lesson_completion.hpp"
 
 #include <algorithm>
+#include <span>
 
 namespace coursegate::stepik_sync {
 
 namespace {
 
+using lesson_results = std::span<const step_result>; // the part of a row that belongs to one lesson
+
+const step_result* find_step_result(lesson_results results, std::int64_t step_id)
+{
+    const auto found = std::ranges::find(results, step_id, &step_result::step_id);
+    return found == results.end() ? nullptr : &*found;
+}
+
+// The usual case: the row lists the lesson's tasks.
+void count_listed_tasks(lesson_results results, lesson_state& state)
+{
+    state.steps_total = static_cast<int>(results.size());
+    for (const auto& result : results) {
+        if (result.is_passed)
+            ++state.steps_passed;
+        else if (result.step_id != 0)
+            state.missing_steps.push_back(result.step_id);
+    }
+}
+
+// For a row that is older than the lesson. Returns true if the row does not list one of the current tasks.
+bool count_current_tasks(lesson_results results, const std::set<std::int64_t>& tasks, lesson_state& state)
+{
+    bool is_task_unlisted = false;
+    state.steps_total = static_cast<int>(tasks.size());
+    for (const auto task : tasks) {
+        const auto* const result = find_step_result(results, task);
+        is_task_unlisted |= result == nullptr;
+        if (result != nullptr && result->is_passed)
+            ++state.steps_passed;
+        else
+            state.missing_steps.push_back(task);
+    }
+    return is_task_unlisted;
+}
+
+// Counts the recent tasks that Stepik has not put into the row yet. Returns true if there are any.
+bool count_unlisted_recent_tasks(lesson_results results, const recent_steps& recent, lesson_state& state)
+{
+    const auto tasks = recent.find(results.front().lesson_id);
+    if (tasks == recent.end())
+        return false;
+    bool is_task_unlisted = false;
+    for (const auto task : tasks->second)
+        if (find_step_result(results, task) == nullptr) {
+            is_task_unlisted = true;
+            ++state.steps_total;
+            state.missing_steps.push_back(task);
+        }
+    return is_task_unlisted;
+}
+
 // The upper end of the interval in which the pass happened: this sync, or the student's last activity when that lies
 // inside the interval.
-base::time_point pass_time_upper_bound(const read_context& r)
+base::time_point pass_time_upper_bound(const read_context& reading)
 {
-    if (!r.last_viewed || *r.last_viewed >= r.read_at)
-        return r.read_at;
-    if (r.previous && *r.last_viewed <= *r.previous)
-        return r.read_at; // a new pass without new activity: the grades were late
-    return *r.last_viewed;
+    if (!reading.last_viewed || *reading.last_viewed >= reading.read_at)
+        return reading.read_at;
+    if (reading.previous && *reading.last_viewed <= *reading.previous)
+        return reading.read_at; // a new pass without new activity: the grades were late
+    return *reading.last_viewed;
 }
 
-using results = std::vector<step_result>::const_iterator;
-
-const step_result* find_step_result(results first, results last, std::int64_t step)
+void set_pass_times(const read_context& reading, lesson_state& state)
 {
-    const auto at = std::find_if(first, last, [&](const step_result& s) { return s.step_id == step; });
-    return at == last ? nullptr : &*at;
+    state.earliest_passed_at = reading.previous;
+    state.latest_passed_at = pass_time_upper_bound(reading);
+    state.seen_at = reading.read_at;
+    state.backfill = reading.backfill;
 }
 
-// Counts by the lesson's current tasks. Returns true if the row does not list one of those tasks.
-bool count_tasks(results first, results last, const std::set<std::int64_t>& tasks, lesson_state& now)
+void keep_pass_times(const lesson_state& stored, lesson_state& state)
 {
-    bool lacks_one = false;
-    now.steps_total = static_cast<int>(tasks.size());
-    for (const auto task : tasks) {
-        const auto* const s = find_step_result(first, last, task);
-        lacks_one |= s == nullptr;
-        if (s != nullptr && s->is_passed)
-            ++now.steps_passed;
-        else
-            now.missing_steps.push_back(task);
+    state.earliest_passed_at = stored.earliest_passed_at;
+    state.latest_passed_at = stored.latest_passed_at;
+    state.seen_at = stored.seen_at;
+    state.backfill = stored.backfill;
+}
+
+struct lesson_decision
+{
+    lesson_state state;
+    bool is_undecided = false;
+};
+
+lesson_decision evaluate_lesson(lesson_results results, const lesson_state& stored,
+    const current_lesson& current, const recent_steps& recent, const read_context& reading)
+{
+    lesson_decision decision{.state = {}, .is_undecided = current.is_unsure};
+    auto& state = decision.state;
+    if (current.tasks)
+        decision.is_undecided |= count_current_tasks(results, *current.tasks, state);
+    else
+        count_listed_tasks(results, state);
+
+    if (stored.passed) {
+        state.passed = true;
+        keep_pass_times(stored, state);
+        return decision;
     }
-    return lacks_one;
+    const bool is_passed_in_row = state.steps_passed == state.steps_total && state.steps_total > 0;
+    const bool awaits_recent_task = !current.tasks && count_unlisted_recent_tasks(results, recent, state);
+    std::ranges::sort(state.missing_steps);
+    decision.is_undecided |= awaits_recent_task;
+    state.passed = is_passed_in_row && !awaits_recent_task;
+
+    if (is_passed_in_row && stored.seen_at)
+        keep_pass_times(stored, state); // the decision was delayed, and an earlier sync showed the pass
+    else if (is_passed_in_row)
+        set_pass_times(reading, state);
+    return decision;
+}
+
+template <class Value>
+const Value& find_or_default(const std::map<std::int64_t, Value>& by_lesson, std::int64_t lesson_id)
+{
+    static const Value default_value{};
+    const auto found = by_lesson.find(lesson_id);
+    return found == by_lesson.end() ? default_value : found->second;
 }
 
 } // namespace
 
 row_decision evaluate_lessons(const std::vector<step_result>& steps,
-    const std::map<std::int64_t, lesson_state>& known, const recent_steps& young, const read_context& r,
-    const newer_lessons& newer)
+    const std::map<std::int64_t, lesson_state>& known, const recent_steps& recent,
+    const read_context& reading, const newer_lessons& newer)
 {
-    row_decision out;
+    row_decision row;
     for (auto first = steps.begin(); first != steps.end();) {
         const std::int64_t lesson_id = first->lesson_id;
-        const auto last =
-            std::find_if(first, steps.end(), [&](const step_result& s) { return s.lesson_id != lesson_id; });
+        const auto last = std::find_if(
+            first, steps.end(), [&](const step_result& step) { return step.lesson_id != lesson_id; });
+        const auto& stored = find_or_default(known, lesson_id);
+        const auto [state, is_undecided] =
+            evaluate_lesson({first, last}, stored, find_or_default(newer, lesson_id), recent, reading);
 
-        const auto stored = known.find(lesson_id);
-        const lesson_state* before = stored == known.end() ? nullptr : &stored->second;
-
-        lesson_change change;
-        change.lesson_id = lesson_id;
-        lesson_state& now = change.state;
-        const auto lesson = newer.find(lesson_id);
-        const bool is_newer = lesson != newer.end() && lesson->second.tasks;
-        if (is_newer)
-            out.undecided |= count_tasks(first, last, *lesson->second.tasks, now);
-        else {
-            now.steps_total = static_cast<int>(last - first);
-            for (auto s = first; s != last; ++s) {
-                if (s->is_passed)
-                    ++now.steps_passed;
-                else if (s->step_id != 0)
-                    now.missing_steps.push_back(s->step_id);
-            }
-        }
-        out.undecided |= lesson != newer.end() && lesson->second.is_unsure;
-        const bool is_passed_in_row = now.steps_passed == now.steps_total && now.steps_total > 0;
-
-        if (before != nullptr && before->passed) {
-            now.passed = true;
-            now.earliest_passed_at = before->earliest_passed_at;
-            now.latest_passed_at = before->latest_passed_at;
-            now.seen_at = before->seen_at;
-            now.backfill = before->backfill;
-        }
-        else {
-            bool waits = false;
-            if (const auto later = young.find(lesson_id); later != young.end() && !is_newer)
-                for (const std::int64_t step : later->second) {
-                    if (find_step_result(first, last, step) != nullptr)
-                        continue;
-                    waits = true;
-                    ++now.steps_total;
-                    now.missing_steps.push_back(step);
-                }
-            std::sort(now.missing_steps.begin(), now.missing_steps.end());
-            out.undecided |= waits;
-            now.passed = is_passed_in_row && !waits;
-            change.newly_passed = now.passed;
-            if (is_passed_in_row) {
-                if (before != nullptr && before->seen_at) {
-                    // The decision was delayed: keep the times of the sync that first showed the pass.
-                    now.earliest_passed_at = before->earliest_passed_at;
-                    now.latest_passed_at = before->latest_passed_at;
-                    now.seen_at = before->seen_at;
-                    now.backfill = before->backfill;
-                }
-                else {
-                    now.earliest_passed_at = r.previous;
-                    now.latest_passed_at = pass_time_upper_bound(r);
-                    now.seen_at = r.read_at;
-                    now.backfill = r.backfill;
-                }
-            }
-        }
-
-        change.has_solved_more = now.steps_passed > (before == nullptr ? 0 : before->steps_passed);
-        if (before == nullptr || !(*before == now))
-            out.changes.push_back(std::move(change));
+        row.undecided |= is_undecided;
+        if (!known.contains(lesson_id) || state != stored)
+            row.changes.push_back({.lesson_id = lesson_id,
+                .state = state,
+                .newly_passed = state.passed && !stored.passed,
+                .has_solved_more = state.steps_passed > stored.steps_passed});
         first = last;
     }
-    return out;
+    return row;
 }
 
 } // namespace coursegate::stepik_sync

@@ -66,9 +66,9 @@ struct row_decision
     bool undecided = false;             // decide again next sweep even if the row is unchanged
 };
 
-// `steps` normalised; `known` the stored states of this student by lesson.
+// `steps` is one student's row, sorted by lesson. `known` has the stored states of that student, by lesson.
 row_decision evaluate_lessons(const std::vector<step_result>& steps,
-    const std::map<std::int64_t, lesson_state>& known, const recent_steps& young, const read_context& r,
-    const newer_lessons& newer = {});
+    const std::map<std::int64_t, lesson_state>& known, const recent_steps& recent,
+    const read_context& reading, const newer_lessons& newer = {});
 
 } // namespace coursegate::stepik_sync
