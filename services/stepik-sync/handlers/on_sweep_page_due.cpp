@@ -5,6 +5,23 @@
 
 namespace coursegate::stepik_sync {
 
+namespace {
+
+void report_saved_page(const page_claim& claim, const grades_page& page, const rows_saved& saved,
+    std::chrono::steady_clock::time_point received_at, events::message_context& context)
+{
+    record_page_metric("ok");
+    record_row_metrics(saved, page.malformed, claim.is_first_sweep ? "first_sweep" : "sweep",
+        std::chrono::steady_clock::now() - received_at);
+    const auto& first_error = page.malformed > 0 ? page.first_error : saved.first_error;
+    if (!first_error.empty())
+        context.log.warning("could not parse gradebook rows",
+            {{"course_id", claim.course.course_id}, {"page", claim.page},
+                {"rows", page.malformed + saved.skipped}, {"first", first_error}});
+}
+
+} // namespace
+
 on_sweep_page_due::on_sweep_page_due(stepik_client& stepik, sweep_store& sweeps, structure_store& structure,
     connection_monitor& monitor, const base::keyring& keys)
     : stepik_(&stepik), sweeps_(&sweeps), structure_(&structure), monitor_(&monitor), keys_(&keys)
@@ -36,67 +53,60 @@ async::task<events::verdict> on_sweep_page_due::operator()(
 async::task<bool> on_sweep_page_due::read_page(
     const page_claim& claim, const application& app, events::message_context& context) const
 {
-    const std::int64_t course_id = app.course_id;
-    const auto because = context.envelope.as_cause();
     page_saved saved;
     {
         auto response = co_await stepik_->fetch_grades_page(app, claim.page);
-        const auto code = response.has_value() ? std::error_code() : response.error().code;
-        if (code == stepik_errc::rate_limited || code == stepik_errc::busy) {
-            co_await sweeps_->postpone_sweep_page(claim);
-            record_page_metric("postponed");
-            co_return false;
-        }
-        if (code == stepik_errc::not_found && claim.page > 1) {
-            const bool is_beyond = co_await sweeps_->handle_missing_page(claim);
-            record_page_metric(is_beyond ? "beyond" : "failed");
-            if (!is_beyond)
-                context.log.info("Stepik did not find a gradebook page that the sweep expected",
-                    {{"course_id", course_id}, {"page", claim.page}});
-            co_return is_beyond;
-        }
-        if (code == stepik_errc::forbidden) {
-            co_await handle_forbidden(claim, app, response.error());
-            co_return false;
-        }
         if (!response.has_value()) {
-            co_await monitor_->record_failure(claim.course, response.error());
-            co_await sweeps_->fail_sweep_page(claim, !is_transient_error(response.error()));
-            record_page_metric("failed");
+            co_await handle_page_error(claim, app, response.error(), context);
             co_return false;
         }
         const grades_page& page = response->page;
-        const int on_page = static_cast<int>(page.rows.size()) + page.malformed;
-        const bool is_last =
-            !page.has_next || on_page == 0; // has_next is said to stay true beyond the last row
+        const int row_count = static_cast<int>(page.rows.size()) + page.malformed;
+        // has_next is said to stay true beyond the last row.
+        const bool is_last = !page.has_next || row_count == 0;
         if (claim.page == 1 && is_last && stepik::lists_too_few(page.student_count(), claim.learners_count)) {
-            response->permit.release(); // it may be the only one
+            response->permit.release(); // the next call needs a permit, and this may be the only one
             if (co_await ends_as_withheld(claim, app, page.student_count()))
                 co_return false;
         }
-        rows_to_save rows;
-        rows.course_id = course_id;
-        rows.rows = &page.rows;
-        rows.read_at = claim.database_time(response->last_byte_at);
-        rows.first_sweep = claim.is_first_sweep;
-        rows.read_results = parse_results;
-        rows.because = because;
-        saved = co_await sweeps_->save_page(claim, is_last, on_page, page.malformed, rows);
-        record_page_metric("ok");
-        record_row_metrics(saved.rows, page.malformed, claim.is_first_sweep ? "first_sweep" : "sweep",
-            std::chrono::steady_clock::now() - response->last_byte_at);
-        const auto& complaint = page.malformed > 0 ? page.first_error : saved.rows.first_error;
-        if (!complaint.empty())
-            context.log.warning("could not parse gradebook rows",
-                {{"course_id", course_id}, {"page", claim.page},
-                    {"rows", page.malformed + saved.rows.skipped}, {"first", complaint}});
+        const rows_to_save rows{.course_id = app.course_id,
+            .rows = &page.rows,
+            .read_at = claim.database_time(response->last_byte_at),
+            .first_sweep = claim.is_first_sweep,
+            .read_results = parse_results,
+            .because = context.envelope.as_cause()};
+        saved = co_await sweeps_->save_page(claim, is_last, row_count, page.malformed, rows);
+        report_saved_page(claim, page, saved.rows, response->last_byte_at, context);
     } // frees the response's memory and its permit
 
     if (claim.was_unhealthy)
-        co_await monitor_->record_success(course_id);
+        co_await monitor_->record_success(app.course_id);
     else if (saved.sweep_ended && claim.page > 1) // after the first page, fetch_course_info() does it
-        co_await monitor_->evaluate_health(course_id);
+        co_await monitor_->evaluate_health(app.course_id);
     co_return true;
+}
+
+async::task<void> on_sweep_page_due::handle_page_error(const page_claim& claim, const application& app,
+    base::error error, events::message_context& context) const
+{
+    if (error.code == stepik_errc::rate_limited || error.code == stepik_errc::busy) {
+        co_await sweeps_->postpone_sweep_page(claim);
+        record_page_metric("postponed");
+    }
+    else if (error.code == stepik_errc::not_found && claim.page > 1) {
+        const bool is_beyond_end = co_await sweeps_->handle_missing_page(claim);
+        record_page_metric(is_beyond_end ? "beyond" : "failed");
+        if (!is_beyond_end)
+            context.log.info("Stepik did not find a gradebook page that the sweep expected",
+                {{"course_id", app.course_id}, {"page", claim.page}});
+    }
+    else if (error.code == stepik_errc::forbidden)
+        co_await handle_forbidden(claim, app, error);
+    else {
+        co_await monitor_->record_failure(claim.course, error);
+        co_await sweeps_->fail_sweep_page(claim, !is_transient_error(error));
+        record_page_metric("failed");
+    }
 }
 
 async::task<bool> on_sweep_page_due::ends_as_withheld(

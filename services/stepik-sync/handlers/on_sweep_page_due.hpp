@@ -32,8 +32,12 @@ public:
         const events::sweep_page_due& e, events::message_context& context) const;
 
 private:
+    // Fetches the page and saves its rows. Returns true if they are saved.
     async::task<bool> read_page(
         const page_claim& claim, const application& app, events::message_context& context) const;
+    // Postpones the page, schedules a retry, or ends the sweep.
+    async::task<void> handle_page_error(const page_claim& claim, const application& app, base::error error,
+        events::message_context& context) const;
     // Once per sweep: the course object shows the rights we have, how many students there are, and whether the course
     // was edited.
     async::task<std::optional<course_response>> fetch_course_info(
