@@ -4,49 +4,49 @@ namespace coursegate::stepik_sync {
 
 std::vector<step_result> unpassed_steps(const std::vector<step_result>& row)
 {
-    std::set<std::int64_t> begun;
-    for (const auto& s : row)
-        if (s.is_passed)
-            begun.insert(s.lesson_id);
-    std::vector<step_result> out;
-    for (const auto& s : row)
-        if (!s.is_passed && begun.contains(s.lesson_id))
-            out.push_back(s);
-    return out;
+    std::set<std::int64_t> started_lessons;
+    for (const auto& step : row)
+        if (step.is_passed)
+            started_lessons.insert(step.lesson_id);
+    std::vector<step_result> unpassed;
+    for (const auto& step : row)
+        if (!step.is_passed && started_lessons.contains(step.lesson_id))
+            unpassed.push_back(step);
+    return unpassed;
 }
 
 newer_lessons lessons_changed_since(const std::vector<step_result>& row,
     std::optional<base::time_point> listed_at, const std::map<std::int64_t, lesson_steps>& lessons)
 {
-    newer_lessons out;
+    newer_lessons changed;
     if (lessons.empty())
-        return out;
+        return changed;
     std::map<std::int64_t, std::set<std::int64_t>> unsure;
     std::set<std::int64_t> unreadable;
-    for (const auto& s : unpassed_steps(row)) {
-        const auto found = lessons.find(s.lesson_id);
+    for (const auto& step : unpassed_steps(row)) {
+        const auto found = lessons.find(step.lesson_id);
         if (found == lessons.end())
             continue;
         const auto& lesson = found->second;
-        if (s.step_id == 0)
-            unreadable.insert(s.lesson_id);
-        else if (lesson.tasks.contains(s.step_id) || lesson.others.contains(s.step_id))
+        if (step.step_id == 0)
+            unreadable.insert(step.lesson_id);
+        else if (lesson.tasks.contains(step.step_id) || lesson.others.contains(step.step_id))
             continue;
-        else if (lesson.gone.contains(s.step_id) || (listed_at && lesson.read_at > listed_at))
-            out[s.lesson_id].tasks = lesson.tasks;
+        else if (lesson.gone.contains(step.step_id) || (listed_at && lesson.read_at > listed_at))
+            changed[step.lesson_id].tasks = lesson.tasks;
         else {
-            out[s.lesson_id].is_unsure = true;
-            unsure[s.lesson_id].insert(s.step_id);
+            changed[step.lesson_id].is_unsure = true;
+            unsure[step.lesson_id].insert(step.step_id);
         }
     }
     // A step that may be new counts as a task until we know.
     for (auto& [lesson, steps] : unsure)
-        if (auto& tasks = out[lesson].tasks)
+        if (auto& tasks = changed[lesson].tasks)
             tasks->merge(steps);
     // An entry without an id could be any step, so the row alone decides, as usual.
     for (const auto lesson : unreadable)
-        out.erase(lesson);
-    return out;
+        changed.erase(lesson);
+    return changed;
 }
 
 } // namespace coursegate::stepik_sync

@@ -72,11 +72,11 @@ struct problem
 };
 
 // Most important first; empty when all is well.
-std::vector<problem> diagnose_connection(const connection_facts& f, base::time_point now);
+std::vector<problem> diagnose_connection(const connection_facts& facts, base::time_point now);
 
 // How long the next sweep is overdue. 0 if it is not overdue, or if the author must fix something before a sweep
 // can run.
-std::chrono::seconds sweep_overdue_by(const connection_facts& f, base::time_point now);
+std::chrono::seconds sweep_overdue_by(const connection_facts& facts, base::time_point now);
 
 // What one exchange with Stepik says about the connection. An empty member keeps the stored value.
 struct health_update

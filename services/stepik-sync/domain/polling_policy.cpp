@@ -110,8 +110,8 @@ struct call_planner
         std::size_t first = 0;
         while (first < courses.size() && courses[first].course_id <= last_course)
             ++first;
-        for (std::size_t n = 0; n < courses.size(); ++n) {
-            const auto index = (first + n) % courses.size();
+        for (std::size_t offset = 0; offset < courses.size(); ++offset) {
+            const auto index = (first + offset) % courses.size();
             if ((this->*add)(courses[index])) {
                 last_course = courses[index].course_id;
                 return true;
@@ -196,9 +196,9 @@ polling_plan plan_calls(const std::vector<course_demand>& courses, const polling
         std::min(rotation.background_credit + earned * background_share, max_credit);
     planner.plan.rotation.discovery_credit = std::min(rotation.discovery_credit + earned / 2, max_credit);
     planner.plan.rotation.planned_at = now;
-    int left = budget.available_calls();
-    while (left > 0 && (planner.add_background_call() || planner.add_due_call()))
-        --left;
+    int calls_left = budget.available_calls();
+    while (calls_left > 0 && (planner.add_background_call() || planner.add_due_call()))
+        --calls_left;
     return std::move(planner.plan);
 }
 

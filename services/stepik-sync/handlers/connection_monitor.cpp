@@ -16,32 +16,32 @@ metrics::gauge& course_problem_gauge(std::int64_t course_id, const std::string& 
         {{"course", std::to_string(course_id)}, {"problem", problem}});
 }
 
-health_update health_update_for(const base::error& e)
+health_update health_update_for(const base::error& error)
 {
-    health_update n;
-    n.error = e.detail.empty() ? e.code.message() : e.detail;
-    n.last_call = health_update::call::succeeded; // Stepik answered, so the cause is known
-    if (e.code == stepik_errc::wrong_secret)
-        n.token = token_state::wrong_secret;
-    else if (e.code == stepik_errc::unreadable_key) {
-        n.token = token_state::unreadable_key;
-        n.last_call = health_update::call::none;
+    health_update update;
+    update.error = error.detail.empty() ? error.code.message() : error.detail;
+    update.last_call = health_update::call::succeeded; // Stepik answered, so the cause is known
+    if (error.code == stepik_errc::wrong_secret)
+        update.token = token_state::wrong_secret;
+    else if (error.code == stepik_errc::unreadable_key) {
+        update.token = token_state::unreadable_key;
+        update.last_call = health_update::call::none;
     }
-    else if (e.code == stepik_errc::token_refused)
-        n.token = token_state::refused;
-    else if (e.code == stepik_errc::forbidden) {
-        n.token = token_state::ok;
-        n.can_view_grades = false;
+    else if (error.code == stepik_errc::token_refused)
+        update.token = token_state::refused;
+    else if (error.code == stepik_errc::forbidden) {
+        update.token = token_state::ok;
+        update.can_view_grades = false;
     }
-    else if (e.code == stepik_errc::not_found) {
-        n.token = token_state::ok;
-        n.course_found = false;
+    else if (error.code == stepik_errc::not_found) {
+        update.token = token_state::ok;
+        update.course_found = false;
     }
-    else if (e.code == stepik_errc::rate_limited || e.code == stepik_errc::busy)
-        n.last_call = health_update::call::none; // the budget tracks the pause
+    else if (error.code == stepik_errc::rate_limited || error.code == stepik_errc::busy)
+        update.last_call = health_update::call::none; // the budget tracks the pause
     else
-        n.last_call = health_update::call::failed;
-    return n;
+        update.last_call = health_update::call::failed;
+    return update;
 }
 
 } // namespace
@@ -66,33 +66,33 @@ connection_monitor::connection_monitor(health_store& store) : store_(store) {}
 
 async::task<void> connection_monitor::record_success(std::int64_t course_id)
 {
-    health_update n;
-    n.last_call = health_update::call::succeeded;
-    n.token = token_state::ok;
-    n.course_found = true;
-    n.can_view_grades = true;
-    log_changes(co_await store_.record_update(course_id, n));
+    health_update update;
+    update.last_call = health_update::call::succeeded;
+    update.token = token_state::ok;
+    update.course_found = true;
+    update.can_view_grades = true;
+    log_changes(co_await store_.record_update(course_id, update));
 }
 
-async::task<void> connection_monitor::record_failure(const course_row& course, base::error e)
+async::task<void> connection_monitor::record_failure(const course_row& course, base::error error)
 {
     const auto course_id = course.course_id;
-    log::warning(
-        "Stepik sync failed", {{"course_id", course_id}, {"error", e.code.message()}, {"detail", e.detail}});
-    health_update n = health_update_for(e);
-    n.as_of = course.as_of;
-    log_changes(co_await store_.record_update(course_id, n));
+    log::warning("Stepik sync failed",
+        {{"course_id", course_id}, {"error", error.code.message()}, {"detail", error.detail}});
+    health_update update = health_update_for(error);
+    update.as_of = course.as_of;
+    log_changes(co_await store_.record_update(course_id, update));
 }
 
 async::task<void> connection_monitor::record_course_info(
     std::int64_t course_id, const course_response& course)
 {
-    health_update n;
-    n.last_call = health_update::call::succeeded;
-    n.token = token_state::ok;
-    n.course_found = true;
-    n.has_learners_group = course.learners_group.has_value();
-    log_changes(co_await store_.record_update(course_id, n));
+    health_update update;
+    update.last_call = health_update::call::succeeded;
+    update.token = token_state::ok;
+    update.course_found = true;
+    update.has_learners_group = course.learners_group.has_value();
+    log_changes(co_await store_.record_update(course_id, update));
 }
 
 async::task<void> connection_monitor::evaluate_health(std::int64_t course_id)
@@ -103,7 +103,7 @@ async::task<void> connection_monitor::evaluate_health(std::int64_t course_id)
 
 async::task<void> connection_monitor::evaluate_all()
 {
-    static auto& shown = metrics::get_gauge("coursegate_stepik_sweep_overdue_seconds",
+    static auto& overdue_gauge = metrics::get_gauge("coursegate_stepik_sweep_overdue_seconds",
         "Longest sync delay among courses with a working connection");
     const auto all = co_await store_.evaluate_all();
     std::chrono::seconds max_wait{0};
@@ -111,46 +111,47 @@ async::task<void> connection_monitor::evaluate_all()
         log_changes(verdict);
         max_wait = std::max(max_wait, verdict.overdue);
     }
-    shown.set(static_cast<double>(max_wait.count()));
+    overdue_gauge.set(static_cast<double>(max_wait.count()));
 }
 
-void connection_monitor::log_changes(const health_report& v)
+void connection_monitor::log_changes(const health_report& report)
 {
-    if (v.course_id == 0)
+    if (report.course_id == 0)
         return; // not connected (any more)
-    update_gauges(v);
-    if (!v.changed)
+    update_gauges(report);
+    if (!report.changed)
         return;
-    const auto was_there = [&](const std::string& name) {
-        return std::find(v.before.begin(), v.before.end(), name) != v.before.end();
+    const auto was_known = [&](const std::string& name) {
+        return std::find(report.before.begin(), report.before.end(), name) != report.before.end();
     };
-    for (const auto& p : v.problems)
-        if (!was_there(p.name))
+    for (const auto& p : report.problems)
+        if (!was_known(p.name))
             log::warning(in_english(p.message),
-                {{"course_id", v.course_id}, {"problem", p.name}, {"blocking", p.blocking}});
-    for (const auto& name : v.before)
-        if (std::none_of(
-                v.problems.begin(), v.problems.end(), [&](const problem& p) { return p.name == name; }))
-            log::info("course connection problem resolved", {{"course_id", v.course_id}, {"problem", name}});
+                {{"course_id", report.course_id}, {"problem", p.name}, {"blocking", p.blocking}});
+    for (const auto& name : report.before)
+        if (std::none_of(report.problems.begin(), report.problems.end(),
+                [&](const problem& p) { return p.name == name; }))
+            log::info(
+                "course connection problem resolved", {{"course_id", report.course_id}, {"problem", name}});
 }
 
-void connection_monitor::update_gauges(const health_report& v)
+void connection_monitor::update_gauges(const health_report& report)
 {
     for (auto it = active_gauges_.begin(); it != active_gauges_.end();) {
         const auto& [course, name] = *it;
-        const bool still =
-            course != v.course_id || std::any_of(v.problems.begin(), v.problems.end(),
-                                         [&](const problem& p) { return p.name == it->second; });
-        if (still) {
+        const bool is_current =
+            course != report.course_id || std::any_of(report.problems.begin(), report.problems.end(),
+                                              [&](const problem& p) { return p.name == it->second; });
+        if (is_current) {
             ++it;
             continue;
         }
         course_problem_gauge(course, name).set(0);
         it = active_gauges_.erase(it);
     }
-    for (const auto& p : v.problems)
-        if (active_gauges_.emplace(v.course_id, p.name).second)
-            course_problem_gauge(v.course_id, p.name).set(1);
+    for (const auto& p : report.problems)
+        if (active_gauges_.emplace(report.course_id, p.name).second)
+            course_problem_gauge(report.course_id, p.name).set(1);
 }
 
 } // namespace coursegate::stepik_sync

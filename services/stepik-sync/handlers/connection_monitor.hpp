@@ -22,7 +22,7 @@ public:
     explicit connection_monitor(health_store& store);
 
     async::task<void> record_success(std::int64_t course_id); // a page of the gradebook was read
-    async::task<void> record_failure(const course_row& course, base::error e);
+    async::task<void> record_failure(const course_row& course, base::error error);
     async::task<void> record_course_info(std::int64_t course_id, const course_response& course);
     // Re-evaluates the course's health after another change: a sweep ended, or the structure is new.
     async::task<void> evaluate_health(std::int64_t course_id);
@@ -30,8 +30,8 @@ public:
     async::task<void> evaluate_all(); // timer
 
 private:
-    void log_changes(const health_report& v);
-    void update_gauges(const health_report& v);
+    void log_changes(const health_report& report);
+    void update_gauges(const health_report& report);
 
     health_store& store_;
     std::set<std::pair<std::int64_t, std::string>> active_gauges_; // gauges that are set to 1

@@ -17,7 +17,7 @@ constexpr auto max_awaited_pause = 2s;
 constexpr auto slot_check_interval = 10ms;
 
 // Callers do not wait behind a call that is older than this. Planned calls give up first, to free their places in the plan.
-steady::duration patience_of(call_priority priority)
+steady::duration max_wait_of(call_priority priority)
 {
     return priority == call_priority::sweep ? 3s : 15s;
 }
@@ -33,27 +33,30 @@ struct course_gate::course_slots
     std::map<call_priority, async::semaphore> queues;
 };
 
-course_gate::course_gate(async::executor ex, db::pool& pool, budget::rate_limiter& budget, int concurrency)
-    : executor_(std::move(ex)), pool_(pool), budget_(budget), slots_per_course_(std::max(1, concurrency - 1))
+course_gate::course_gate(
+    async::executor executor, db::pool& pool, budget::rate_limiter& budget, int concurrency)
+    : executor_(std::move(executor)), pool_(pool), budget_(budget),
+      slots_per_course_(std::max(1, concurrency - 1))
 {}
 
-async::task<caller_state> course_gate::state_of(stepik::caller who)
+async::task<caller_state> course_gate::state_of(stepik::caller caller)
 {
-    co_return co_await pool_.autocommit([who](db::transaction& tx) { return read_caller_state(tx, who); });
+    co_return co_await pool_.autocommit(
+        [caller](db::transaction& tx) { return read_caller_state(tx, caller); });
 }
 
-async::task<base::result<budget::permit>> course_gate::acquire(stepik::caller who, call_priority priority)
+async::task<base::result<budget::permit>> course_gate::acquire(stepik::caller caller, call_priority priority)
 {
-    auto state = co_await state_of(who);
+    auto state = co_await state_of(caller);
     while (state.pause_left <= max_awaited_pause) {
         if (state.pause_left > 0ms)
             co_await async::sleep_for(state.pause_left);
-        auto pending = state.has_other_courses ? acquire_within_share(who.course_id, priority)
+        auto pending = state.has_other_courses ? acquire_within_share(caller.course_id, priority)
                                                : budget_.acquire(priority);
         auto permit = co_await std::move(pending);
         if (!permit.has_value())
             co_return permit;
-        state = co_await state_of(who); // another call may have been refused during the wait
+        state = co_await state_of(caller); // another call may have been refused during the wait
         if (state.pause_left == 0ms)
             co_return permit;
     }
@@ -75,7 +78,7 @@ async::task<base::result<budget::permit>> course_gate::acquire_within_share(
     const auto waiting = is_urgent ? course->urgent_waiters.add() : nullptr;
     auto& queue = course->queues.try_emplace(priority, executor_, 1U).first->second;
     const auto turn = co_await queue.acquire();
-    while (!is_full() || steady::now() - course->last_started_at < patience_of(priority)) {
+    while (!is_full() || steady::now() - course->last_started_at < max_wait_of(priority)) {
         if (!may_start()) {
             co_await async::sleep_for(slot_check_interval);
             continue;
@@ -85,19 +88,20 @@ async::task<base::result<budget::permit>> course_gate::acquire_within_share(
             co_return permit;
         if (may_start()) {
             course->last_started_at = steady::now();
-            using both = std::pair<budget::permit, usage_counter::use>;
-            co_return budget::permit(std::make_shared<both>(std::move(*permit), course->in_flight.add()));
+            using permit_and_slot = std::pair<budget::permit, usage_counter::use>;
+            co_return budget::permit(
+                std::make_shared<permit_and_slot>(std::move(*permit), course->in_flight.add()));
         }
     }
     co_return base::fail(budget::errc::busy, "Stepik has not answered the course's earlier calls");
 }
 
-async::task<void> course_gate::pause(stepik::caller who, std::chrono::milliseconds duration)
+async::task<void> course_gate::pause(stepik::caller caller, std::chrono::milliseconds duration)
 {
-    const auto body = [&](db::transaction& tx) { return pause_credentials(tx, who, duration); };
     bool pauses_everybody = true;
     try {
-        pauses_everybody = co_await pool_.transact(body);
+        pauses_everybody = co_await pool_.transact(
+            [&](db::transaction& tx) { return pause_credentials(tx, caller, duration); });
     }
     catch (const base::dependency_down&) {
         // Only the budget can keep a pause without the database.

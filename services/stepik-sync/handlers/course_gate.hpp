@@ -15,16 +15,16 @@ namespace coursegate::stepik_sync {
 class course_gate final : public stepik::call_gate
 {
 public:
-    course_gate(async::executor ex, db::pool& pool, budget::rate_limiter& budget, int concurrency);
+    course_gate(async::executor executor, db::pool& pool, budget::rate_limiter& budget, int concurrency);
 
     async::task<base::result<budget::permit>> acquire(
-        stepik::caller who, stepik::call_priority priority) override;
-    async::task<void> pause(stepik::caller who, std::chrono::milliseconds duration) override;
+        stepik::caller caller, stepik::call_priority priority) override;
+    async::task<void> pause(stepik::caller caller, std::chrono::milliseconds duration) override;
 
 private:
     struct course_slots;
 
-    async::task<caller_state> state_of(stepik::caller who);
+    async::task<caller_state> state_of(stepik::caller caller);
     async::task<base::result<budget::permit>> acquire_within_share(
         std::int64_t course_id, stepik::call_priority priority);
 

@@ -5,8 +5,8 @@ namespace coursegate::stepik_sync {
 async::task<events::verdict> on_course_connected::operator()(
     const events::course_connected& e, events::message_context& context) const
 {
-    const auto because = context.envelope.as_cause();
-    co_await structure_->schedule_full_sync(e.course_id, because);
+    const auto cause = context.envelope.as_cause();
+    co_await structure_->schedule_full_sync(e.course_id, cause);
     co_return events::verdict::ack();
 }
 

@@ -58,8 +58,8 @@ async::task<base::result<structure_change>> on_structure_sync_due::fetch_and_sav
         if (file)
             facts->cover = std::move(cover);
     }
-    const auto because = context.envelope.as_cause();
-    auto change = co_await structure_->save_structure(claim, *facts, because);
+    const auto cause = context.envelope.as_cause();
+    auto change = co_await structure_->save_structure(claim, *facts, cause);
     co_return change;
 }
 

@@ -28,9 +28,9 @@ on_sweep_page_due::on_sweep_page_due(stepik_client& stepik, sweep_store& sweeps,
 {}
 
 async::task<events::verdict> on_sweep_page_due::operator()(
-    const events::sweep_page_due& e, events::message_context& context) const
+    const events::sweep_page_due& event, events::message_context& context) const
 {
-    const auto claim = co_await sweeps_->claim_sweep_page(e, context.envelope.id);
+    const auto claim = co_await sweeps_->claim_sweep_page(event, context.envelope.id);
     if (!claim)
         co_return events::verdict::ack();
     if (!claim->course.is_connected) {
@@ -45,7 +45,7 @@ async::task<events::verdict> on_sweep_page_due::operator()(
         co_return events::verdict::ack();
     }
     const bool was_read = co_await read_page(*claim, *app, context);
-    if (was_read && e.page == 1)
+    if (was_read && event.page == 1)
         co_await fetch_course_info(claim->course, *app);
     co_return events::verdict::ack();
 }
@@ -74,7 +74,7 @@ async::task<bool> on_sweep_page_due::read_page(
             .read_at = claim.database_time(response->last_byte_at),
             .first_sweep = claim.is_first_sweep,
             .read_results = parse_results,
-            .because = context.envelope.as_cause()};
+            .cause = context.envelope.as_cause()};
         saved = co_await sweeps_->save_page(claim, is_last, row_count, page.malformed, rows);
         report_saved_page(claim, page, saved.rows, response->last_byte_at, context);
     } // frees the response's memory and its permit

@@ -29,7 +29,7 @@ public:
         connection_monitor& monitor, const base::keyring& keys);
 
     async::task<events::verdict> operator()(
-        const events::sweep_page_due& e, events::message_context& context) const;
+        const events::sweep_page_due& event, events::message_context& context) const;
 
 private:
     // Fetches the page and saves its rows. Returns true if they are saved.

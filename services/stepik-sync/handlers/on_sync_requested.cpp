@@ -7,16 +7,16 @@ namespace coursegate::stepik_sync {
 namespace {
 
 // Both students and authors read this, so it has no error codes or internal names.
-std::string user_message_for(const base::error& e)
+std::string user_message_for(const base::error& error)
 {
-    if (e.code == stepik_errc::unreachable || e.code == stepik_errc::server_error ||
-        e.code == stepik_errc::bad_response)
+    if (error.code == stepik_errc::unreachable || error.code == stepik_errc::server_error ||
+        error.code == stepik_errc::bad_response)
         return "Stepik did not respond. Try again in a minute.";
-    if (e.code == stepik_errc::not_connected)
+    if (error.code == stepik_errc::not_connected)
         return "In this course, progress syncs only after the student connects Stepik.";
-    if (e.code == stepik_errc::busy)
+    if (error.code == stepik_errc::busy)
         return "Stepik is responding slowly. Try again in a minute.";
-    if (e.code == stepik_errc::rate_limited)
+    if (error.code == stepik_errc::rate_limited)
         return "The Stepik rate limit was reached. Try again in a few minutes.";
     return "The course has a Stepik connection problem. The author can find details in the course settings.";
 }
@@ -29,39 +29,40 @@ on_sync_requested::on_sync_requested(
 {}
 
 async::task<events::verdict> on_sync_requested::operator()(
-    const events::sync_requested& e, events::message_context& context) const
+    const events::sync_requested& request, events::message_context& context) const
 {
-    const auto because = context.envelope.as_cause();
-    const auto claim = co_await requests_->begin_request(e, because);
+    const auto cause = context.envelope.as_cause();
+    const auto claim = co_await requests_->begin_request(request, cause);
     if (claim.is_answered)
         co_return events::verdict::ack();
     if (!claim.course.is_connected) {
         const std::string detail = "This course is not connected, or its author has paused it.";
-        co_await requests_->fail_request(e, detail, because);
+        co_await requests_->fail_request(request, detail, cause);
         co_return events::verdict::ack();
     }
-    const auto admission = shares_->try_admit(
-        {e.course_id, e.stepik_user_id, std::chrono::steady_clock::now()}, claim.has_other_courses);
+    const auto admission =
+        shares_->try_admit({request.course_id, request.stepik_user_id, std::chrono::steady_clock::now()},
+            claim.has_other_courses);
     if (!admission) {
         const std::string detail = "Many checks are waiting. This one will be made automatically.";
-        co_await requests_->fail_request(e, detail, because);
+        co_await requests_->fail_request(request, detail, cause);
         co_return events::verdict::ack();
     }
-    const auto result = co_await reader_->read(claim.course, e.stepik_user_id, call_priority::urgent);
-    if (!result.has_value()) {
-        if (!is_object_specific_error(result.error()))
-            co_await monitor_->record_failure(claim.course, result.error());
-        const std::string detail = user_message_for(result.error());
-        co_await requests_->fail_request(e, detail, because);
+    const auto snapshot = co_await reader_->read(claim.course, request.stepik_user_id, call_priority::urgent);
+    if (!snapshot.has_value()) {
+        if (!is_object_specific_error(snapshot.error()))
+            co_await monitor_->record_failure(claim.course, snapshot.error());
+        const std::string detail = user_message_for(snapshot.error());
+        co_await requests_->fail_request(request, detail, cause);
         co_return events::verdict::ack();
     }
-    if (result->is_unreadable) {
+    if (snapshot->is_unreadable) {
         const std::string detail = "Stepik returned an invalid response.";
-        co_await requests_->fail_request(e, detail, because);
+        co_await requests_->fail_request(request, detail, cause);
         co_return events::verdict::ack();
     }
-    const auto saved = co_await requests_->complete_request(e, *result, because);
-    record_row_metrics(saved, 0, "check", std::chrono::steady_clock::now() - result->last_byte_at);
+    const auto saved = co_await requests_->complete_request(request, *snapshot, cause);
+    record_row_metrics(saved, 0, "check", std::chrono::steady_clock::now() - snapshot->last_byte_at);
     co_return events::verdict::ack();
 }
 

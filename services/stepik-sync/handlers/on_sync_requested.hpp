@@ -22,7 +22,7 @@ public:
         student_reader& reader, request_store& requests, request_shares& shares, connection_monitor& monitor);
 
     async::task<events::verdict> operator()(
-        const events::sync_requested& e, events::message_context& context) const;
+        const events::sync_requested& request, events::message_context& context) const;
 
 private:
     student_reader* reader_;

@@ -11,24 +11,25 @@ namespace {
 
 void record_tick_metrics(const schedule_report& report)
 {
-    static auto& leads =
+    static auto& leader_gauge =
         metrics::get_gauge("coursegate_stepik_leader", "1 if this instance is the scheduler leader");
-    static auto& again = metrics::get_counter(
+    static auto& page_retries = metrics::get_counter(
         "coursegate_stepik_page_retries_total", "Gradebook pages rescheduled after a failure or timeout");
-    static auto& readings =
+    static auto& student_polls =
         metrics::get_counter("coursegate_stepik_polls_total", "Scheduled polls of individual students");
-    if (report.is_leader != (leads.value() > 0))
+    if (report.is_leader != (leader_gauge.value() > 0))
         log::info(report.is_leader ? "this instance is the scheduler leader"
                                    : "another instance is the scheduler leader",
             {{"term", report.term}});
-    leads.set(report.is_leader ? 1 : 0);
-    again.increment(report.pages_retried);
-    readings.increment(static_cast<double>(report.student_polls.size()));
+    leader_gauge.set(report.is_leader ? 1 : 0);
+    page_retries.increment(report.pages_retried);
+    student_polls.increment(static_cast<double>(report.student_polls.size()));
     if (report.sweeps_begun + report.structures_due + report.requests_expired > 0)
         log::debug("scheduled", {{"sweeps", report.sweeps_begun}, {"structures", report.structures_due},
                                     {"requests_given_up", report.requests_expired}});
 }
 
+// While a poll runs, the schedule leaves its student or lesson out.
 struct reading_guard
 {
     ~reading_guard() { being_read.erase(key); }

@@ -23,15 +23,15 @@ void count_lookup(const char* what, std::string_view outcome)
         .increment();
 }
 
-bool is_rate_limit_error(const base::error& e)
+bool is_rate_limit_error(const base::error& error)
 {
-    return e.code == stepik_errc::rate_limited || e.code == stepik_errc::busy;
+    return error.code == stepik_errc::rate_limited || error.code == stepik_errc::busy;
 }
 
 // True if calls for other courses may fail, too.
-bool may_affect_all_courses(const base::error& e)
+bool may_affect_all_courses(const base::error& error)
 {
-    return is_rate_limit_error(e) || e.code == stepik_errc::unreachable;
+    return is_rate_limit_error(error) || error.code == stepik_errc::unreachable;
 }
 
 async::task<base::result<email_search>> search_by_email(
@@ -78,37 +78,38 @@ async::task<void> lookups::run_round()
         ~busy_guard() { is_busy = false; }
         bool& is_busy;
     };
-    const busy_guard at_the_end{is_busy_};
+    const busy_guard guard{is_busy_};
     try {
         const bool was_due = co_await run_due_lookups(5s);
         next_tick_ = !was_due ? idle_ticks : is_budget_used_up_ ? yield_ticks : 1;
     }
-    catch (const base::dependency_down& e) {
-        log::info("individual student lookups postponed", {{"error", e.what()}});
+    catch (const base::dependency_down& error) {
+        log::info("individual student lookups postponed", {{"error", error.what()}});
     }
 }
 
 async::task<bool> lookups::run_due_lookups(std::chrono::milliseconds max_wait)
 {
-    const auto begun = std::chrono::steady_clock::now();
-    const auto asked_before = claimed_;
-    bool students = true;
-    bool emails = true;
+    const auto started_at = std::chrono::steady_clock::now();
+    const auto claimed_before = claimed_;
+    bool has_more_students = true;
+    bool has_more_emails = true;
     // Alternate, so that neither kind waits behind thousands of the other.
-    while ((students || emails) && std::chrono::steady_clock::now() - begun < max_wait) {
-        if (students)
-            students = co_await look_up_next_student();
-        if (emails)
-            emails = co_await look_up_next_email();
+    while ((has_more_students || has_more_emails) && std::chrono::steady_clock::now() - started_at < max_wait)
+    {
+        if (has_more_students)
+            has_more_students = co_await look_up_next_student();
+        if (has_more_emails)
+            has_more_emails = co_await look_up_next_email();
         if (is_budget_used_up_)
             break;
     }
-    co_return claimed_ != asked_before;
+    co_return claimed_ != claimed_before;
 }
 
-bool lookups::is_per_student_error(std::int64_t course_id, const base::error& e)
+bool lookups::is_per_student_error(std::int64_t course_id, const base::error& error)
 {
-    if (is_object_specific_error(e) && ++refusals_[course_id] < max_doubts)
+    if (is_object_specific_error(error) && ++refusals_[course_id] < max_doubts)
         return true;
     refusals_.erase(course_id);
     return false;
@@ -120,56 +121,57 @@ async::task<bool> lookups::look_up_next_student()
     if (!claim)
         co_return false;
     ++claimed_;
-    const auto result = co_await reader_.read(claim->course, claim->stepik_user_id, call_priority::sweep);
-    if (!result.has_value())
-        co_return co_await handle_failure(*claim, result.error());
+    const auto snapshot = co_await reader_.read(claim->course, claim->stepik_user_id, call_priority::sweep);
+    if (!snapshot.has_value())
+        co_return co_await handle_failure(*claim, snapshot.error());
     refusals_.erase(claim->course.course_id);
-    if (result->is_unreadable) {
+    if (snapshot->is_unreadable) {
         co_await students_.postpone_course(*claim, doubt_backoff);
         count_lookup("student", "unreadable");
         co_return true;
     }
-    if (!result->row) {
-        const auto what = co_await resolve_absence(*claim, *result);
+    if (!snapshot->row) {
+        const auto what = co_await resolve_absence(*claim, *snapshot);
         count_lookup("student", what == absence::left      ? "left"
                                 : what == absence::doubted ? "doubted"
                                                            : "absent");
         co_return true;
     }
-    const auto saved = co_await students_.record_enrolled(*claim, *result);
+    const auto saved = co_await students_.record_enrolled(*claim, *snapshot);
     doubts_.erase(claim->course.course_id);
-    record_row_metrics(saved, 0, "lookup", std::chrono::steady_clock::now() - result->last_byte_at);
+    record_row_metrics(saved, 0, "lookup", std::chrono::steady_clock::now() - snapshot->last_byte_at);
     count_lookup("student", "there");
     co_return true;
 }
 
-async::task<bool> lookups::handle_failure(const lookup_claim& claim, base::error why)
+async::task<bool> lookups::handle_failure(const lookup_claim& claim, base::error error)
 {
-    if (why.code == stepik_errc::not_connected) {
+    if (error.code == stepik_errc::not_connected) {
         co_await students_.record_not_connected(claim);
         co_return true;
     }
     count_lookup("student", "failed");
-    if (is_per_student_error(claim.course.course_id, why)) {
+    if (is_per_student_error(claim.course.course_id, error)) {
         co_await students_.record_rejection(claim);
         co_return true;
     }
-    if (!is_rate_limit_error(why) && !is_object_specific_error(why)) // sweeps check that the course exists
-        co_await monitor_.record_failure(claim.course, why);
-    co_await students_.postpone_course(claim, is_rate_limit_error(why)        ? 2s
-                                              : is_object_specific_error(why) ? doubt_backoff
-                                                                              : course_backoff);
-    co_return !may_affect_all_courses(why);
+    if (!is_rate_limit_error(error) &&
+        !is_object_specific_error(error)) // sweeps check that the course exists
+        co_await monitor_.record_failure(claim.course, error);
+    co_await students_.postpone_course(claim, is_rate_limit_error(error)        ? 2s
+                                              : is_object_specific_error(error) ? doubt_backoff
+                                                                                : course_backoff);
+    co_return !may_affect_all_courses(error);
 }
 
-async::task<absence> lookups::resolve_absence(const lookup_claim& claim, const progress_snapshot& result)
+async::task<absence> lookups::resolve_absence(const lookup_claim& claim, const progress_snapshot& snapshot)
 {
-    if (result.context.uses_token) {
-        const auto saved = co_await reader_.save(result);
+    if (snapshot.context.uses_token) {
+        const auto saved = co_await reader_.save(snapshot);
         co_await students_.record_rejection(claim);
         co_return saved.events.empty() ? absence::remembered : absence::left;
     }
-    const auto requested_at = result.read_at();
+    const auto requested_at = snapshot.read_at();
     auto out = co_await students_.record_absent(claim, requested_at);
     if (out != absence::doubted)
         co_return out;
@@ -208,21 +210,21 @@ async::task<bool> lookups::look_up_next_email()
     }
     const auto search = co_await search_by_email(stepik_, *app, *claim);
     if (!search.has_value()) {
-        const auto& why = search.error();
+        const auto& error = search.error();
         count_lookup("email", "failed");
-        if (is_per_student_error(claim->course.course_id, why)) {
+        if (is_per_student_error(claim->course.course_id, error)) {
             co_await emails_.record_rejection(*claim);
             co_return true;
         }
         // Stepik shows the list of students to fewer people than the grades, so a rejection is not a connection
         // problem.
-        const bool is_refused = why.code == stepik_errc::forbidden || is_object_specific_error(why);
-        if (!is_rate_limit_error(why) && !is_refused)
-            co_await monitor_.record_failure(claim->course, why);
-        co_await emails_.postpone_course(*claim, is_rate_limit_error(why) ? 2s
-                                                 : is_refused             ? doubt_backoff
-                                                                          : course_backoff);
-        co_return !may_affect_all_courses(why);
+        const bool is_refused = error.code == stepik_errc::forbidden || is_object_specific_error(error);
+        if (!is_rate_limit_error(error) && !is_refused)
+            co_await monitor_.record_failure(claim->course, error);
+        co_await emails_.postpone_course(*claim, is_rate_limit_error(error) ? 2s
+                                                 : is_refused               ? doubt_backoff
+                                                                            : course_backoff);
+        co_return !may_affect_all_courses(error);
     }
     refusals_.erase(claim->course.course_id);
     co_await emails_.save_search_result(*claim, *search);

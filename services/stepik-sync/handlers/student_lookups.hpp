@@ -36,13 +36,13 @@ public:
 
 private:
     async::task<void> run_round();
-    async::task<bool>
-    look_up_next_student(); // false: nothing is due, or Stepik is unavailable for all courses
-    async::task<bool> handle_failure(const lookup_claim& claim, base::error why); // returns the same
+    // These three return false if nothing is due, or if Stepik is unavailable for all courses.
+    async::task<bool> look_up_next_student();
+    async::task<bool> handle_failure(const lookup_claim& claim, base::error error);
     async::task<bool> look_up_next_email();
-    bool is_per_student_error(
-        std::int64_t course_id, const base::error& e); // false: the error concerns the course
-    async::task<absence> resolve_absence(const lookup_claim& claim, const progress_snapshot& result);
+    // Returns false if the error concerns the whole course.
+    bool is_per_student_error(std::int64_t course_id, const base::error& error);
+    async::task<absence> resolve_absence(const lookup_claim& claim, const progress_snapshot& snapshot);
 
     stepik_client& stepik_;
     student_reader& reader_;

@@ -5,17 +5,18 @@
 
 namespace coursegate::stepik_sync {
 
-student_reader::student_reader(
-    stepik_client& stepik, db::pool& pool, token_store& tokens, const base::keyring& keys, const settings& s)
-    : pool_(pool), grade_book_(stepik, keys),
-      student_tokens_(stepik, token_refresh(stepik, tokens, s.sign_in), keys, s.max_enrollment_age)
+student_reader::student_reader(stepik_client& stepik, db::pool& pool, token_store& tokens,
+    const base::keyring& keys, const settings& configuration)
+    : pool_(pool), gradebook_(stepik, keys),
+      student_tokens_(stepik, token_refresh(stepik, tokens, configuration.sign_in), keys,
+          configuration.max_enrollment_age)
 {}
 
 progress_source& student_reader::source_of(const student_context& context)
 {
     if (context.uses_token)
         return student_tokens_;
-    return grade_book_;
+    return gradebook_;
 }
 
 async::task<base::result<progress_snapshot>> student_reader::read(
@@ -23,10 +24,10 @@ async::task<base::result<progress_snapshot>> student_reader::read(
 {
     const auto context = co_await pool_.transact(
         [&](db::transaction& tx) { return load_student_context(tx, course, stepik_user_id); });
-    auto result = co_await source_of(context).read(context, priority);
-    if (result.has_value() || !context.uses_token)
-        co_return result;
-    co_return co_await report_token_failure(course.course_id, result.error());
+    auto snapshot = co_await source_of(context).read(context, priority);
+    if (snapshot.has_value() || !context.uses_token)
+        co_return snapshot;
+    co_return co_await report_token_failure(course.course_id, snapshot.error());
 }
 
 async::task<base::error> student_reader::report_token_failure(std::int64_t course_id, base::error error)
@@ -40,10 +41,10 @@ async::task<base::error> student_reader::report_token_failure(std::int64_t cours
     co_return error;
 }
 
-async::task<rows_saved> student_reader::save(const progress_snapshot& result)
+async::task<rows_saved> student_reader::save(const progress_snapshot& snapshot)
 {
     co_return co_await pool_.transact([&](db::transaction& tx) {
-        auto saved = save_progress_snapshot(tx, result);
+        auto saved = save_progress_snapshot(tx, snapshot);
         outbox::add_envelopes(tx, saved.events);
         return saved;
     });
@@ -52,11 +53,11 @@ async::task<rows_saved> student_reader::save(const progress_snapshot& result)
 async::task<base::result<rows_saved>> student_reader::read_and_save(
     const course_row& course, std::int64_t stepik_user_id, call_priority priority)
 {
-    const auto result = co_await read(course, stepik_user_id, priority);
-    if (!result.has_value())
-        co_return result.error();
-    auto saved = co_await save(*result);
-    record_row_metrics(saved, 0, "look", std::chrono::steady_clock::now() - result->last_byte_at);
+    const auto snapshot = co_await read(course, stepik_user_id, priority);
+    if (!snapshot.has_value())
+        co_return snapshot.error();
+    auto saved = co_await save(*snapshot);
+    record_row_metrics(saved, 0, "look", std::chrono::steady_clock::now() - snapshot->last_byte_at);
     co_return saved;
 }
 

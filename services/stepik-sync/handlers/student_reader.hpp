@@ -16,7 +16,7 @@ public:
     };
 
     student_reader(stepik_client& stepik, db::pool& pool, token_store& tokens, const base::keyring& keys,
-        const settings& s);
+        const settings& configuration);
 
     // Errors: stepik_errc. Whatever Stepik refuses to a student's token is `refused` or `not_connected`, so that the
     // other codes always describe the author's application or Stepik itself.
@@ -24,7 +24,7 @@ public:
         const course_row& course, std::int64_t stepik_user_id, call_priority priority);
 
     // Saves progress and its events in one transaction. After a crash before it, the next sync finds the same.
-    async::task<rows_saved> save(const progress_snapshot& result);
+    async::task<rows_saved> save(const progress_snapshot& snapshot);
 
     // read() and save().
     async::task<base::result<rows_saved>> read_and_save(
@@ -35,7 +35,7 @@ private:
     async::task<base::error> report_token_failure(std::int64_t course_id, base::error error);
 
     db::pool& pool_;
-    gradebook_source grade_book_;
+    gradebook_source gradebook_;
     token_source student_tokens_;
 };
 

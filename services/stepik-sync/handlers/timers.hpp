@@ -19,6 +19,7 @@ struct timer_targets
     lookup_store& students;
     email_store& emails;
 };
-void start_timers(runtime::slice_daemon& daemon, const timer_targets& t, std::chrono::seconds sweep_every);
+void start_timers(
+    runtime::slice_daemon& daemon, const timer_targets& targets, std::chrono::seconds sweep_every);
 
 } // namespace coursegate::stepik_sync

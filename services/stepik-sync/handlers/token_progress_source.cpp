@@ -28,7 +28,7 @@ bool has_solved_more(const progress_snapshot& result)
 } // namespace
 
 async::task<base::result<progress_snapshot>> token_source::read(
-    const student_context& context, call_priority l)
+    const student_context& context, call_priority priority)
 {
     if (!context.has_structure)
         co_return base::fail(stepik_errc::busy, "the course tasks have not been synced yet");
@@ -37,98 +37,99 @@ async::task<base::result<progress_snapshot>> token_source::read(
     student.stepik_user_id = context.stepik_user_id;
     // Stepik may revoke an access token early, so a 401 gets a second attempt with a refreshed one.
     for (bool is_retry = false;; is_retry = true) {
-        const auto token = co_await tokens_.access_token(context.stepik_user_id, student.token, l);
+        const auto token = co_await tokens_.access_token(context.stepik_user_id, student.token, priority);
         if (!token.has_value())
             co_return token.error();
         student.token = *token;
-        progress_snapshot out;
-        out.context = context;
-        const auto error = co_await read_with_token(student, out, l);
-        out.last_byte_at = std::chrono::steady_clock::now();
+        progress_snapshot snapshot;
+        snapshot.context = context;
+        const auto error = co_await read_with_token(student, snapshot, priority);
+        snapshot.last_byte_at = std::chrono::steady_clock::now();
         if (!error)
-            co_return out;
+            co_return snapshot;
         if (is_retry || error->code != stepik_errc::token_refused)
             co_return *error;
     }
 }
 
 async::task<token_source::failure> token_source::read_with_token(
-    const student_access& student, progress_snapshot& out, call_priority l)
+    const student_access& student, progress_snapshot& snapshot, call_priority priority)
 {
-    const auto& known = out.context;
+    const auto& known = snapshot.context;
     if (known.is_enrolled)
-        out.row = stored_row_of(known);
+        snapshot.row = stored_row_of(known);
     const bool trusts_enrollment = known.is_enrolled && !known.is_teacher &&
                                    known.enrollment_checked_at > known.loaded_at - max_enrollment_age_;
     failure error;
     if (!trusts_enrollment)
-        error = co_await read_enrollment(student, out, l);
-    if (error || !out.row || out.row->is_teacher)
+        error = co_await read_enrollment(student, snapshot, priority);
+    if (error || !snapshot.row || snapshot.row->is_teacher)
         co_return error;
-    if (!out.row->date_joined)
-        error = co_await read_joining_date(out, l);
+    if (!snapshot.row->date_joined)
+        error = co_await read_joining_date(snapshot, priority);
     if (!error)
-        error = co_await read_tasks(student, out, l);
+        error = co_await read_tasks(student, snapshot, priority);
     // A student who asks for a check and has no new results is notified if the reason is that they have left.
-    if (!error && trusts_enrollment && l == call_priority::urgent && !has_solved_more(out))
-        error = co_await read_enrollment(student, out, l);
+    if (!error && trusts_enrollment && priority == call_priority::urgent && !has_solved_more(snapshot))
+        error = co_await read_enrollment(student, snapshot, priority);
     co_return error;
 }
 
 // Only `enrollment: null` means "not enrolled". A hidden course or a missing field leaves what is known.
 async::task<token_source::failure> token_source::read_enrollment(
-    const student_access& student, progress_snapshot& out, call_priority l)
+    const student_access& student, progress_snapshot& snapshot, call_priority priority)
 {
-    const auto course = co_await stepik_.course_of_student(student, l);
+    const auto course = co_await stepik_.course_of_student(student, priority);
     if (!course.has_value()) {
         const auto code = course.error().code;
         if (code == stepik_errc::forbidden || code == stepik_errc::not_found)
             co_return std::nullopt;
         co_return course.error();
     }
-    if (course->is_enrolled == false && (out.context.is_enrolled || l == call_priority::urgent)) {
-        const auto is_own = co_await stepik_.is_token_of(student, out.context.stepik_user_id, l);
+    if (course->is_enrolled == false && (snapshot.context.is_enrolled || priority == call_priority::urgent)) {
+        const auto is_own = co_await stepik_.is_token_of(student, snapshot.context.stepik_user_id, priority);
         if (!is_own.has_value())
             co_return is_own.error();
         if (!*is_own)
             co_return base::fail(stepik_errc::token_refused, "Stepik takes the student for a guest");
     }
-    out.has_checked_enrollment = course->is_enrolled.has_value();
+    snapshot.has_checked_enrollment = course->is_enrolled.has_value();
     if (course->is_enrolled == true) {
-        out.row = out.row.value_or(stored_row_of(out.context));
-        out.row->is_teacher = course->is_assistant;
+        snapshot.row = snapshot.row.value_or(stored_row_of(snapshot.context));
+        snapshot.row->is_teacher = course->is_assistant;
     }
     else if (course->is_enrolled == false)
-        out.row.reset();
+        snapshot.row.reset();
     co_return std::nullopt;
 }
 
 // The date is stored once, so an outage fails the sync instead of storing the fallback.
-async::task<token_source::failure> token_source::read_joining_date(progress_snapshot& out, call_priority l)
+async::task<token_source::failure> token_source::read_joining_date(
+    progress_snapshot& snapshot, call_priority priority)
 {
-    const auto& known = out.context;
-    out.row->date_joined = known.loaded_at; // the student's first connection to this course
+    const auto& known = snapshot.context;
+    snapshot.row->date_joined = known.loaded_at; // the student's first connection to this course
     const auto app = decrypt_credentials(keys_, known.course);
     if (!known.learners_group || !app.has_value())
         co_return std::nullopt;
     const auto date =
-        co_await stepik_.fetch_joining_date(*app, *known.learners_group, known.stepik_user_id, l);
+        co_await stepik_.fetch_joining_date(*app, *known.learners_group, known.stepik_user_id, priority);
     if (!date.has_value() && is_transient_error(date.error()))
         co_return date.error();
     if (date.has_value() && date->has_value())
-        out.row->date_joined = *date;
+        snapshot.row->date_joined = *date;
     co_return std::nullopt;
 }
 
 async::task<token_source::failure> token_source::read_tasks(
-    const student_access& student, progress_snapshot& out, call_priority l)
+    const student_access& student, progress_snapshot& snapshot, call_priority priority)
 {
-    task_selection selection(out.context.tasks);
-    auto& last_viewed = out.row->last_viewed;
+    task_selection selection(snapshot.context.tasks);
+    auto& last_viewed = snapshot.row->last_viewed;
     for (auto ids = selection.next_step_ids(ids_per_call); !ids.empty();
         ids = selection.next_step_ids(ids_per_call))
     {
-        const auto response = co_await stepik_.fetch_progresses(student, ids, l);
+        const auto response = co_await stepik_.fetch_progresses(student, ids, priority);
         if (!response.has_value())
             co_return response.error();
         for (const auto& step : response->items) {
@@ -138,11 +139,11 @@ async::task<token_source::failure> token_source::read_tasks(
         }
     }
     // A step is viewed before it is solved, so Stepik's time would date a new pass too early.
-    if (selection.has_new_progress() && !out.context.is_first)
-        last_viewed = out.context.database_time(std::chrono::steady_clock::now());
-    out.results->steps = selection.tasks();
-    sort_and_merge_steps(out.results->steps);
-    out.row->results_digest = digest_of_steps(out.results->steps);
+    if (selection.has_new_progress() && !snapshot.context.is_first)
+        last_viewed = snapshot.context.database_time(std::chrono::steady_clock::now());
+    snapshot.results->steps = selection.tasks();
+    sort_and_merge_steps(snapshot.results->steps);
+    snapshot.row->results_digest = digest_of_steps(snapshot.results->steps);
     co_return std::nullopt;
 }
 

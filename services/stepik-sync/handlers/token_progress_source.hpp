@@ -20,15 +20,15 @@ public:
         const student_context& context, call_priority priority) override;
 
 private:
-    // Each of these fills in a part of `out`, and returns the error that prevented it.
+    // Each of these fills in a part of `snapshot`, and returns the error that prevented it.
     using failure = std::optional<base::error>;
     async::task<failure> read_with_token(
-        const student_access& student, progress_snapshot& out, call_priority priority);
+        const student_access& student, progress_snapshot& snapshot, call_priority priority);
     async::task<failure> read_enrollment(
-        const student_access& student, progress_snapshot& out, call_priority priority);
-    async::task<failure> read_joining_date(progress_snapshot& out, call_priority priority);
+        const student_access& student, progress_snapshot& snapshot, call_priority priority);
+    async::task<failure> read_joining_date(progress_snapshot& snapshot, call_priority priority);
     async::task<failure> read_tasks(
-        const student_access& student, progress_snapshot& out, call_priority priority);
+        const student_access& student, progress_snapshot& snapshot, call_priority priority);
 
     stepik_client& stepik_;
     token_refresh tokens_;

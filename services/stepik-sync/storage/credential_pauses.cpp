@@ -57,18 +57,19 @@ constexpr db::statement postpone_poll{"learning.postpone_poll", R"(
 
 } // namespace
 
-caller_state read_caller_state(db::transaction& tx, stepik::caller who)
+caller_state read_caller_state(db::transaction& tx, stepik::caller caller)
 {
-    const auto row = tx.exec(select_caller_state, who.course_id, who.stepik_user_id)[0];
+    const auto row = tx.exec(select_caller_state, caller.course_id, caller.stepik_user_id)[0];
     return {std::chrono::milliseconds(db::get<std::int64_t>(row, "pause_left")),
         db::get<bool>(row, "has_other_courses")};
 }
 
-bool pause_credentials(db::transaction& tx, stepik::caller who, std::chrono::milliseconds duration)
+bool pause_credentials(db::transaction& tx, stepik::caller caller, std::chrono::milliseconds duration)
 {
     tx.exec(lock_budget);
-    tx.exec(upsert_pause, who.course_id, who.stepik_user_id, duration.count());
-    return db::get<bool>(tx.exec(select_pause_scope, who.course_id, who.stepik_user_id)[0], "is_everybody");
+    tx.exec(upsert_pause, caller.course_id, caller.stepik_user_id, duration.count());
+    return db::get<bool>(
+        tx.exec(select_pause_scope, caller.course_id, caller.stepik_user_id)[0], "is_everybody");
 }
 
 void postpone_until_tokens_are_issued(db::transaction& tx, stepik::caller student)

@@ -12,10 +12,10 @@ struct caller_state
     bool has_other_courses = false; // that share the budget
 };
 
-caller_state read_caller_state(db::transaction& tx, stepik::caller who);
+caller_state read_caller_state(db::transaction& tx, stepik::caller caller);
 
 // Returns whether everybody must pause: other credentials are refused in another course, or no course is left unpaused.
-bool pause_credentials(db::transaction& tx, stepik::caller who, std::chrono::milliseconds duration);
+bool pause_credentials(db::transaction& tx, stepik::caller caller, std::chrono::milliseconds duration);
 
 // Keeps a student out of the plan for as long as Stepik refuses to refresh tokens.
 void postpone_until_tokens_are_issued(db::transaction& tx, stepik::caller student);

@@ -544,7 +544,7 @@ void add_enrollment_event(const rows_to_save& input, const grade_row& row, rows_
         enrolled.role = "teacher";
     else
         ++saved.appeared;
-    saved.events.push_back(events::wrap("stepik-sync", enrolled, input.because));
+    saved.events.push_back(events::wrap("stepik-sync", enrolled, input.cause));
 }
 
 void add_events(const rows_to_save& input, const std::vector<changed_row>& rows,
@@ -555,7 +555,7 @@ void add_events(const rows_to_save& input, const std::vector<changed_row>& rows,
             add_enrollment_event(input, *changed.row, saved);
     for (const auto& pass : written.passes) {
         saved.passes.emplace_back(pass.stepik_user_id, pass.lesson_id);
-        saved.events.push_back(events::wrap("stepik-sync", pass, input.because));
+        saved.events.push_back(events::wrap("stepik-sync", pass, input.cause));
     }
 }
 

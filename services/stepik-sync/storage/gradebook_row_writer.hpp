@@ -25,7 +25,7 @@ struct rows_to_save
     bool first_sweep = false;                     // passes found are backfill
     bool is_single_lookup = false; // also store staff; a sweep skips staff that were never looked up
     results_reader read_results;
-    events::cause because;
+    events::cause cause;
 };
 
 struct rows_saved

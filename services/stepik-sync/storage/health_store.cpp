@@ -120,17 +120,18 @@ constexpr db::statement store_verdict{"learning.store_verdict", R"(
 
 connection_facts read_connection_facts(const pqxx::row& row, std::chrono::seconds fallback)
 {
-    auto f = db::read<connection_facts>(row);
-    f.is_paused = db::get<bool>(row, "paused");
+    auto facts = db::read<connection_facts>(row);
+    facts.is_paused = db::get<bool>(row, "paused");
     const int own = db::get<int>(row, "sweep_interval_seconds");
-    f.sweep_every = own > 0 ? std::chrono::seconds(own) : fallback;
-    f.token = db::get<token_state>(row, "token_state");
-    f.last_good_sweep_at = db::get_optional<base::time_point>(row, "good_sweep_ended_at");
-    f.structure_synced_at = db::get_optional<base::time_point>(row, "structure_read_at");
+    facts.sweep_every = own > 0 ? std::chrono::seconds(own) : fallback;
+    facts.token = db::get<token_state>(row, "token_state");
+    facts.last_good_sweep_at = db::get_optional<base::time_point>(row, "good_sweep_ended_at");
+    facts.structure_synced_at = db::get_optional<base::time_point>(row, "structure_read_at");
     const auto positions = db::get<std::vector<std::int64_t>>(row, "absent_positions");
     for (const auto& lesson : db::get<std::vector<std::string>>(row, "absent_lessons"))
-        f.ungraded_step_ids.push_back({lesson, static_cast<int>(positions.at(f.ungraded_step_ids.size()))});
-    return f;
+        facts.ungraded_step_ids.push_back(
+            {lesson, static_cast<int>(positions.at(facts.ungraded_step_ids.size()))});
+    return facts;
 }
 
 std::vector<health_report> evaluate_courses(
@@ -172,14 +173,14 @@ health_store::health_store(db::pool& pool, std::chrono::seconds sweep_every)
     : pool_(pool), sweep_every_(sweep_every)
 {}
 
-async::task<health_report> health_store::record_update(std::int64_t course_id, health_update n)
+async::task<health_report> health_store::record_update(std::int64_t course_id, health_update update)
 {
     co_return co_await pool_.transact([&](db::transaction& tx) {
-        const auto error = n.error.empty() ? std::nullopt : std::optional(n.error);
-        tx.exec(upsert_health, course_id, n.token, n.course_found, n.can_view_grades, n.has_learners_group,
-            n.last_call, error, n.as_of);
-        auto judged = evaluate_courses(tx, course_id, sweep_every_);
-        return judged.empty() ? health_report{} : std::move(judged.front());
+        const auto error = update.error.empty() ? std::nullopt : std::optional(update.error);
+        tx.exec(upsert_health, course_id, update.token, update.course_found, update.can_view_grades,
+            update.has_learners_group, update.last_call, error, update.as_of);
+        auto reports = evaluate_courses(tx, course_id, sweep_every_);
+        return reports.empty() ? health_report{} : std::move(reports.front());
     });
 }
 

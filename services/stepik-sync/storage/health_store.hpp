@@ -30,7 +30,7 @@ public:
 
     // Stores a call's outcome and re-evaluates the course, in one transaction. A duplicate update only counts a
     // failure twice. If a crash loses an update, the next call makes up for it.
-    async::task<health_report> record_update(std::int64_t course_id, health_update n);
+    async::task<health_report> record_update(std::int64_t course_id, health_update update);
 
     // Re-evaluates every course, because verdicts change as time passes and sweeps end.
     async::task<std::vector<health_report>> evaluate_all();

@@ -46,14 +46,14 @@ constexpr db::statement read_steps_of_lessons{"learning.read_steps_of_lessons", 
 
 } // namespace
 
-db::query course_steps_query(std::int64_t course_id, const std::vector<step_result>& open)
+db::query course_steps_query(std::int64_t course_id, const std::vector<step_result>& unpassed)
 {
-    std::set<std::pair<std::int64_t, std::int64_t>> asked;
-    for (const auto& s : open)
-        asked.emplace(s.lesson_id, s.step_id);
+    std::set<std::pair<std::int64_t, std::int64_t>> unique_steps;
+    for (const auto& s : unpassed)
+        unique_steps.emplace(s.lesson_id, s.step_id);
     std::vector<std::int64_t> lessons;
     std::vector<std::int64_t> steps;
-    for (const auto& [lesson, step] : asked) {
+    for (const auto& [lesson, step] : unique_steps) {
         lessons.push_back(lesson);
         steps.push_back(step);
     }

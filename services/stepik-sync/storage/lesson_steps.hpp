@@ -9,12 +9,12 @@ namespace coursegate::stepik_sync {
 struct course_steps
 {
     recent_steps recent;
-    std::map<std::int64_t, lesson_steps> lessons; // the lessons that lack a step in `open`
+    std::map<std::int64_t, lesson_steps> lessons; // the lessons that lack a step in `unpassed`
 };
 
-// `open`: the rows' unpassed_steps(). Returns one statement to batch with others, because a student waits for every
+// `unpassed`: the rows' unpassed_steps(). Returns one statement to batch with others, because a student waits for every
 // round trip.
-db::query course_steps_query(std::int64_t course_id, const std::vector<step_result>& open);
+db::query course_steps_query(std::int64_t course_id, const std::vector<step_result>& unpassed);
 course_steps parse_course_steps(const pqxx::result& rows);
 
 } // namespace coursegate::stepik_sync

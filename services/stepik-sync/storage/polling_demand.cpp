@@ -153,9 +153,9 @@ struct demand_reader
 {
     db::transaction& tx;
     const std::set<planned_call>& being_read;
-    polling_demand& out;
-    std::map<std::int64_t, course_demand>& by_id;
-    int of_each_kind = out.budget.available_polls() + out.budget.polls_in_flight;
+    polling_demand& demand;
+    std::map<std::int64_t, course_demand>& demand_by_course;
+    int rows_per_kind = demand.budget.available_polls() + demand.budget.polls_in_flight;
 
     void add_students(const polled_courses& courses) const
     {
@@ -164,7 +164,7 @@ struct demand_reader
             ids.push_back(id);
             fixed_intervals.push_back(course.has_fixed_interval ? course.sweep_interval_seconds : 0);
         }
-        for (const auto& row : tx.exec(select_student_demand, ids, fixed_intervals, of_each_kind,
+        for (const auto& row : tx.exec(select_student_demand, ids, fixed_intervals, rows_per_kind,
                  active_seconds, min_poll_seconds, min_round_seconds))
         {
             const auto student = db::read<watched_student>(row);
@@ -172,15 +172,15 @@ struct demand_reader
             if (being_read.contains(call))
                 continue;
             const auto& course = courses.at(call.course_id);
-            auto& poll = out.students[call] = db::read<planned_poll>(row);
+            auto& poll = demand.students[call] = db::read<planned_poll>(row);
             poll.course = course.course;
             poll.sweep_interval_seconds = course.sweep_interval_seconds;
             poll.is_unannounced =
                 student.has_solved_last_task && course.discovery == discovery_method::submissions;
             if (db::get<bool>(row, "is_watched"))
-                by_id[call.course_id].watched.push_back(student);
+                demand_by_course[call.course_id].watched.push_back(student);
             else
-                by_id[call.course_id].due_inactive.push_back(student.stepik_user_id);
+                demand_by_course[call.course_id].due_inactive.push_back(student.stepik_user_id);
         }
     }
 
@@ -188,15 +188,15 @@ struct demand_reader
     {
         const auto course_id = course.course.course_id;
         const int interval = course.has_fixed_interval ? course.sweep_interval_seconds : min_round_seconds;
-        for (auto& poll :
-            db::read_all<planned_lesson_poll>(tx.exec(select_due_lessons, course_id, interval, of_each_kind)))
+        for (auto& poll : db::read_all<planned_lesson_poll>(
+                 tx.exec(select_due_lessons, course_id, interval, rows_per_kind)))
         {
             const planned_call call{course_id, {}, poll.lesson_id};
             if (being_read.contains(call))
                 continue;
-            by_id[course_id].due_lessons.push_back(poll.lesson_id);
+            demand_by_course[course_id].due_lessons.push_back(poll.lesson_id);
             poll.course = course.course;
-            out.lessons[call] = std::move(poll);
+            demand.lessons[call] = std::move(poll);
         }
     }
 };
@@ -208,19 +208,25 @@ polled_courses read_polled_courses(db::transaction& tx, std::optional<int> setti
     polled_courses out;
     for (const auto& row : tx.exec(select_polled_courses)) {
         const auto id = db::get<std::int64_t>(row, "course_id");
-        const auto own = db::get_optional<int>(row, "sweep_interval_seconds");
-        const auto fixed = own ? own : setting;
+        const auto course_interval = db::get_optional<int>(row, "sweep_interval_seconds");
+        const auto fixed_interval = course_interval ? course_interval : setting;
         // Without a gradebook, a sweep only asks whether there is one by now.
         const int interval = db::get<bool>(row, "has_gradebook")
-                                 ? sweep_interval(fixed, db::get<double>(row, "idle_for"))
-                                 : fixed.value_or(idle_sweep_seconds);
+                                 ? sweep_interval(fixed_interval, db::get<double>(row, "idle_for"))
+                                 : fixed_interval.value_or(idle_sweep_seconds);
         const bool is_requested = db::get<bool>(row, "is_requested");
         const double due_in =
             is_requested ? 0
                          : std::max(0.0, interval - db::get_optional<double>(row, "swept_ago").value_or(0));
-        const bool begins = due_in == 0 && db::get<bool>(row, "may_sweep");
-        out[id] = {read_course(row, id), interval, begins, begins && !is_requested ? interval : due_in,
-            fixed.has_value(), db::get<discovery_method>(row, "discovery")};
+        const bool is_sweep_due = due_in == 0 && db::get<bool>(row, "may_sweep");
+        // A sweep that begins now is followed by the next one after a whole interval.
+        const double next_sweep_in = is_sweep_due && !is_requested ? interval : due_in;
+        out[id] = {.course = read_course(row, id),
+            .sweep_interval_seconds = interval,
+            .is_sweep_due = is_sweep_due,
+            .next_sweep_in = next_sweep_in,
+            .has_fixed_interval = fixed_interval.has_value(),
+            .discovery = db::get<discovery_method>(row, "discovery")};
     }
     return out;
 }
@@ -228,32 +234,32 @@ polled_courses read_polled_courses(db::transaction& tx, std::optional<int> setti
 polling_demand read_polling_demand(db::transaction& tx, const polled_courses& courses,
     const polling_budget& configured, const std::set<planned_call>& being_read)
 {
-    polling_demand out;
-    out.budget = configured;
-    out.budget.polls_in_flight = static_cast<int>(being_read.size());
-    std::map<std::int64_t, course_demand> by_id;
+    polling_demand demand;
+    demand.budget = configured;
+    demand.budget.polls_in_flight = static_cast<int>(being_read.size());
+    std::map<std::int64_t, course_demand> demand_by_course;
     for (const auto& row : tx.exec(select_page_demand)) {
-        out.budget.calls_per_second = configured.calls_per_second * db::get<double>(row, "share");
+        demand.budget.calls_per_second = configured.calls_per_second * db::get<double>(row, "share");
         if (const auto id = db::get_optional<std::int64_t>(row, "course_id")) {
-            by_id[*id].due_pages = db::get<int>(row, "due");
-            by_id[*id].sweeps_in_background = db::get<bool>(row, "is_background");
-            out.budget.pages_in_flight += db::get<int>(row, "in_progress");
+            demand_by_course[*id].due_pages = db::get<int>(row, "due");
+            demand_by_course[*id].sweeps_in_background = db::get<bool>(row, "is_background");
+            demand.budget.pages_in_flight += db::get<int>(row, "in_progress");
         }
     }
-    if (out.budget.available_polls() > 0 && !courses.empty()) {
-        const demand_reader reader{tx, being_read, out, by_id};
+    if (demand.budget.available_polls() > 0 && !courses.empty()) {
+        const demand_reader reader{tx, being_read, demand, demand_by_course};
         reader.add_students(courses);
         for (const auto& [id, course] : courses) {
-            by_id[id].discovery = course.discovery;
+            demand_by_course[id].discovery = course.discovery;
             if (course.discovery == discovery_method::submissions)
                 reader.add_lessons(course);
         }
     }
-    for (auto& [id, demand] : by_id) {
-        demand.course_id = id;
-        out.courses.push_back(std::move(demand));
+    for (auto& [id, course] : demand_by_course) {
+        course.course_id = id;
+        demand.courses.push_back(std::move(course));
     }
-    return out;
+    return demand;
 }
 
 } // namespace coursegate::stepik_sync

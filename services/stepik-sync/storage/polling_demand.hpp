@@ -31,8 +31,8 @@ struct planned_poll
     std::int64_t stepik_user_id = 0;
     int sweep_interval_seconds = 0;
     double idle_for = 0; // seconds since the student's results changed, or since their first sync
-    bool is_unannounced =
-        false; // the course relies on submissions, and none will announce this student's pass
+    // The course relies on submissions, and none will announce this student's pass.
+    bool is_unannounced = false;
     base::time_point planned_at{};
 };
 

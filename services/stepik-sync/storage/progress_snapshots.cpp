@@ -85,47 +85,45 @@ constexpr db::statement reset_failures_of_empty_course{"learning.reset_failures_
         join student_tokens t using (stepik_user_id)
         where e.course_id = $1 and stepik_user_id <> $2 and e.left_at is null and t.lost_at is null))"};
 
-rows_saved save_row(db::transaction& tx, const progress_snapshot& result, const events::cause& because)
+rows_saved save_row(db::transaction& tx, const progress_snapshot& snapshot, const events::cause& cause)
 {
-    const std::vector<grade_row> one{*result.row};
-    rows_to_save rows;
-    rows.course_id = result.context.course.course_id;
-    rows.rows = &one;
-    rows.read_at = result.read_at();
-    rows.first_sweep = result.context.uses_token && result.context.is_first;
-    rows.is_single_lookup = true;
-    rows.read_results = [&](std::string_view) { return result.results; };
-    rows.because = because;
-    return save_rows(tx, rows);
+    const std::vector<grade_row> single_row{*snapshot.row};
+    return save_rows(tx, {.course_id = snapshot.context.course.course_id,
+                             .rows = &single_row,
+                             .read_at = snapshot.read_at(),
+                             .first_sweep = snapshot.context.uses_token && snapshot.context.is_first,
+                             .is_single_lookup = true,
+                             .read_results = [&](std::string_view) { return snapshot.results; },
+                             .cause = cause});
 }
 
-rows_saved save_departure(db::transaction& tx, const progress_snapshot& result, const events::cause& because)
+rows_saved save_departure(db::transaction& tx, const progress_snapshot& snapshot, const events::cause& cause)
 {
     events::student_left left;
-    left.course_id = result.context.course.course_id;
-    left.stepik_user_id = result.context.stepik_user_id;
-    left.left_at = result.read_at();
+    left.course_id = snapshot.context.course.course_id;
+    left.stepik_user_id = snapshot.context.stepik_user_id;
+    left.left_at = snapshot.read_at();
     tx.exec(reset_failures_of_empty_course, left.course_id, left.stepik_user_id);
     rows_saved out;
     if (tx.exec(end_enrollment, left.course_id, left.stepik_user_id, left.left_at).affected_rows() > 0)
-        out.events.push_back(events::wrap("stepik-sync", left, because));
+        out.events.push_back(events::wrap("stepik-sync", left, cause));
     return out;
 }
 
-rows_saved save_token_row(db::transaction& tx, const progress_snapshot& result, const events::cause& because)
+rows_saved save_token_row(db::transaction& tx, const progress_snapshot& snapshot, const events::cause& cause)
 {
-    const auto course_id = result.context.course.course_id;
-    const auto student = result.context.stepik_user_id;
+    const auto course_id = snapshot.context.course.course_id;
+    const auto student = snapshot.context.stepik_user_id;
     tx.exec(reset_token_failures, course_id);
     // A sync that only assumed the enrollment must not undo a departure that another one has just saved.
-    if (!result.has_checked_enrollment && tx.exec(lock_enrollment, course_id, student).empty())
+    if (!snapshot.has_checked_enrollment && tx.exec(lock_enrollment, course_id, student).empty())
         return {};
-    auto saved = save_row(tx, result, because);
+    auto saved = save_row(tx, snapshot, cause);
     std::vector<std::int64_t> passed;
-    for (const auto& step : result.results->steps)
+    for (const auto& step : snapshot.results->steps)
         if (step.is_passed)
             passed.push_back(step.step_id);
-    tx.exec(upsert_token_reading, course_id, student, passed, result.has_checked_enrollment);
+    tx.exec(upsert_token_reading, course_id, student, passed, snapshot.has_checked_enrollment);
     return saved;
 }
 
@@ -143,13 +141,13 @@ student_context load_student_context(
 }
 
 rows_saved save_progress_snapshot(
-    db::transaction& tx, const progress_snapshot& result, const events::cause& because)
+    db::transaction& tx, const progress_snapshot& snapshot, const events::cause& cause)
 {
-    if (!result.context.uses_token)
-        return result.row ? save_row(tx, result, because) : rows_saved{};
-    if (result.row)
-        return save_token_row(tx, result, because);
-    return result.has_checked_enrollment ? save_departure(tx, result, because) : rows_saved{};
+    if (!snapshot.context.uses_token)
+        return snapshot.row ? save_row(tx, snapshot, cause) : rows_saved{};
+    if (snapshot.row)
+        return save_token_row(tx, snapshot, cause);
+    return snapshot.has_checked_enrollment ? save_departure(tx, snapshot, cause) : rows_saved{};
 }
 
 void record_token_failure(db::transaction& tx, std::int64_t course_id, const std::string& error)

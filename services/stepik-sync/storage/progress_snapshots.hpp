@@ -30,9 +30,9 @@ struct student_context
     std::optional<base::time_point> enrollment_checked_at;
     std::vector<step_result> tasks; // all gradable steps, in the course's order
 
-    base::time_point database_time(std::chrono::steady_clock::time_point t) const
+    base::time_point database_time(std::chrono::steady_clock::time_point time) const
     {
-        return loaded_at + std::chrono::duration_cast<base::duration>(t - loaded_here);
+        return loaded_at + std::chrono::duration_cast<base::duration>(time - loaded_here);
     }
 };
 
@@ -55,7 +55,7 @@ student_context load_student_context(
 // own token says "not enrolled" leaves the course. A row that is missing in the gradebook changes nothing here,
 // because the key may have lost its rights (lookup_store decides).
 rows_saved save_progress_snapshot(
-    db::transaction& tx, const progress_snapshot& result, const events::cause& because = {});
+    db::transaction& tx, const progress_snapshot& snapshot, const events::cause& cause = {});
 
 // Counts a failed sync with a token towards the course's health. The next saved sync resets the count.
 void record_token_failure(db::transaction& tx, std::int64_t course_id, const std::string& error);

@@ -332,7 +332,7 @@ structure_store::structure_store(db::pool& pool, std::chrono::seconds sweep_ever
     : pool_(pool), sweep_every_(sweep_every)
 {}
 
-async::task<void> structure_store::schedule_full_sync(std::int64_t course_id, events::cause because)
+async::task<void> structure_store::schedule_full_sync(std::int64_t course_id, events::cause cause)
 {
     co_await pool_.transact([&](db::transaction& tx) {
         tx.exec(connect_course, course_id);
@@ -340,7 +340,7 @@ async::task<void> structure_store::schedule_full_sync(std::int64_t course_id, ev
         events::structure_sync_due due;
         due.course_id = course_id;
         due.term = db::get<std::int64_t>(tx.exec(read_term)[0], "term");
-        outbox::add(tx, "stepik-sync", due, because);
+        outbox::add(tx, "stepik-sync", due, cause);
     });
 }
 
@@ -360,7 +360,7 @@ async::task<std::optional<structure_claim>> structure_store::claim_sync(
 }
 
 async::task<structure_change> structure_store::save_structure(
-    const structure_claim& claim, const structure_facts& facts, events::cause because)
+    const structure_claim& claim, const structure_facts& facts, events::cause cause)
 {
     const std::int64_t course_id = claim.course.course_id;
     const auto every =
@@ -411,7 +411,7 @@ async::task<structure_change> structure_store::save_structure(
             synced.added_lesson_ids = change.added;
             synced.moved_lesson_ids = change.moved;
             synced.removed_lesson_ids = change.removed;
-            outbox::add(tx, "stepik-sync", synced, because);
+            outbox::add(tx, "stepik-sync", synced, cause);
         }
         return change;
     });

@@ -45,7 +45,7 @@ public:
 
     // A course was connected, or its keys changed: read everything now, and publish the structure even if nothing
     // changed. Idempotent. The message that starts the sync commits with it.
-    async::task<void> schedule_full_sync(std::int64_t course_id, events::cause because);
+    async::task<void> schedule_full_sync(std::int64_t course_id, events::cause cause);
 
     // Claims the sync of the structure. Returns nullopt if it is not due, or another message holds the claim. The same
     // message gets the claim again after a crash.
@@ -54,7 +54,7 @@ public:
     // Stores the snapshot: rows, what changed, event. One transaction; a snapshot that began before one already stored
     // changes nothing.
     async::task<structure_change> save_structure(
-        const structure_claim& claim, const structure_facts& facts, events::cause because);
+        const structure_claim& claim, const structure_facts& facts, events::cause cause);
 
     async::task<void> record_sync_failure(const structure_claim& claim);
 

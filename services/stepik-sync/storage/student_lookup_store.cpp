@@ -49,7 +49,7 @@ constexpr db::statement enqueue_unlisted{"learning.enqueue_unlisted", R"(
       union
       select stepik_user_id
       from accounts.v_online_students),
-    wanted as (
+    candidates as (
       select stepik_user_id
       from enrollments
       where course_id = $1::bigint and is_teacher and left_at is null
@@ -68,18 +68,18 @@ constexpr db::statement enqueue_unlisted{"learning.enqueue_unlisted", R"(
       where course_id = $1::bigint
         and not_found_count > 2
         and not exists (
-          select from wanted
+          select from candidates
           where stepik_user_id = l.stepik_user_id)
         and not exists (
           select from enrollments
           where course_id = l.course_id and stepik_user_id = l.stepik_user_id))
     insert into lookups (course_id, stepik_user_id, was_enrolled, due_at)
     select $1::bigint, stepik_user_id, false, now()
-    from wanted w
+    from candidates c
     join accounts.v_students using (stepik_user_id)
     where not exists (
       select from students
-      where course_id = $1::bigint and stepik_user_id = w.stepik_user_id)
+      where course_id = $1::bigint and stepik_user_id = c.stepik_user_id)
     order by stepik_user_id
     on conflict do nothing)"};
 
@@ -195,7 +195,7 @@ constexpr db::statement purge_lookups{"learning.purge_lookups", R"(
         select from enrollments e
         where e.course_id = l.course_id and e.stepik_user_id = l.stepik_user_id and e.left_at is null))"};
 
-constexpr std::chrono::seconds a_day = std::chrono::hours(24);
+constexpr std::chrono::seconds staff_lookup_interval = std::chrono::hours(24);
 
 } // namespace
 
@@ -224,15 +224,15 @@ async::task<std::optional<lookup_claim>> lookup_store::claim_next_lookup()
 }
 
 async::task<rows_saved> lookup_store::record_enrolled(
-    const lookup_claim& claim, const progress_snapshot& result)
+    const lookup_claim& claim, const progress_snapshot& snapshot)
 {
     co_return co_await pool_.transact([&](db::transaction& tx) {
-        auto saved = save_progress_snapshot(tx, result);
+        auto saved = save_progress_snapshot(tx, snapshot);
         outbox::add_envelopes(tx, saved.events);
         // No sweep lists staff, so only a daily lookup notices when a person stops being staff.
         if (saved.teachers > 0)
             tx.exec(postpone_lookup, claim.course.course_id, claim.stepik_user_id,
-                static_cast<std::int64_t>(a_day.count()), 0);
+                static_cast<std::int64_t>(staff_lookup_interval.count()), 0);
         else
             tx.exec(delete_lookup, claim.course.course_id, claim.stepik_user_id);
         return saved;
@@ -242,13 +242,14 @@ async::task<rows_saved> lookup_store::record_enrolled(
 async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base::time_point requested_at)
 {
     const auto course_id = claim.course.course_id;
-    const auto every = claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
+    const auto sweep_interval =
+        claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
     co_return co_await pool_.transact([&](db::transaction& tx) {
         const auto row = tx.exec(read_absence, course_id, claim.stepik_user_id)[0];
         absence out = absence::remembered;
         if (db::get<bool>(row, "was_enrolled")) {
-            auto f = db::read<absence_facts>(row);
-            if (!is_absence_plausible(f)) {
+            auto facts = db::read<absence_facts>(row);
+            if (!is_absence_plausible(facts)) {
                 tx.exec(deprioritize_lookup, course_id, claim.stepik_user_id);
                 return absence::doubted;
             }
@@ -257,16 +258,16 @@ async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base
                 tx.exec(delete_lookup, course_id, claim.stepik_user_id);
                 return absence::remembered;
             }
-            events::student_left e;
-            e.course_id = course_id;
-            e.stepik_user_id = claim.stepik_user_id;
-            e.left_at = requested_at;
-            outbox::add(tx, "stepik-sync", e);
+            events::student_left left;
+            left.course_id = course_id;
+            left.stepik_user_id = claim.stepik_user_id;
+            left.left_at = requested_at;
+            outbox::add(tx, "stepik-sync", left);
             out = absence::left;
         }
         const int not_found_count = claim.not_found_count + 1;
         const auto backoff =
-            backoff_after_absence(not_found_count, every, db::get<bool>(row, "is_elsewhere"));
+            backoff_after_absence(not_found_count, sweep_interval, db::get<bool>(row, "is_elsewhere"));
         tx.exec(postpone_lookup, course_id, claim.stepik_user_id, static_cast<std::int64_t>(backoff.count()),
             not_found_count);
         return out;
@@ -281,10 +282,12 @@ async::task<void> lookup_store::record_not_connected(const lookup_claim& claim)
 
 async::task<void> lookup_store::record_rejection(const lookup_claim& claim)
 {
-    const auto every = claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
+    const auto sweep_interval =
+        claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
     co_await pool_.transact([&](db::transaction& tx) {
         tx.exec(back_off_rejected, claim.course.course_id, claim.stepik_user_id,
-            static_cast<std::int64_t>(backoff_after_absence(claim.not_found_count + 1, every).count()));
+            static_cast<std::int64_t>(
+                backoff_after_absence(claim.not_found_count + 1, sweep_interval).count()));
     });
 }
 

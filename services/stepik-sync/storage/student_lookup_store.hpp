@@ -37,7 +37,7 @@ public:
     // Claims the next lookup: requested reads, then students who were enrolled, then those with the fewest absences.
     async::task<std::optional<lookup_claim>> claim_next_lookup();
 
-    async::task<rows_saved> record_enrolled(const lookup_claim& claim, const progress_snapshot& result);
+    async::task<rows_saved> record_enrolled(const lookup_claim& claim, const progress_snapshot& snapshot);
     // The person has no usable token, so the lookup is dropped until they connect Stepik.
     async::task<void> record_not_connected(const lookup_claim& claim);
     // `requested_at`: when the last byte of the empty response arrived.

@@ -53,7 +53,7 @@ constexpr db::statement find_due{"learning.find_due", R"(
     select 'structure' as kind,
       v.course_id,
       null::uuid as id,
-      0 as stuck_seconds
+      0 as stalled_seconds
     from catalog.v_courses v
     left join courses c using (course_id)
     where v.state = 'connected'
@@ -103,7 +103,7 @@ constexpr db::statement invalidate_row_digests{"learning.invalidate_row_digests"
       select deleted_step_ids
       from courses
       where course_id = $1::bigint),
-    concerned as (
+    affected as (
       select e.stepik_user_id
       from enrollments e, gone
       where e.course_id = $1::bigint
@@ -122,7 +122,7 @@ constexpr db::statement invalidate_row_digests{"learning.invalidate_row_digests"
       where course_id = $1::bigint)
     update enrollments e
     set results_digest = null
-    from concerned c
+    from affected c
     where e.course_id = $1::bigint and e.stepik_user_id = c.stepik_user_id)"};
 
 // Pages of ended sweeps are deleted here, not when the sweep ends: other transactions may still hold a page,
@@ -148,7 +148,7 @@ constexpr db::statement insert_pages{"learning.insert_pages", R"(
 // already hold the sweep's row.
 constexpr db::statement take_due_pages{"learning.take_due_pages", R"(
     with due as (
-      select p.sweep_id, p.page, p.sent_at is not null as is_again
+      select p.sweep_id, p.page, p.sent_at is not null as is_retry
       from sweeps s
       join sweep_pages p using (sweep_id)
       where s.course_id = $1::bigint
@@ -245,7 +245,7 @@ constexpr db::statement claim_page{"learning.claim_page", R"(
       (select learners_count
        from courses
        where course_id = c.course_id),
-      coalesce(h.failed_calls > 0 or h.token_state <> 'ok' or not h.can_view_grades, true) as unwell,
+      coalesce(h.failed_calls > 0 or h.token_state <> 'ok' or not h.can_view_grades, true) as was_unhealthy,
       v.state, v.stepik_client_id, v.stepik_client_secret_ciphertext, v.sweep_interval_seconds, v.updated_at
     from claimed c
     left join catalog.v_courses v using (course_id)
@@ -398,7 +398,7 @@ constexpr db::statement select_previous_page{"learning.select_previous_page", R"
     select coalesce(s.last_page < $2::int, false) or s.finished_at is not null as ends_before,
       exists (
         select from sweep_pages p
-        where p.sweep_id = s.sweep_id and p.page = $2::int - 1 and p.done_at is not null) as is_promised
+        where p.sweep_id = s.sweep_id and p.page = $2::int - 1 and p.done_at is not null) as is_announced
     from sweeps s
     where s.sweep_id = $1::uuid)"};
 
@@ -412,21 +412,21 @@ constexpr db::statement postpone_page{"learning.postpone_page", R"(
 
 // Puts up to `count` due pages of a course into the outbox. Returns how many of them were sent before.
 int publish_due_pages(
-    db::transaction& tx, std::int64_t course_id, int count, std::int64_t term, const events::cause& because)
+    db::transaction& tx, std::int64_t course_id, int count, std::int64_t term, const events::cause& cause)
 {
-    int again = 0;
+    int retried = 0;
     std::vector<events::envelope> messages;
     for (const auto& row : tx.exec(take_due_pages, course_id, count)) {
-        events::sweep_page_due e;
-        e.sweep_id = db::get<base::uuid>(row, "sweep_id");
-        e.course_id = course_id;
-        e.page = db::get<int>(row, "page");
-        e.term = term;
-        messages.push_back(events::wrap(service, e, because));
-        again += db::get<bool>(row, "is_again") ? 1 : 0;
+        events::sweep_page_due page_due;
+        page_due.sweep_id = db::get<base::uuid>(row, "sweep_id");
+        page_due.course_id = course_id;
+        page_due.page = db::get<int>(row, "page");
+        page_due.term = term;
+        messages.push_back(events::wrap(service, page_due, cause));
+        retried += db::get<bool>(row, "is_retry") ? 1 : 0;
     }
     outbox::add_envelopes(tx, messages);
-    return again;
+    return retried;
 }
 
 void record_sweep_metrics(sweep_outcome outcome, std::chrono::duration<double> took)
@@ -473,7 +473,7 @@ struct page_facts
 
 // The done mark, and what follows from it: the next pages, or the end of the sweep.
 void mark_page_done(db::transaction& tx, const page_claim& claim, const page_facts& facts,
-    const events::cause& because, page_saved& out)
+    const events::cause& cause, page_saved& saved)
 {
     const auto rows = tx.exec(page_done, claim.sweep_id, claim.page, facts.read, facts.changed, facts.skipped,
         facts.passes, facts.last_page);
@@ -486,22 +486,22 @@ void mark_page_done(db::transaction& tx, const page_claim& claim, const page_fac
         if (db::get<int>(row, "pages_done") < *last_page ||
             db::get<int>(tx.exec(count_done, claim.sweep_id, *last_page)[0], "pages") < *last_page)
             return;
-        out.sweep_ended = finish_sweep(tx, claim.sweep_id, sweep_outcome::good);
+        saved.sweep_ended = finish_sweep(tx, claim.sweep_id, sweep_outcome::good);
         return;
     }
     const int scheduled = db::get<int>(row, "pages_scheduled");
     // After a skipped page only the next one is tried, in case Stepik is down.
-    const int wanted =
+    const int needed =
         pages_to_schedule(claim.page, scheduled, facts.is_skipped ? 0 : db::get<int>(row, "pages_expected"));
-    if (wanted <= scheduled)
+    if (needed <= scheduled)
         return;
-    tx.exec(insert_pages, claim.sweep_id, scheduled + 1, wanted);
-    tx.exec(extend_sweep, claim.sweep_id, wanted);
+    tx.exec(insert_pages, claim.sweep_id, scheduled + 1, needed);
+    tx.exec(extend_sweep, claim.sweep_id, needed);
     tx.wake_after_commit(schedule_topic);
     // Beyond the expected end, pages are discovered one by one. Each takes the place of the page before it,
     // because waiting for the next plan would limit the sweep to one page a second.
-    if (wanted == scheduled + 1)
-        publish_due_pages(tx, claim.course.course_id, 1, db::get<std::int64_t>(row, "term"), because);
+    if (needed == scheduled + 1)
+        publish_due_pages(tx, claim.course.course_id, 1, db::get<std::int64_t>(row, "term"), cause);
 }
 
 // False if the sweep has to fail instead. The students of a skipped page are looked up one by one after the sweep.
@@ -527,13 +527,13 @@ void record_page_failure(db::transaction& tx, const page_claim& claim, bool is_p
     if (rows.empty())
         return; // the page is done or the sweep ended meanwhile
     const int failures = db::get<int>(rows[0], "failures") + 1;
-    const auto how_long = page_backoff(failures);
-    if (is_permanent || !how_long) {
+    const auto backoff = page_backoff(failures);
+    if (is_permanent || !backoff) {
         if (is_permanent || !skip_page(tx, claim))
             finish_sweep(tx, claim.sweep_id, sweep_outcome::failed);
         return;
     }
-    tx.exec(page_failed, claim.sweep_id, claim.page, failures, static_cast<std::int64_t>(how_long->count()));
+    tx.exec(page_failed, claim.sweep_id, claim.page, failures, static_cast<std::int64_t>(backoff->count()));
     tx.exec(sweep_alive, claim.sweep_id);
 }
 
@@ -543,18 +543,18 @@ struct schedule_run
     db::transaction& tx;
     const sweep_store::settings& settings;
     std::int64_t term;
-    schedule_report out{};
+    schedule_report report{};
     std::vector<events::envelope> envelopes{};
-    std::optional<int> outstanding{}; // pages of all sweeps; counted when first needed
+    std::optional<int> outstanding_pages{}; // pages of all sweeps; counted when first needed
 
     void request_structure_sync(std::int64_t course_id)
     {
         tx.exec(mark_structure_requested, course_id);
-        events::structure_sync_due e;
-        e.course_id = course_id;
-        e.term = term;
-        envelopes.push_back(events::wrap(service, e));
-        ++out.structures_due;
+        events::structure_sync_due sync_due;
+        sync_due.course_id = course_id;
+        sync_due.term = term;
+        envelopes.push_back(events::wrap(service, sync_due));
+        ++report.structures_due;
     }
 
     void handle_due_work()
@@ -579,10 +579,10 @@ struct schedule_run
 
     void start_sweep(std::int64_t course_id)
     {
-        const auto begun = tx.exec(begin_sweep, course_id);
-        if (begun.empty())
+        const auto rows = tx.exec(begin_sweep, course_id);
+        if (rows.empty())
             return;
-        const auto course = begun[0];
+        const auto course = rows[0];
         const int expected = expected_pages(db::get_optional<int>(course, "last_page"),
             db::get_optional<int>(course, "learners_count"), db::get<int>(course, "page_rows"));
         const int pages = pages_at_start(expected, db::get<bool>(course, "last_sweep_good"));
@@ -593,7 +593,7 @@ struct schedule_run
         tx.exec(insert_sweep, sweep_id, course_id, term, db::get<bool>(course, "is_first"), expected, pages,
             db::get<bool>(course, "is_requested"));
         tx.exec(insert_pages, sweep_id, 1, pages);
-        ++out.sweeps_begun;
+        ++report.sweeps_begun;
     }
 
     void execute_plan(const polling_plan& plan, const polling_demand& demand, const polled_courses& courses)
@@ -601,36 +601,36 @@ struct schedule_run
         std::map<std::int64_t, int> pages;
         for (const auto& call : plan.calls) {
             if (call.stepik_user_id)
-                out.student_polls.push_back(demand.students.at(call));
+                report.student_polls.push_back(demand.students.at(call));
             else if (call.lesson_id)
-                out.lesson_polls.push_back(demand.lessons.at(call));
+                report.lesson_polls.push_back(demand.lessons.at(call));
             else
                 ++pages[call.course_id];
         }
         for (const auto& [course_id, count] : pages)
-            out.pages_retried += publish_due_pages(tx, course_id, count, term, {});
-        out.is_budget_used_up = std::ssize(plan.calls) >= demand.budget.available_calls();
+            report.pages_retried += publish_due_pages(tx, course_id, count, term, {});
+        report.is_budget_used_up = std::ssize(plan.calls) >= demand.budget.available_calls();
         // `demand` omits the calls in progress, and whatever the budget has no room for.
-        if (out.is_budget_used_up || demand.budget.pages_in_flight + demand.budget.polls_in_flight > 0)
+        if (report.is_budget_used_up || demand.budget.pages_in_flight + demand.budget.polls_in_flight > 0)
             return;
-        out.idle_seconds = seconds_until_next_call(demand.courses, plan, max_idle_seconds);
+        report.idle_seconds = seconds_until_next_call(demand.courses, plan, max_idle_seconds);
         for (const auto& [course_id, course] : courses)
-            out.idle_seconds = std::min(out.idle_seconds, course.next_sweep_in);
+            report.idle_seconds = std::min(report.idle_seconds, course.next_sweep_in);
     }
 
     void reschedule_stalled_sweep(const pqxx::row& row)
     {
-        if (!outstanding)
-            outstanding = db::get<int>(tx.exec(count_outstanding)[0], "pages");
-        const auto timeout = stall_timeout(*outstanding, settings.requests_per_second);
-        if (std::chrono::seconds(db::get<int>(row, "stuck_seconds")) < timeout)
+        if (!outstanding_pages)
+            outstanding_pages = db::get<int>(tx.exec(count_outstanding)[0], "pages");
+        const auto timeout = stall_timeout(*outstanding_pages, settings.requests_per_second);
+        if (std::chrono::seconds(db::get<int>(row, "stalled_seconds")) < timeout)
             return;
         const auto sweep_id = db::get<base::uuid>(row, "id");
-        bool failed = false;
+        bool has_exhausted_page = false;
         for (const auto& stuck : tx.exec(stuck_pages, sweep_id))
-            failed |= !page_backoff(db::get<int>(stuck, "failures"));
+            has_exhausted_page |= !page_backoff(db::get<int>(stuck, "failures"));
         tx.exec(adopt_sweep, sweep_id, term); // messages of an earlier leader are void from here on
-        if (failed)
+        if (has_exhausted_page)
             finish_sweep(tx, sweep_id, sweep_outcome::failed);
     }
 
@@ -639,23 +639,25 @@ struct schedule_run
         const auto request_id = db::get<base::uuid>(row, "id");
         const std::string detail = "the request was not processed within 15 minutes";
         for (const auto& request : tx.exec(expire_request, request_id, detail)) {
-            events::sync_completed e;
-            e.request_id = request_id;
-            e.course_id = course_id;
-            e.stepik_user_id = db::get<std::int64_t>(request, "stepik_user_id");
-            request_reads(tx, course_id, {e.stepik_user_id});
-            e.outcome = base::name_of(sync_outcome::failed);
-            e.detail = detail;
-            e.checked_at = db::get<base::time_point>(request, "finished_at");
-            envelopes.push_back(events::wrap(service, e));
-            ++out.requests_expired;
+            events::sync_completed completed;
+            completed.request_id = request_id;
+            completed.course_id = course_id;
+            completed.stepik_user_id = db::get<std::int64_t>(request, "stepik_user_id");
+            request_reads(tx, course_id, {completed.stepik_user_id});
+            completed.outcome = base::name_of(sync_outcome::failed);
+            completed.detail = detail;
+            completed.checked_at = db::get<base::time_point>(request, "finished_at");
+            envelopes.push_back(events::wrap(service, completed));
+            ++report.requests_expired;
         }
     }
 };
 
 } // namespace
 
-sweep_store::sweep_store(db::pool& pool, settings s) : pool_(pool), settings_(std::move(s)) {}
+sweep_store::sweep_store(db::pool& pool, settings configuration)
+    : pool_(pool), settings_(std::move(configuration))
+{}
 
 async::task<schedule_report> sweep_store::run_schedule_tick(std::set<planned_call> being_read)
 {
@@ -675,9 +677,9 @@ async::task<schedule_report> sweep_store::run_schedule_tick(std::set<planned_cal
         const auto plan = plan_calls(demand.courses, demand.budget, rotation_, now.count());
         run.execute_plan(plan, demand, courses);
         rotation_ = plan.rotation; // if the transaction fails, a course loses one turn
-        run.out.is_leader = true;
-        run.out.term = lease->term;
-        return run.out;
+        run.report.is_leader = true;
+        run.report.term = lease->term;
+        return run.report;
     });
 }
 
@@ -709,47 +711,47 @@ async::task<void> sweep_store::purge_old_records()
 }
 
 async::task<std::optional<page_claim>> sweep_store::claim_sweep_page(
-    const events::sweep_page_due& e, base::uuid message_id)
+    const events::sweep_page_due& event, base::uuid message_id)
 {
     // If the commit is in doubt, the message is redelivered, and its own claim does not block it.
     co_return co_await pool_.autocommit([&](db::transaction& tx) -> std::optional<page_claim> {
-        const auto rows = tx.exec(claim_page, e.sweep_id, e.page, message_id, e.term);
+        const auto rows = tx.exec(claim_page, event.sweep_id, event.page, message_id, event.term);
         if (rows.empty())
             return std::nullopt;
-        page_claim out;
-        out.claimed_here = std::chrono::steady_clock::now();
-        out.claimed_at = db::get<base::time_point>(rows[0], "claimed_at");
-        out.sweep_id = e.sweep_id;
-        out.page = e.page;
-        out.is_first_sweep = db::get<bool>(rows[0], "is_first");
-        out.learners_count = db::get_optional<int>(rows[0], "learners_count");
-        out.was_unhealthy = db::get<bool>(rows[0], "unwell");
-        out.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
-        return out;
+        page_claim claim;
+        claim.claimed_here = std::chrono::steady_clock::now();
+        claim.claimed_at = db::get<base::time_point>(rows[0], "claimed_at");
+        claim.sweep_id = event.sweep_id;
+        claim.page = event.page;
+        claim.is_first_sweep = db::get<bool>(rows[0], "is_first");
+        claim.learners_count = db::get_optional<int>(rows[0], "learners_count");
+        claim.was_unhealthy = db::get<bool>(rows[0], "was_unhealthy");
+        claim.course = read_course(rows[0], db::get<std::int64_t>(rows[0], "course_id"));
+        return claim;
     });
 }
 
 async::task<page_saved> sweep_store::save_page(
-    const page_claim& claim, bool last, int rows_on_page, int malformed, const rows_to_save& rows)
+    const page_claim& claim, bool is_last, int rows_on_page, int malformed, const rows_to_save& rows)
 {
     co_return co_await pool_.transact([&](db::transaction& tx) {
-        page_saved out;
-        out.rows = save_rows(tx, rows);
-        outbox::add_envelopes(tx, out.rows.events);
+        page_saved saved;
+        saved.rows = save_rows(tx, rows);
+        outbox::add_envelopes(tx, saved.rows.events);
         page_facts facts;
-        facts.read = out.rows.read;
-        facts.changed = out.rows.changed;
-        facts.skipped = out.rows.skipped + malformed;
-        facts.passes = static_cast<int>(out.rows.passes.size());
-        if (last)
+        facts.read = saved.rows.read;
+        facts.changed = saved.rows.changed;
+        facts.skipped = saved.rows.skipped + malformed;
+        facts.passes = static_cast<int>(saved.rows.passes.size());
+        if (is_last)
             facts.last_page = claim.page;
         else if (claim.page == 1 && rows_on_page > 0)
             // A page with a successor is full, so it gives the page size.
             tx.exec(update_page_rows, claim.course.course_id, rows_on_page);
-        mark_page_done(tx, claim, facts, rows.because, out);
+        mark_page_done(tx, claim, facts, rows.cause, saved);
         if (claim.was_unhealthy)
             tx.exec(end_refusal, claim.course.course_id);
-        return out;
+        return saved;
     });
 }
 
@@ -760,7 +762,7 @@ async::task<bool> sweep_store::handle_missing_page(const page_claim& claim)
         if (rows.empty() || db::get<bool>(rows[0], "ends_before"))
             return true;
         // The previous page was read and said that this page exists.
-        if (db::get<bool>(rows[0], "is_promised"))
+        if (db::get<bool>(rows[0], "is_announced"))
             record_page_failure(tx, claim);
         else
             tx.exec(postpone_page, claim.sweep_id, claim.page);

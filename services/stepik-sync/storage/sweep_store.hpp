@@ -33,9 +33,9 @@ struct page_claim
     std::chrono::steady_clock::time_point claimed_here{};
 
     // Converts this process's steady time to database time, which orders rows read by different instances.
-    base::time_point database_time(std::chrono::steady_clock::time_point t) const
+    base::time_point database_time(std::chrono::steady_clock::time_point time) const
     {
-        return claimed_at + std::chrono::duration_cast<base::duration>(t - claimed_here);
+        return claimed_at + std::chrono::duration_cast<base::duration>(time - claimed_here);
     }
 };
 
@@ -74,7 +74,7 @@ public:
         int concurrency = 2;
     };
 
-    sweep_store(db::pool& pool, settings s);
+    sweep_store(db::pool& pool, settings configuration);
 
     // One tick of the schedule, one transaction: takes or renews the lease and, when this instance leads,
     // starts what is due and plans the next calls, leaving out the students in `being_read`. After a crash,
@@ -89,11 +89,11 @@ public:
     // nullopt: nothing to do (done, ended, claimed by another message, beyond the last page, of an older
     // term).
     async::task<std::optional<page_claim>> claim_sweep_page(
-        const events::sweep_page_due& e, base::uuid message_id);
+        const events::sweep_page_due& event, base::uuid message_id);
 
-    // `last`: Stepik says that this is the last page.
+    // `is_last`: Stepik says that this is the last page.
     async::task<page_saved> save_page(
-        const page_claim& claim, bool last, int rows_on_page, int malformed, const rows_to_save& rows);
+        const page_claim& claim, bool is_last, int rows_on_page, int malformed, const rows_to_save& rows);
 
     // Stepik has no such page. Returns true if the sweep is known to end before it. Otherwise the page is
     // read again: soon if the previous page is not read yet, or after a failure's backoff if the previous

@@ -56,26 +56,27 @@ constexpr db::statement finish_request{"learning.finish_request", R"(
     where request_id = $1::uuid and finished_at is null
     returning finished_at)"};
 
-// Publishes the events in `before`, and then the response unless the request is already answered.
-void finish_and_publish_response(db::transaction& tx, const events::sync_requested& e, sync_outcome outcome,
-    std::vector<std::int64_t> newly_passed_lesson_ids, const std::optional<std::string>& detail,
-    const events::cause& because, std::vector<events::envelope> before = {})
+// Publishes `envelopes`, and then the response unless the request is already answered.
+void finish_and_publish_response(db::transaction& tx, const events::sync_requested& request,
+    sync_outcome outcome, std::vector<std::int64_t> newly_passed_lesson_ids,
+    const std::optional<std::string>& detail, const events::cause& cause,
+    std::vector<events::envelope> envelopes = {})
 {
-    const auto rows = tx.exec(finish_request, e.request_id, outcome, detail);
+    const auto rows = tx.exec(finish_request, request.request_id, outcome, detail);
     if (rows.empty()) {
-        outbox::add_envelopes(tx, before);
+        outbox::add_envelopes(tx, envelopes);
         return;
     }
     events::sync_completed completed;
-    completed.request_id = e.request_id;
-    completed.course_id = e.course_id;
-    completed.stepik_user_id = e.stepik_user_id;
+    completed.request_id = request.request_id;
+    completed.course_id = request.course_id;
+    completed.stepik_user_id = request.stepik_user_id;
     completed.outcome = base::name_of(outcome);
     completed.newly_passed_lesson_ids = std::move(newly_passed_lesson_ids);
     completed.detail = detail;
     completed.checked_at = db::get<base::time_point>(rows[0], "finished_at");
-    before.push_back(events::wrap("stepik-sync", completed, because));
-    outbox::add_envelopes(tx, before);
+    envelopes.push_back(events::wrap("stepik-sync", completed, cause));
+    outbox::add_envelopes(tx, envelopes);
 }
 
 } // namespace
@@ -84,22 +85,24 @@ request_store::request_store(db::pool& pool, std::chrono::seconds cooldown) : po
 {}
 
 async::task<request_claim> request_store::begin_request(
-    const events::sync_requested& e, events::cause because)
+    const events::sync_requested& request, events::cause cause)
 {
     const auto cooldown = static_cast<std::int64_t>(cooldown_.count());
     co_return co_await pool_.transact([&](db::transaction& tx) {
         request_claim out;
-        const auto row =
-            tx.exec(open_request, e.request_id, e.course_id, e.stepik_user_id, e.requested_by)[0];
+        const auto row = tx.exec(open_request, request.request_id, request.course_id, request.stepik_user_id,
+            request.requested_by)[0];
         if (db::get<bool>(row, "answered"))
             return out;
-        out.course = read_course(row, e.course_id);
+        out.course = read_course(row, request.course_id);
         out.has_other_courses = db::get<bool>(row, "has_other_courses");
-        if (tx.exec(start_check, e.course_id, e.stepik_user_id, e.request_id, cooldown).empty()) {
-            const auto left = tx.exec(read_check, e.course_id, e.stepik_user_id, cooldown);
+        if (tx.exec(start_check, request.course_id, request.stepik_user_id, request.request_id, cooldown)
+                .empty())
+        {
+            const auto left = tx.exec(read_check, request.course_id, request.stepik_user_id, cooldown);
             const int seconds = left.empty() ? 0 : std::max(0, db::get<int>(left[0], "seconds_left"));
-            finish_and_publish_response(tx, e, sync_outcome::cooldown, {},
-                "Progress was just refreshed. Try again in " + std::to_string(seconds) + " s.", because);
+            finish_and_publish_response(tx, request, sync_outcome::cooldown, {},
+                "Progress was just refreshed. Try again in " + std::to_string(seconds) + " s.", cause);
             return out;
         }
         out.is_answered = false;
@@ -108,36 +111,36 @@ async::task<request_claim> request_store::begin_request(
 }
 
 async::task<rows_saved> request_store::complete_request(
-    const events::sync_requested& e, const progress_snapshot& result, events::cause because)
+    const events::sync_requested& request, const progress_snapshot& snapshot, events::cause cause)
 {
     co_return co_await pool_.transact([&](db::transaction& tx) {
-        auto saved = save_progress_snapshot(tx, result, because);
-        record_served_request(tx, e.course_id, e.stepik_user_id);
+        auto saved = save_progress_snapshot(tx, snapshot, cause);
+        record_served_request(tx, request.course_id, request.stepik_user_id);
         std::vector<std::int64_t> lessons;
         for (const auto& [student, lesson] : saved.passes)
-            if (student == e.stepik_user_id)
+            if (student == request.stepik_user_id)
                 lessons.push_back(lesson);
         std::optional<std::string> detail;
         if (saved.skipped > 0)
             detail = "Part of the Stepik response is invalid: " + saved.first_error + ".";
         if (saved.teachers > 0)
             detail = "This Stepik account teaches the course, so it has no progress.";
-        if (!result.row)
+        if (!snapshot.row)
             detail = "This Stepik account is not enrolled in the course.";
-        finish_and_publish_response(tx, e,
-            saved.teachers > 0 || !result.row ? sync_outcome::not_enrolled : sync_outcome::checked,
-            std::move(lessons), detail, because, std::move(saved.events));
+        finish_and_publish_response(tx, request,
+            saved.teachers > 0 || !snapshot.row ? sync_outcome::not_enrolled : sync_outcome::checked,
+            std::move(lessons), detail, cause, std::move(saved.events));
         return saved;
     });
 }
 
 async::task<void> request_store::fail_request(
-    const events::sync_requested& e, std::string detail, events::cause because)
+    const events::sync_requested& request, std::string detail, events::cause cause)
 {
     co_await pool_.transact([&](db::transaction& tx) {
-        request_reads(tx, e.course_id, {e.stepik_user_id});
-        tx.exec(delete_check, e.course_id, e.stepik_user_id, e.request_id);
-        finish_and_publish_response(tx, e, sync_outcome::failed, {}, detail, because);
+        request_reads(tx, request.course_id, {request.stepik_user_id});
+        tx.exec(delete_check, request.course_id, request.stepik_user_id, request.request_id);
+        finish_and_publish_response(tx, request, sync_outcome::failed, {}, detail, cause);
     });
 }
 

@@ -35,16 +35,16 @@ public:
 
     // Stores the request (idempotent by its id) and checks the cooldown. Another request for the same student
     // within the cooldown is answered at once; a redelivery of the same request is not held back.
-    async::task<request_claim> begin_request(const events::sync_requested& e, events::cause because);
+    async::task<request_claim> begin_request(const events::sync_requested& request, events::cause cause);
 
     // Saves the snapshot and responds "checked", in one transaction. For staff, who have no progress, and for a person
     // without a row, the response is "not_enrolled", with a message.
     async::task<rows_saved> complete_request(
-        const events::sync_requested& e, const progress_snapshot& result, events::cause because);
+        const events::sync_requested& request, const progress_snapshot& snapshot, events::cause cause);
 
     // Responds "failed", with a message.
     async::task<void> fail_request(
-        const events::sync_requested& e, std::string detail, events::cause because);
+        const events::sync_requested& request, std::string detail, events::cause cause);
 
 private:
     db::pool& pool_;

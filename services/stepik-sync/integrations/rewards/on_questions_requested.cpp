@@ -9,14 +9,14 @@ namespace coursegate::stepik_sync {
 namespace {
 
 async::task<base::result<objects<step_source_response>>> fetch_step_sources(
-    stepik_client& stepik, const base::keyring& keys, const steps_to_read& wanted)
+    stepik_client& stepik, const base::keyring& keys, const steps_to_read& steps)
 {
-    if (!wanted.course.is_connected)
+    if (!steps.course.is_connected)
         co_return base::fail(stepik_errc::busy, "the course is paused");
-    const auto app = decrypt_credentials(keys, wanted.course);
+    const auto app = decrypt_credentials(keys, steps.course);
     if (!app.has_value())
         co_return app.error();
-    auto found = co_await stepik.fetch_step_sources(*app, wanted.step_ids);
+    auto found = co_await stepik.fetch_step_sources(*app, steps.step_ids);
     if (found.has_value() && found->items.empty() && !found->missing.empty())
         co_return base::fail(stepik_errc::forbidden, "Stepik returned none of the steps");
     co_return found;
@@ -25,13 +25,13 @@ async::task<base::result<objects<step_source_response>>> fetch_step_sources(
 } // namespace
 
 async::task<events::verdict> on_questions_requested::operator()(
-    const events::questions_requested& e, events::message_context& context) const
+    const events::questions_requested& request, events::message_context& context) const
 {
-    const auto wanted = co_await db.transact(
-        [&](db::transaction& tx) { return find_steps_to_read(tx, e.course_id, e.request_id); });
-    if (!wanted)
+    const auto steps = co_await db.transact(
+        [&](db::transaction& tx) { return find_steps_to_read(tx, request.course_id, request.request_id); });
+    if (!steps)
         co_return events::verdict::ack();
-    const auto found = co_await fetch_step_sources(stepik, keys, *wanted);
+    const auto found = co_await fetch_step_sources(stepik, keys, *steps);
     std::map<std::int64_t, std::string> blocks;
     auto outcome = step_reading_outcome::read;
     if (found.has_value()) {
@@ -44,10 +44,11 @@ async::task<events::verdict> on_questions_requested::operator()(
         outcome =
             is_transient_error(found.error()) ? step_reading_outcome::failed : step_reading_outcome::refused;
         context.log.warning("could not fetch course questions",
-            {{"course_id", e.course_id}, {"reason", found.error().detail}});
+            {{"course_id", request.course_id}, {"reason", found.error().detail}});
     }
-    co_await db.transact(
-        [&](db::transaction& tx) { save_step_sources(tx, e.course_id, e.request_id, outcome, blocks); });
+    co_await db.transact([&](db::transaction& tx) {
+        save_step_sources(tx, request.course_id, request.request_id, outcome, blocks);
+    });
     co_return events::verdict::ack();
 }
 

@@ -21,7 +21,7 @@ struct on_questions_requested
     const base::keyring& keys;
 
     async::task<events::verdict> operator()(
-        const events::questions_requested& e, events::message_context& context) const;
+        const events::questions_requested& request, events::message_context& context) const;
 };
 
 void register_exam_questions(events::subscriptions& subscriptions, const on_questions_requested& handler);
