@@ -62,6 +62,9 @@ pkg_check_modules(jemalloc REQUIRED IMPORTED_TARGET jemalloc)
 # Asio and Beast are compiled once (libs/async, libs/http) instead of in every file that includes them.
 add_compile_definitions(BOOST_ASIO_SEPARATE_COMPILATION BOOST_BEAST_SEPARATE_COMPILATION BOOST_ASIO_NO_DEPRECATED)
 
+# Otherwise an enum would silently become a number in JSON. site::json_of writes its word.
+add_compile_definitions(JSON_DISABLE_ENUM_SERIALIZATION=1)
+
 # The system's Python comes first: a version manager's wrapper takes ten times as long to start.
 find_program(PYTHON3 python3 HINTS /usr/bin REQUIRED)
 

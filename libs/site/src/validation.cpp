@@ -6,6 +6,7 @@
 #include "coursegate/input/phone.hpp"
 #include "coursegate/input/text_cleanup.hpp"
 #include "coursegate/input/url_ids.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/request_error.hpp"
 
 #include <algorithm>
@@ -141,9 +142,7 @@ std::string validate_key(std::string_view text, const std::string& field, std::s
 
 std::string validate_locale(std::string_view text, const std::string& field)
 {
-    if (text != "ru" && text != "uk" && text != "en")
-        throw invalid(field, "The language must be one of ru, uk, en.");
-    return std::string(text);
+    return validate_one_of(text, field, {"ru", "uk", "en"});
 }
 
 std::int64_t validate_id(std::int64_t value, const std::string& field)

@@ -1,5 +1,5 @@
-// Enumerators and their names in the database, in events and in the API:
-//   static constexpr base::enum_names<lane, 2> lanes{{{{priority::fresh, "fresh"}, {priority::backfill, "backfill"}}}};
+// Names for an enum whose words cannot be its enumerators. Any other enum is described (enums.hpp).
+//   static constexpr base::enum_names<currency, 2> codes{{{{currency::rub, "RUB"}, {currency::usd, "USD"}}}};
 #pragma once
 
 #include <array>

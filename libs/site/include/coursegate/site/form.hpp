@@ -1,6 +1,8 @@
 // A form that a browser sent: application/x-www-form-urlencoded, read strictly.
 #pragma once
 
+#include "coursegate/site/choice.hpp"
+
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -38,6 +40,11 @@ public:
     const std::string& text(const char* name);
     std::string text_or(const char* name, std::string fallback);
     std::optional<std::string> text_if_sent(const char* name);
+    template <base::described_enum E>
+    E choice(const char* name)
+    {
+        return validate_choice<E>(text(name), name);
+    }
     // A number above 0, or the URL of a Stepik page that contains it. Throws `request_error` (missing_field,
     // invalid_value) naming the field.
     std::int64_t id(const char* name);

@@ -9,6 +9,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/money.hpp"
 #include "coursegate/base/uuid.hpp"
 
@@ -23,7 +24,7 @@
 
 namespace coursegate::site {
 
-// A uuid and an enum become their to_string(), a time ISO 8601, a duration a number in the unit of its type, an
+// A described enum becomes its API name, a uuid and another enum their to_string(), a time ISO 8601, a duration a number in the unit of its type, an
 // optional null or its value, a vector a list, a described struct an object. Money is {"currency": "RUB", "amount":
 // "1500.00"}. All else is as nlohmann::json writes it.
 //
@@ -33,7 +34,9 @@ namespace coursegate::site {
 template <class T>
 nlohmann::json json_of(const T& v)
 {
-    if constexpr (std::is_same_v<T, base::uuid> || std::is_enum_v<T>)
+    if constexpr (base::described_enum<T>)
+        return std::string(base::api_name_of(v));
+    else if constexpr (std::is_same_v<T, base::uuid> || std::is_enum_v<T>)
         return std::string(to_string(v));
     else if constexpr (std::is_same_v<T, base::time_point>)
         return base::to_iso8601(v);

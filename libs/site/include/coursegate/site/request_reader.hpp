@@ -7,6 +7,7 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/http/server.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/request_error.hpp"
 
 #include <nlohmann/json.hpp>
@@ -34,6 +35,16 @@ public:
     {
         const auto given = optional_text(name);
         return given ? std::optional(check(*given, field_path(name))) : std::nullopt;
+    }
+    template <base::described_enum E>
+    E choice(const char* name)
+    {
+        return validate_choice<E>(text(name), field_path(name));
+    }
+    template <base::described_enum E>
+    std::optional<E> optional_choice(const char* name)
+    {
+        return optional_text(name, validate_choice<E>);
     }
     std::optional<std::optional<std::string>> nullable_text(const char* name);
     // For a Stepik id, the URL of its page is accepted, too.
@@ -88,6 +99,11 @@ public:
     {
         const auto given = text(name);
         return given ? std::optional(check(*given, name)) : std::nullopt;
+    }
+    template <base::described_enum E>
+    std::optional<E> choice(const char* name)
+    {
+        return text(name, validate_choice<E>);
     }
     std::string required_text(const char* name);
     std::optional<std::int64_t> number(const char* name); // above 0
