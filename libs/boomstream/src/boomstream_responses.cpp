@@ -3,7 +3,6 @@
 #include "coursegate/boomstream/error_classification.hpp"
 #include "coursegate/boomstream/moscow_time.hpp"
 
-#include "coursegate/base/enum_names.hpp"
 #include "coursegate/base/text.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -17,11 +16,7 @@ namespace coursegate::boomstream {
 
 std::string_view to_string(outcome o)
 {
-    static constexpr base::enum_names<outcome, 7> all{
-        {{{outcome::not_sent, "not_sent"}, {outcome::circuit_open, "circuit_open"}, {outcome::busy, "busy"},
-            {outcome::rejected, "rejected"}, {outcome::misconfigured, "misconfigured"},
-            {outcome::unknown, "unknown"}, {outcome::other_code, "other_code"}}}};
-    return all.name_of(o);
+    return base::name_of(o);
 }
 
 void throw_exception_from_error(const call_error& r, const boost::source_location&)

@@ -16,6 +16,9 @@ BOOST_DESCRIBE_STRUCT(queued_email, (), (kind, user_id, language, subject, until
 
 namespace {
 
+// Column: accounts.mail_queue.state.
+BOOST_DEFINE_ENUM_CLASS(email_state, waiting, sending, sent, failed, unconfirmed)
+
 constexpr const char* topic = "mail_queue";
 
 // A delayed email counts as written when it becomes due: its date and its day of attempts begin then.
@@ -260,17 +263,17 @@ async::task<void> queue::record_result(const queued_email& l, const result& done
                 ? tx.exec(mark_sent, l.id)
                 : tx.exec(mark_failed, l.id, to_string(done.outcome), done.why, to_string(done.cause));
         // No row: this attempt's claim expired, and another attempt has finished the email.
-        const auto out = rows.empty() ? std::string() : db::get<std::string>(rows[0], "state");
-        if (out.empty() || out == "waiting")
+        const auto out = db::get_first<email_state>(rows, "state");
+        if (!out || out == email_state::waiting)
             return out;
         tx.exec(clear_text, l.id);
         if (done.outcome == outcome::refused && done.cause == failure_cause::address)
             tx.exec(insert_bounce, l.to);
         if (hooks_.on_finished)
             then = hooks_.on_finished(tx, l,
-                out == "sent"          ? final_status::sent
-                : out == "unconfirmed" ? final_status::unconfirmed
-                                       : final_status::failed);
+                out == email_state::sent          ? final_status::sent
+                : out == email_state::unconfirmed ? final_status::unconfirmed
+                                                  : final_status::failed);
         return out;
     });
     if (then)
@@ -278,7 +281,8 @@ async::task<void> queue::record_result(const queued_email& l, const result& done
     if (done.outcome != outcome::accepted)
         log::warning("could not send email to the SMTP server",
             {{"email_id", base::to_string(l.id)}, {"kind", l.kind}, {"detail", done.why},
-                {"cause", std::string(to_string(done.cause))}, {"state", state}});
+                {"cause", std::string(to_string(done.cause))},
+                {"state", std::string(state ? base::name_of(*state) : "")}});
 }
 
 } // namespace coursegate::mail

@@ -3,7 +3,6 @@
 #include "mime_parts.hpp"
 #include "smtp_reply.hpp"
 
-#include "coursegate/base/enum_names.hpp"
 #include "coursegate/base/url.hpp"
 
 #include <curl/curl.h>
@@ -87,17 +86,12 @@ result result_of_session(CURLcode rc, const session_trace& trace, bool has_begun
 
 std::string_view to_string(outcome o)
 {
-    static constexpr base::enum_names<outcome, 4> all{{{{outcome::accepted, "accepted"},
-        {outcome::refused, "refused"}, {outcome::later, "later"}, {outcome::unknown, "unknown"}}}};
-    return all.name_of(o);
+    return base::name_of(o);
 }
 
 std::string_view to_string(failure_cause c)
 {
-    static constexpr base::enum_names<failure_cause, 5> all{{{{failure_cause::none, "none"},
-        {failure_cause::sender, "sender"}, {failure_cause::address, "address"},
-        {failure_cause::mailbox, "mailbox"}, {failure_cause::message, "message"}}}};
-    return all.name_of(c);
+    return base::name_of(c);
 }
 
 // After a crash during send() it is unknown whether the server has the email, as after outcome::unknown. A resent

@@ -1,6 +1,5 @@
 #include "coursegate/probe/assumptions.hpp"
 
-#include "coursegate/base/enum_names.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
@@ -100,9 +99,6 @@ constexpr assumption all_assumptions[] = {
         say("Students may get more devices than the subscription allows. Send the report to the developers.")},
 };
 
-constexpr base::enum_names<verdict, 4> verdict_names{{{{verdict::not_tested, "not_tested"},
-    {verdict::holds, "holds"}, {verdict::interrupted, "interrupted"}, {verdict::fails, "fails"}}}};
-
 } // namespace
 
 std::span<const assumption> assumptions()
@@ -112,7 +108,7 @@ std::span<const assumption> assumptions()
 
 std::string_view to_string(verdict v)
 {
-    return verdict_names.name_of(v);
+    return base::name_of(v);
 }
 
 verdict summary::verdict_of(std::string_view id) const
@@ -154,7 +150,7 @@ summary summary::from_json(std::string_view text)
     for (const auto& member : stored.items())
         if (member.value().is_string())
             out.verdicts[member.key()] =
-                verdict_names.find(member.value().get<std::string>()).value_or(verdict::not_tested);
+                base::find_enum<verdict>(member.value().get<std::string>()).value_or(verdict::not_tested);
     return out;
 }
 

@@ -1,29 +1,12 @@
 #include "coursegate/probe/credential_problems.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 #include <algorithm>
 
 namespace coursegate::probe {
 
 std::string_view to_string(credential_problem f)
 {
-    static constexpr base::enum_names<credential_problem, 15> all{{{{credential_problem::stepik_unavailable,
-                                                                        "stepik_unavailable"},
-        {credential_problem::stepik_busy, "stepik_busy"}, {credential_problem::wrong_secret, "wrong_secret"},
-        {credential_problem::course_not_found, "course_not_found"},
-        {credential_problem::grade_book_not_visible, "grade_book_not_visible"},
-        {credential_problem::grade_book_needs_plan, "grade_book_needs_plan"},
-        {credential_problem::grade_book_refused, "grade_book_refused"},
-        {credential_problem::learners_not_visible, "learners_not_visible"},
-        {credential_problem::boomstream_unavailable, "boomstream_unavailable"},
-        {credential_problem::boomstream_unclear, "boomstream_unclear"},
-        {credential_problem::wrong_api_key, "wrong_api_key"},
-        {credential_problem::subscription_not_found, "subscription_not_found"},
-        {credential_problem::lessons_refused, "lessons_refused"},
-        {credential_problem::learner_search_refused, "learner_search_refused"},
-        {credential_problem::buyer_calls_refused, "buyer_calls_refused"}}}};
-    return all.name_of(f);
+    return base::name_of(f);
 }
 
 problem_severity severity_of(credential_problem f)

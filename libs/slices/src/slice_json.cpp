@@ -3,8 +3,6 @@
 #include "object_reader.hpp"
 #include "route_formats.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -83,17 +81,10 @@ constexpr text_format reader_form{"author", [](std::string_view text) {
 constexpr text_format page_form{
     "/admin/courses/{course}", [](std::string_view text) { return text.starts_with('/'); }};
 
-constexpr base::enum_names<page_role, 3> page_roles{{{{page_role::shop, "shop"},
-    {page_role::purchases, "purchases"}, {page_role::invitations, "invitations"}}}};
 constexpr text_format page_role_form{
-    "shop", [](std::string_view text) { return page_roles.find(text).has_value(); }};
-constexpr base::enum_names<menu_location, 9> menu_locations{{{{menu_location::settings, "settings"},
-    {menu_location::today, "today"}, {menu_location::contacts, "contacts"},
-    {menu_location::courses, "courses"}, {menu_location::sales, "sales"},
-    {menu_location::analytics, "analytics"}, {menu_location::create, "create"},
-    {menu_location::health, "health"}, {menu_location::course, "course"}}}};
+    "shop", [](std::string_view text) { return base::find_enum<page_role>(text).has_value(); }};
 constexpr text_format location_form{
-    "sales", [](std::string_view text) { return menu_locations.find(text).has_value(); }};
+    "sales", [](std::string_view text) { return base::find_enum<menu_location>(text).has_value(); }};
 constexpr text_format needs_form{
     "homework", [](std::string_view text) { return parse_right(text).has_value(); }};
 
@@ -169,7 +160,7 @@ route read_route(const object_reader& m)
     if (out.app && (!is_students || (out.method != "GET" && out.method != "POST")))
         m.throw_invalid("app", "is allowed only on GET and POST routes for 'students' or 'anybody'");
     if (m.has("role"))
-        out.role = *page_roles.find(m.text("role", page_role_form));
+        out.role = *base::find_enum<page_role>(m.text("role", page_role_form));
     out.fresh = m.flag("fresh");
     if (out.fresh && (out.open_to == audience::anybody || out.open_to == audience::providers || is_api))
         m.throw_invalid("fresh", "is allowed only on routes that require sign-in");
@@ -219,7 +210,7 @@ void read_navigation(const object_reader& m, slice& out)
     m.reject_unknown({"path", "title", "for", "location", "only_with"});
     navigation_entry one{m.text("path", path_form), m.text("title", title_form), read_audience(m)};
     if (m.has("location"))
-        one.place = *menu_locations.find(m.text("location", location_form));
+        one.place = *base::find_enum<menu_location>(m.text("location", location_form));
     if (one.place == menu_location::course &&
         std::ranges::count(out.navigation, one.place, &navigation_entry::place) > 0)
         m.throw_invalid("location", "must not be 'course' again: a module may add only one tab to a course");

@@ -3,6 +3,7 @@
 
 #include "coursegate/async/task.hpp"
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/secret.hpp"
 #include "coursegate/boomstream/listed_buyer.hpp"
 
@@ -27,6 +28,7 @@ enum class outcome
     unknown,       // sent, but no trustworthy response: it may still take effect
     other_code,    // the provider keeps another code for this email, so our code opens nothing
 };
+BOOST_DESCRIBE_ENUM(outcome, not_sent, circuit_open, busy, rejected, misconfigured, unknown, other_code)
 std::string_view to_string(outcome o);
 
 struct call_error

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/secret.hpp"
 
 #include <chrono>
@@ -68,6 +69,7 @@ enum class outcome
     later,    // not now: a 4xx reply, a refusal of the sender, or no connection. Nothing was sent
     unknown,  // the connection broke while or after the text was sent: it may have been accepted
 };
+BOOST_DESCRIBE_ENUM(outcome, accepted, refused, later, unknown)
 std::string_view to_string(outcome o); // "accepted", …: for metrics and the database
 
 // What a failure is about.
@@ -79,6 +81,7 @@ enum class failure_cause
     mailbox, // it cannot take the email, for example because it is full
     message, // its size or content
 };
+BOOST_DESCRIBE_ENUM(failure_cause, none, sender, address, mailbox, message)
 std::string_view to_string(failure_cause c);
 
 struct result

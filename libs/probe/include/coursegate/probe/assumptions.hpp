@@ -1,6 +1,8 @@
 // What Coursegate assumes about Stepik and Boomstream, and what a run of the probe found out about it.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
+
 #include <map>
 #include <span>
 #include <string>
@@ -29,6 +31,7 @@ enum class verdict
     interrupted, // a service did not respond, or the run was cancelled; shown as "not tested"
     fails,
 };
+BOOST_DESCRIBE_ENUM(verdict, not_tested, holds, interrupted, fails)
 std::string_view to_string(verdict v); // "not_tested"
 
 // The part of a result that an installation keeps. It holds nothing that a service sent.

@@ -1,6 +1,8 @@
 // The problems that verifying a course's credentials can find.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
+
 #include <string_view>
 #include <vector>
 
@@ -25,6 +27,10 @@ enum class credential_problem
     learner_search_refused,
     buyer_calls_refused,
 };
+BOOST_DESCRIBE_ENUM(credential_problem, stepik_unavailable, stepik_busy, wrong_secret, course_not_found,
+    grade_book_not_visible, grade_book_needs_plan, grade_book_refused, learners_not_visible,
+    boomstream_unavailable, boomstream_unclear, wrong_api_key, subscription_not_found, lessons_refused,
+    learner_search_refused, buyer_calls_refused)
 std::string_view to_string(credential_problem f); // public: "wrong_secret"
 
 // How much a problem matters.

@@ -2,6 +2,7 @@
 // and the scopes of API keys.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/slices/team_rights.hpp"
 
 #include <cstddef>
@@ -32,6 +33,7 @@ enum class page_role
     purchases,
     invitations,
 };
+BOOST_DESCRIBE_ENUM(page_role, none, shop, purchases, invitations)
 
 struct route
 {
@@ -65,6 +67,8 @@ enum class menu_location
     health, // no entry: the page is a section of the page Health
     course, // a tab of each course; the link has ?course=<id>
 };
+BOOST_DESCRIBE_ENUM(
+    menu_location, settings, today, contacts, courses, sales, analytics, create, health, course)
 
 struct navigation_entry
 {
