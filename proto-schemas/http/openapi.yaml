@@ -227,7 +227,7 @@ paths:
                           description: Only where the course leads to a certificate. `/v1/me/certificates` has the details.
                           required: [state, sentence, action, path]
                           properties:
-                            state: {type: string, enum: [offered, earned, issued, withdrawn]}
+                            state: {type: string, enum: [offered, earned, issued, revoked]}
                             sentence: {type: string, description: "Says that the certificate is ready, or what is missing."}
                             action: {type: string}
                             path: {type: string, description: The site path for the action.}
@@ -1181,7 +1181,7 @@ paths:
                             properties:
                               lesson_id: {$ref: '#/components/schemas/StepikId'}
                               title: {type: string}
-                              state: {type: string, enum: [open, moving, locked]}
+                              state: {type: string, enum: [open, unlocking, locked]}
                               stage: {$ref: '#/components/schemas/AccessStatus'}
                               sentence: {type: string, description: The text shown to the student.}
               example:
@@ -1872,9 +1872,9 @@ paths:
                     total: 30
                     new: 28
                     created: 0
-                    known: 1
-                    fills: 0
-                    filled: 0
+                    unchanged: 1
+                    to_update: 0
+                    updated: 0
                     refused: 1
                     people: 0
                     linked: 0
@@ -1996,7 +1996,7 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [line, email, first_name, last_name, outcome, fills, stepik_link_status]
+                      required: [line, email, first_name, last_name, outcome, updated_fields, stepik_link_status]
                       description: >-
                         A rejected row has `error`, `field` and `message`, as does a row whose phone is skipped because
                         an earlier row has it.
@@ -2006,13 +2006,13 @@ paths:
                         first_name: {type: string}
                         last_name: {type: string}
                         outcome: {$ref: '#/components/schemas/ImportOutcome'}
-                        fills: {type: array, items: {type: string}, description: The missing fields that the row adds to an existing account.}
+                        updated_fields: {type: array, items: {type: string}, description: The missing fields that the row adds to an existing account.}
                         access_effect: {type: string, enum: [gains, keeps, loses, stays_ended, overridden], description: "With `legacy.course_id`: the expected effect on access. `overridden`: staff have decided otherwise."}
                         identities: {type: array, items: {type: string, enum: [telegram, google]}, description: The IDs of `legacy` that are to be linked.}
                         stepik_link_status:
                           type: string
                           nullable: true
-                          enum: [linked, awaited, not_found, several, unclear, linked_to_other_user, student_of_other_author]
+                          enum: [linked, pending, not_found, multiple_matches, uncertain_match, linked_to_other_user, student_of_other_author]
                           description: The Stepik link status. Null before the start, and for others' accounts.
                         error: {type: string, enum: [invalid_value, missing_field, duplicate, duplicate_in_file]}
                         field: {type: string, description: 'The column; line: there are more cells than columns.'}
@@ -2025,7 +2025,7 @@ paths:
                     first_name: Boris
                     last_name: ''
                     outcome: refused
-                    fills: []
+                    updated_fields: []
                     stepik_link_status: null
                     error: invalid_value
                     field: email
@@ -2150,7 +2150,7 @@ paths:
                     health:
                       ok: true
                       problems: []
-                      token_state: good
+                      token_state: ok
                       can_view_grades: true
                       has_learners_group: true
                       last_good_sweep_at: '2026-01-02T03:09:05.000000Z'
@@ -5877,7 +5877,7 @@ components:
         lesson_id: {$ref: '#/components/schemas/StepikId'}
         title: {type: string}
         path: {type: string, description: The lesson's page on this site.}
-        state: {type: string, enum: [open, moving, locked]}
+        state: {type: string, enum: [open, unlocking, locked]}
         state_label: {type: string, description: "The state as text, in the user's language."}
         sentence: {type: string, description: The reason.}
         action: {type: string, description: What to do next; empty when there is nothing.}
@@ -6094,7 +6094,7 @@ components:
             courses: {type: array, items: {$ref: '#/components/schemas/StepikId'}, description: The user's Stepik courses that are visible to the caller.}
     Import:
       type: object
-      required: [import_id, file_name, state, created_at, total, new, created, known, fills, filled, refused, people, linked, encoding, separator]
+      required: [import_id, file_name, state, created_at, total, new, created, unchanged, to_update, updated, refused, people, linked, encoding, separator]
       properties:
         import_id: {type: string, format: uuid}
         file_name: {type: string}
@@ -6103,16 +6103,16 @@ components:
         total: {type: integer, minimum: 0, description: Rows; the sum of the next six.}
         new: {type: integer, minimum: 0, description: Not created yet.}
         created: {type: integer, minimum: 0}
-        known: {type: integer, minimum: 0, description: "Rows with an existing account, which is unchanged."}
-        fills: {type: integer, minimum: 0, description: Rows that fill in missing fields of an account. Existing values are unchanged.}
-        filled: {type: integer, minimum: 0}
+        unchanged: {type: integer, minimum: 0, description: "Rows with an existing account, which is unchanged."}
+        to_update: {type: integer, minimum: 0, description: Rows that fill in missing fields of an account. Existing values are unchanged.}
+        updated: {type: integer, minimum: 0}
         refused: {type: integer, minimum: 0}
-        people: {type: integer, minimum: 0, description: "After the start: the created, filled and known rows whose accounts the importer created."}
+        people: {type: integer, minimum: 0, description: "After the start: the created, updated and unchanged rows whose accounts the importer created."}
         linked: {type: integer, minimum: 0, description: "Of these: linked to Stepik, so that their progress is synced. The others are looked up there by email address."}
         unused_columns: {type: array, items: {type: string}, maxItems: 20, description: The first 20. Not in lists of imports.}
         encoding: {type: string, description: "The detected encoding: UTF-8, UTF-16, windows-1251, …."}
         separator: {type: string, description: The delimiter; empty if there is one column.}
-    ImportOutcome: {type: string, enum: [new, created, known, fills, filled, refused]}
+    ImportOutcome: {type: string, enum: [new, created, unchanged, to_update, updated, refused]}
     UserWithCode:
       allOf:
         - $ref: '#/components/schemas/User'

@@ -24,7 +24,7 @@ public:
         if (!calls)
             return;
         for (bool more = true; more;) {
-            more = make_due_calls(course.state == "connected" && !course.has_ended(now));
+            more = make_due_calls(course.state == courses::course_state::connected && !course.has_ended(now));
             const auto p = reconcile(student, courses, now, base::new_uuid);
             apply_plan(p);
             more = more || !p.coverages.empty() || !p.withdrawn.empty();

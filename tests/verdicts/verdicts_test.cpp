@@ -52,7 +52,7 @@ public:
     random_school()
     {
         course_.id = 7;
-        course_.state = "connected";
+        course_.state = courses::course_state::connected;
         who_.user_id = base::new_uuid();
         for (std::int64_t id = 1; id <= lessons; ++id) {
             courses::lesson l;

@@ -175,7 +175,7 @@ texts::values placeholder_values(const access_trail& t, stage s, const day_forma
         out.emplace_back("reason", *t.decision->message_to_student);
     if (s == stage::retrying) {
         const auto failed = std::find_if(t.grants.begin(), t.grants.end(),
-            [](const trail_grant& g) { return g.state == "failed" && g.next_attempt_at; });
+            [](const trail_grant& g) { return g.state == grant_state::failed && g.next_attempt_at; });
         out.emplace_back("minutes", minutes_until(t.now, *failed->next_attempt_at));
     }
     if (const auto at = s == stage::access_ended ? t.course.access_until : unlock_date(t))

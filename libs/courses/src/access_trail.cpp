@@ -1,7 +1,5 @@
 #include "coursegate/courses/access_trail.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 #include <algorithm>
 
 namespace coursegate::courses {
@@ -18,7 +16,7 @@ const trail_grant* grant_of_video(const access_trail& t, const media_part& part,
 {
     const trail_grant* former = nullptr;
     for (const auto& g : t.grants) {
-        if (g.state != "confirmed")
+        if (g.state != grant_state::confirmed)
             continue;
         const bool has_video = std::ranges::find(g.videos, video) != g.videos.end();
         // A replaced video may never have been in the group, so there the grant has to name it.
@@ -35,7 +33,7 @@ const trail_grant* grant_of_video(const access_trail& t, const media_part& part,
 bool awaits_code(const access_trail& t, const media_part& part)
 {
     return playing_grant(t, part) == nullptr && std::ranges::any_of(t.grants, [&](const trail_grant& g) {
-        return g.state == "confirmed" && g.subscription_code == assigned_subscription(t, part);
+        return g.state == grant_state::confirmed && g.subscription_code == assigned_subscription(t, part);
     });
 }
 
@@ -48,13 +46,13 @@ std::optional<stage> stage_of_grants(const access_trail& t)
             t.media, [&](const media_part& part) { return playing_grant(t, part) != nullptr; }))
         return stage::open; // even while it moves to another subscription
     const auto any = [&](auto fits) { return std::any_of(t.grants.begin(), t.grants.end(), fits); };
-    if (any([](const trail_grant& g) { return g.state == "failed" && !g.next_attempt_at; }))
+    if (any([](const trail_grant& g) { return g.state == grant_state::failed && !g.next_attempt_at; }))
         return stage::needs_author;
-    if (any([](const trail_grant& g) { return g.state == "failed"; }))
+    if (any([](const trail_grant& g) { return g.state == grant_state::failed; }))
         return stage::retrying;
-    if (any([](const trail_grant& g) { return g.state == "requested"; }))
+    if (any([](const trail_grant& g) { return g.state == grant_state::requested; }))
         return stage::requested;
-    if (any([](const trail_grant& g) { return g.state == "pending"; }))
+    if (any([](const trail_grant& g) { return g.state == grant_state::pending; }))
         return stage::pending;
     if (t.current_verdict.open && !t.current_verdict.missing &&
         std::ranges::any_of(t.media, [&](const media_part& part) { return awaits_code(t, part); }))
@@ -145,21 +143,7 @@ bool trail_student::is_unchecked(std::int64_t course_id) const
 
 std::string_view to_string(stage s)
 {
-    static constexpr base::enum_names<stage, 28> all{
-        {{{stage::open, "open"}, {stage::revoked, "revoked"}, {stage::access_ended, "access_ended"},
-            {stage::left_course, "left_course"}, {stage::teaches, "teaches"}, {stage::no_video, "no_video"},
-            {stage::no_subscription, "no_subscription"}, {stage::no_account, "no_account"},
-            {stage::no_stepik_account, "no_stepik_account"}, {stage::no_code, "no_code"},
-            {stage::course_paused, "course_paused"}, {stage::not_enrolled, "not_enrolled"},
-            {stage::not_connected, "not_connected"}, {stage::not_checked, "not_checked"},
-            {stage::stepik_unreadable, "stepik_unreadable"}, {stage::purchase_required, "purchase_required"},
-            {stage::steps_missing, "steps_missing"}, {stage::waits_for_days, "waits_for_days"},
-            {stage::waits_for_previous, "waits_for_previous"}, {stage::waits_for_author, "waits_for_author"},
-            {stage::cannot_be_passed, "cannot_be_passed"}, {stage::not_in_course, "not_in_course"},
-            {stage::pending, "pending"}, {stage::requested, "requested"}, {stage::retrying, "retrying"},
-            {stage::needs_author, "needs_author"}, {stage::video_unavailable, "video_unavailable"},
-            {stage::being_decided, "being_decided"}}}};
-    return all.name_of(s);
+    return base::name_of(s);
 }
 
 const std::string& playing_video(const access_trail& t, const media_part& part)
@@ -232,7 +216,7 @@ stage stage_of(const access_trail& t)
     // otherwise it is withdrawn. The same holds for a lent grant, however far Boomstream is with closing it.
     const bool is_asked = !t.current_verdict.has_lapsed &&
                           std::any_of(t.grants.begin(), t.grants.end(), [](const trail_grant& g) {
-                              return g.state == "requested" || g.state == "confirmed";
+                              return g.state == grant_state::requested || g.state == grant_state::confirmed;
                           });
     if (t.current_verdict.open || is_asked)
         if (const auto settled = stage_of_grants(t))

@@ -1,27 +1,11 @@
 #include "coursegate/courses/access_verdict.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 #include <algorithm>
 #include <stdexcept>
 #include <unordered_map>
 
 namespace coursegate::courses {
 namespace {
-
-constexpr base::enum_names<reason, 26> reasons{
-    {{{reason::passed, "passed"}, {reason::always, "always"}, {reason::enrolled, "enrolled"},
-        {reason::with_previous, "with_previous"}, {reason::days_passed, "days_passed"},
-        {reason::granted_manually, "granted_manually"}, {reason::entitled, "entitled"},
-        {reason::stays_open, "stays_open"}, {reason::purchase_required, "purchase_required"},
-        {reason::not_passed, "not_passed"}, {reason::cannot_be_passed, "cannot_be_passed"},
-        {reason::previous_not_open, "previous_not_open"}, {reason::not_enrolled, "not_enrolled"},
-        {reason::too_early, "too_early"}, {reason::waits_for_author, "waits_for_author"},
-        {reason::locked_manually, "locked_manually"}, {reason::not_in_course, "not_in_course"},
-        {reason::no_stepik_account, "no_stepik_account"}, {reason::left_course, "left_course"},
-        {reason::teaches, "teaches"}, {reason::access_ended, "access_ended"}, {reason::no_video, "no_video"},
-        {reason::no_subscription, "no_subscription"}, {reason::no_account, "no_account"},
-        {reason::no_code, "no_code"}, {reason::course_paused, "course_paused"}}}};
 
 verdict allow_verdict(reason by)
 {
@@ -194,7 +178,7 @@ std::optional<reason> missing_prerequisite(
         return reason::no_account;
     if (!who.has_code)
         return reason::no_code;
-    if (c.state == "paused")
+    if (c.state == course_state::paused)
         return reason::course_paused;
     return std::nullopt;
 }
@@ -214,12 +198,12 @@ void apply_expiry(verdict& v, const std::optional<base::time_point>& end, base::
 
 std::string_view to_string(reason r)
 {
-    return reasons.name_of(r);
+    return base::name_of(r);
 }
 
 std::optional<reason> parse_reason(std::string_view word)
 {
-    return reasons.find(word);
+    return base::find_enum<reason>(word);
 }
 
 std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& structure,

@@ -13,9 +13,9 @@ std::optional<certificate_view> make_certificate_view(
     const auto make_view = [&](std::string_view sentence, std::string_view action) {
         return certificate_view{c->state, tr.text(sentence), tr.text(action), c->path};
     };
-    if (c->state == "issued")
+    if (c->state == award_state::issued)
         return make_view(say("Your certificate is ready."), say("View your certificate"));
-    if (c->state == "withdrawn")
+    if (c->state == award_state::withdrawn)
         return make_view(say("Your certificate has been revoked."), say("See why"));
     if (c->missing == "exam")
         return make_view(say("Pass the exam to get your certificate."), say("Go to exam"));

@@ -34,7 +34,7 @@ public:
     dashboard_builder(const texts::localizer& tr, const student_snapshot& v, std::string_view link_stepik)
         : tr_(tr), view_(v), link_stepik_(link_stepik)
     {
-        for (const auto l : {display_state::open, display_state::moving, display_state::locked})
+        for (const auto l : {display_state::open, display_state::unlocking, display_state::locked})
             state_labels_[static_cast<std::size_t>(l)] = text(state_label_of(l));
         solve_ = text(say("Solve on Stepik"));
     }
@@ -133,7 +133,7 @@ private:
             chooser.add(l);
             m.progress.add(l);
             out.progress.add(l);
-            whole.in_progress = whole.in_progress || l.seen == display_state::moving;
+            whole.in_progress = whole.in_progress || l.seen == display_state::unlocking;
         });
         add_card(chooser, out);
         for (auto& m : out.modules)

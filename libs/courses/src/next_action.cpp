@@ -80,7 +80,7 @@ void next_action_chooser::add(const visible_lesson& lesson)
 {
     if (lesson.seen == display_state::open)
         add_video(lesson);
-    else if (lesson.seen == display_state::moving) {
+    else if (lesson.seen == display_state::unlocking) {
         const auto what = is_seconds_away(lesson) ? action_kind::unlocking : action_kind::wait;
         const bool has_something_to_watch = is_set(unwatched_) && is_unlocked_in_advance(lesson.t);
         if (!lesson.follows && !has_something_to_watch && what > coming_.what)

@@ -143,7 +143,7 @@ student_course read_course(const pqxx::row& r)
     student_course out;
     out.course.id = db::get<std::int64_t>(r, "course_id");
     out.course.title = db::get<std::string>(r, "title");
-    out.course.state = db::get<std::string>(r, "state");
+    out.course.state = db::get<course_state>(r, "state");
     out.course.default_subscription = db::get_optional<std::string>(r, "default_subscription");
     out.course.contact = db::get<std::string>(r, "contact");
     out.course.archived_at = db::get_optional<base::time_point>(r, "archived_at");
@@ -164,9 +164,10 @@ student_course read_course(const pqxx::row& r)
     if (const auto ok = db::get_optional<bool>(r, "reading_ok"))
         out.reading.emplace().ok = *ok;
     if (const auto c = db::get_optional<std::vector<std::string>>(r, "certificate"))
-        out.certificate = course_certificate{c->at(0), c->at(1), c->at(2)};
+        out.certificate =
+            course_certificate{*base::find_enum_or_fallback<award_state>(c->at(0)), c->at(1), c->at(2)};
     else if (!r["award_path"].is_null() && out.enrollment && !out.enrollment->is_teacher)
-        out.certificate = course_certificate{"offered", db::get<std::string>(r, "award_path")};
+        out.certificate = course_certificate{award_state::offered, db::get<std::string>(r, "award_path")};
     return out;
 }
 
@@ -244,7 +245,7 @@ private:
             if (l == nullptr)
                 continue;
             auto& g = l->grants.emplace_back();
-            g.state = "confirmed";
+            g.state = grant_state::confirmed;
             g.subscription_code = std::move(open_in[i]);
             g.confirmed_at = time_from_microseconds(open_since[i]);
             g.has_group_code = open_in_group[i] != 0;
@@ -285,7 +286,7 @@ private:
         };
         trail_grant out;
         out.subscription_code = from.at("subscription_code");
-        out.state = from.at("state");
+        out.state = *base::find_enum_or_fallback<grant_state>(from.at("state").get<std::string>());
         out.next_attempt_at = time("next_attempt_at");
         out.requested_at = time("requested_at");
         set_entitlement_flags(out, from.at("lent"));
@@ -303,7 +304,8 @@ private:
 bool waits_for_provider(const student_lesson& l)
 {
     return std::any_of(l.grants.begin(), l.grants.end(), [](const trail_grant& g) {
-        return g.state == "pending" || (g.state == "confirmed" && g.videos.empty() && !g.has_group_code);
+        return g.state == grant_state::pending ||
+               (g.state == grant_state::confirmed && g.videos.empty() && !g.has_group_code);
     });
 }
 

@@ -22,7 +22,7 @@ display_state display_state_of(stage s)
     case stage::requested:
     case stage::retrying:
     case stage::being_decided:
-        return display_state::moving;
+        return display_state::unlocking;
     default:
         return display_state::locked;
     }
@@ -125,12 +125,12 @@ async::task<student_snapshot> snapshot_loader::load(const base::uuid& user_id)
     co_return co_await load_student_snapshot(db_, user_id, with_home_items_);
 }
 
-std::string_view to_string(display_state l)
+std::string_view style_of(display_state l)
 {
     switch (l) {
     case display_state::open:
         return "open";
-    case display_state::moving:
+    case display_state::unlocking:
         return "moving";
     case display_state::locked:
         break;
@@ -143,7 +143,7 @@ std::string_view state_label_of(display_state l)
     switch (l) {
     case display_state::open:
         return say("unlocked");
-    case display_state::moving:
+    case display_state::unlocking:
         return say("unlocking");
     case display_state::locked:
         break;
@@ -156,7 +156,7 @@ std::string_view icon_of(stage s)
     if (s == stage::no_video || s == stage::video_unavailable)
         return "no-video";
     const auto state = display_state_of(s);
-    return state == display_state::open ? "play" : state == display_state::moving ? "sync" : "lock";
+    return state == display_state::open ? "play" : state == display_state::unlocking ? "sync" : "lock";
 }
 
 std::string_view state_label_of(stage s)
@@ -191,13 +191,13 @@ student_status student_status_of(const trail_student& who, const student_course&
             there.lapsed = there.lapsed || g.has_lapsed;
             if (g.has_lapsed)
                 continue;
-            revoked = revoked || g.state == "revoked";
-            waits = waits || g.state == "pending" || g.state == "failed";
-            if (g.state == "requested" || g.state == "confirmed") {
+            revoked = revoked || g.state == grant_state::revoked;
+            waits = waits || g.state == grant_state::pending || g.state == grant_state::failed;
+            if (g.state == grant_state::requested || g.state == grant_state::confirmed) {
                 is_asked = true;
                 (g.is_lent ? there.lent : there.granted) = true;
             }
-            there.confirmed = there.confirmed || g.state == "confirmed";
+            there.confirmed = there.confirmed || g.state == grant_state::confirmed;
         }
         if (l.decision)
             there.manual = l.decision->reason == to_string(reason::granted_manually);
@@ -278,7 +278,7 @@ void for_each_lesson(const student_snapshot& v, const student_course& c,
         const auto at = stage_of(t);
         // The student only has to wait: the lesson unlocks with the previous lesson, which is unlocked or unlocking.
         const bool follows = at == stage::waits_for_previous && t.current_verdict.allowed_by;
-        const auto seen = follows ? display_state::moving : display_state_of(at);
+        const auto seen = follows ? display_state::unlocking : display_state_of(at);
         if (l.lesson.is_removed && seen == display_state::locked && at != stage::video_unavailable &&
             l.lesson.id != named)
             continue; // the lesson has left the course and is not unlocked for this student

@@ -26,7 +26,7 @@ access_trail make_trail()
     t.student.has_code = true;
     t.course.id = 247644;
     t.course.title = "Course";
-    t.course.state = "connected";
+    t.course.state = courses::course_state::connected;
     t.lesson.id = 7;
     t.lesson.title = "Loops";
     t.lesson.gradable_steps = 3;
@@ -51,11 +51,11 @@ access_trail make_trail()
     return t;
 }
 
-trail_grant& add_grant(access_trail& t, std::string state, std::string subscription = "SUB1")
+trail_grant& add_grant(access_trail& t, grant_state state, std::string subscription = "SUB1")
 {
     trail_grant g;
     g.subscription_code = std::move(subscription);
-    g.state = std::move(state);
+    g.state = state;
     t.grants.push_back(g);
     return t.grants.back();
 }
@@ -85,12 +85,13 @@ void evaluate_trail(access_trail& t)
     auto& there = who.lessons.emplace_back();
     there.passed = t.progress && t.progress->passed;
     for (const auto& g : t.grants) {
-        there.granted = there.granted || g.state == "requested" || g.state == "confirmed";
-        there.confirmed = there.confirmed || g.state == "confirmed";
+        there.granted =
+            there.granted || g.state == grant_state::requested || g.state == grant_state::confirmed;
+        there.confirmed = there.confirmed || g.state == grant_state::confirmed;
     }
     if (t.decision && t.decision->reason.ends_with("_manually"))
         there.manual = t.decision->open;
-    else if (!t.grants.empty() && t.grants.back().state == "revoked")
+    else if (!t.grants.empty() && t.grants.back().state == grant_state::revoked)
         there.manual = false;
     t.current_verdict =
         evaluate_access(t.course, unlock_conditions_of(structure, rules, t.media), who, t.now).back();
@@ -143,7 +144,8 @@ TEST_CASE("a lesson is at exactly one stage")
         {"there is no code", [](access_trail& t) { t.student.has_code = false; }, stage::no_code},
         {"the account is not linked", [](access_trail& t) { t.student.stepik_user_id.reset(); },
             stage::no_stepik_account},
-        {"the course is paused", [](access_trail& t) { t.course.state = "paused"; }, stage::course_paused},
+        {"the course is paused", [](access_trail& t) { t.course.state = courses::course_state::paused; },
+            stage::course_paused},
         {"the student is not in the course", [](access_trail& t) { t.enrollment.reset(); },
             stage::not_enrolled},
         {"nobody knows whether the student is in the course",
@@ -241,39 +243,41 @@ TEST_CASE("a lesson is at exactly one stage")
                 t.previous.reset();
             },
             stage::being_decided},
-        {"the grant is wanted",
+        {"the grant is pending",
             [](access_trail& t) {
                 t.progress->passed = true;
-                add_grant(t, "pending");
+                add_grant(t, grant_state::pending);
             },
             stage::pending},
-        {"the grant is wanted, and today's rule would not open it",
-            [](access_trail& t) { add_grant(t, "pending"); }, stage::steps_missing},
-        {"the grant is wanted, and the course was paused",
+        {"the grant is pending, and today's rule would not open it",
+            [](access_trail& t) { add_grant(t, grant_state::pending); }, stage::steps_missing},
+        {"the grant is pending, and the course was paused",
             [](access_trail& t) {
                 t.progress->passed = true;
-                t.course.state = "paused";
-                add_grant(t, "pending");
+                t.course.state = courses::course_state::paused;
+                add_grant(t, grant_state::pending);
             },
             stage::course_paused},
-        {"the grant is asked", [](access_trail& t) { add_grant(t, "requested"); }, stage::requested},
+        {"the grant is requested", [](access_trail& t) { add_grant(t, grant_state::requested); },
+            stage::requested},
         {"the grant failed and is tried again",
             [](access_trail& t) {
                 t.progress->passed = true;
-                add_grant(t, "failed").next_attempt_at = noon + 5min;
+                add_grant(t, grant_state::failed).next_attempt_at = noon + 5min;
             },
             stage::retrying},
         {"the grant failed for good",
             [](access_trail& t) {
                 t.progress->passed = true;
-                add_grant(t, "failed");
+                add_grant(t, grant_state::failed);
             },
             stage::needs_author},
-        {"the grant is confirmed", [](access_trail& t) { add_grant(t, "confirmed"); }, stage::open},
+        {"the grant is confirmed", [](access_trail& t) { add_grant(t, grant_state::confirmed); },
+            stage::open},
         {"what is open stays open whatever else changed",
             [](access_trail& t) {
-                add_grant(t, "confirmed");
-                t.course.state = "paused";
+                add_grant(t, grant_state::confirmed);
+                t.course.state = courses::course_state::paused;
                 t.reading->ok = false;
                 t.enrollment.reset();
                 t.rule = {rule_kind::manual, "lesson", 7, {}};
@@ -281,13 +285,13 @@ TEST_CASE("a lesson is at exactly one stage")
             stage::open},
         {"the course's access has ended",
             [](access_trail& t) {
-                add_grant(t, "confirmed");
+                add_grant(t, grant_state::confirmed);
                 t.course.access_until = noon;
             },
             stage::access_ended},
         {"its end is to come",
             [](access_trail& t) {
-                add_grant(t, "confirmed");
+                add_grant(t, grant_state::confirmed);
                 t.course.access_until = noon + 1s;
             },
             stage::open},
@@ -299,7 +303,7 @@ TEST_CASE("a lesson is at exactly one stage")
             stage::left_course},
         {"what is open stays open for who has left",
             [](access_trail& t) {
-                add_grant(t, "confirmed");
+                add_grant(t, grant_state::confirmed);
                 t.enrollment->left_at = noon;
             },
             stage::open},
@@ -324,46 +328,46 @@ TEST_CASE("a lesson is at exactly one stage")
             [](access_trail& t) {
                 t.media.push_back(t.media[0]);
                 t.media[1].subscription_code = "SUB2";
-                add_grant(t, "confirmed");
-                add_grant(t, "requested", "SUB2");
+                add_grant(t, grant_state::confirmed);
+                add_grant(t, grant_state::requested, "SUB2");
             },
             stage::requested},
         {"the second part was never asked for",
             [](access_trail& t) {
                 t.media.push_back(t.media[0]);
                 t.media[1].subscription_code = "SUB2";
-                add_grant(t, "confirmed");
+                add_grant(t, grant_state::confirmed);
                 t.progress->passed = true;
             },
             stage::being_decided},
         {"a video of an open lesson has no code of its own yet",
             [](access_trail& t) {
-                auto& g = add_grant(t, "confirmed");
+                auto& g = add_grant(t, grant_state::confirmed);
                 g.has_group_code = false;
                 g.videos = {"REPLACED"};
             },
             stage::being_decided},
         {"the former group plays the video while the move has failed",
             [](access_trail& t) {
-                add_grant(t, "confirmed", "FORMER").videos = {t.media[0].boom_media};
-                add_grant(t, "failed");
+                add_grant(t, grant_state::confirmed, "FORMER").videos = {t.media[0].boom_media};
+                add_grant(t, grant_state::failed);
             },
             stage::open},
         {"the former group never had the video",
             [](access_trail& t) {
-                add_grant(t, "confirmed", "FORMER").videos = {"REPLACED"};
-                add_grant(t, "pending");
+                add_grant(t, grant_state::confirmed, "FORMER").videos = {"REPLACED"};
+                add_grant(t, grant_state::pending);
             },
             stage::pending},
         {"a person closed it",
             [](access_trail& t) {
-                add_grant(t, "revoked");
+                add_grant(t, grant_state::revoked);
                 t.progress->passed = true;
             },
             stage::revoked},
         {"a person closed it and the video is gone",
             [](access_trail& t) {
-                add_grant(t, "revoked");
+                add_grant(t, grant_state::revoked);
                 t.media.clear();
             },
             stage::revoked},
@@ -438,7 +442,7 @@ TEST_CASE("the student sees their progress and the next step")
 TEST_CASE("the student sees the note for them, and never the internal reason")
 {
     auto t = make_trail();
-    auto& g = add_grant(t, "revoked");
+    auto& g = add_grant(t, grant_state::revoked);
     g.revoked_by = "user/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01";
     g.revoke_reason = "copied the solutions";
     t.decision.emplace();
@@ -462,7 +466,7 @@ TEST_CASE("the student sees the note for them, and never the internal reason")
 TEST_CASE("a manual grant can include a note for the student")
 {
     auto t = make_trail();
-    add_grant(t, "confirmed");
+    add_grant(t, grant_state::confirmed);
     t.decision.emplace();
     t.decision->open = true;
     t.decision->reason = "granted_manually";
@@ -515,7 +519,7 @@ TEST_CASE("a student without a linked Stepik account gets a link to link one")
 TEST_CASE("the student sees the minutes until the next retry")
 {
     auto t = make_trail();
-    add_grant(t, "failed").next_attempt_at = noon + 4min + 1s;
+    add_grant(t, grant_state::failed).next_attempt_at = noon + 4min + 1s;
     CHECK(explain("en", t, stage::retrying).sentence.find("in 5 min") != std::string::npos);
     t.grants[0].next_attempt_at = noon - 1min;
     CHECK(explain("en", t, stage::retrying).sentence.find("in 1 min") != std::string::npos);
@@ -535,7 +539,7 @@ TEST_CASE("the student sees the unlock date and the prerequisite lesson")
 TEST_CASE("a pending grant explains that Boomstream is not responding")
 {
     auto t = make_trail();
-    add_grant(t, "pending");
+    add_grant(t, grant_state::pending);
     t.provider->ok = false;
     CHECK(
         explain("en", t, stage::pending).sentence.find("Boomstream is not responding") != std::string::npos);

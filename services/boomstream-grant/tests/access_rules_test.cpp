@@ -189,7 +189,7 @@ const std::vector<table_row> table{
     {"an open lesson stays open in a paused course",
         [](world& w) {
             w.held[12] = {true, t0 - 10h};
-            w.course.state = "paused";
+            w.course.state = courses::course_state::paused;
         },
         12, true, reason::stays_open},
     {"an open lesson stays open when it vanishes",
@@ -466,7 +466,7 @@ const std::vector<table_row> table{
     {"paused course",
         [](world& w) {
             pass_lesson(w, 12);
-            w.course.state = "paused";
+            w.course.state = courses::course_state::paused;
         },
         12, false, reason::course_paused},
     {"removed lesson",

@@ -121,7 +121,7 @@ TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
 TEST_CASE("a buyer that waits in a paused course moves to a running course that needs it too")
 {
     one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
-    w.course.state = "paused";
+    w.course.state = courses::course_state::paused;
     authored_course other(8);
     other.add_lesson(21, 1, 2);
     other.add_part(21, "MEDIA021", "SUB11");
@@ -147,7 +147,7 @@ TEST_CASE("a live buyer moves to a running course when its own is paused, has en
     CAPTURE(own);
     one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
     if (own == "paused")
-        w.course.state = "paused";
+        w.course.state = courses::course_state::paused;
     if (own == "ended")
         w.course.access_until = now - std::chrono::hours(1);
     authored_course other(8);

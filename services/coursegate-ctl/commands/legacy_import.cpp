@@ -97,7 +97,7 @@ std::string row_remark(const nlohmann::json& row, const legacy_user& p)
         return "has access until " + p.access.last_day;
     if (effect == "gains" && p.code.empty())
         return "gains access, but had no code in the legacy system";
-    const auto& fills = row["fills"];
+    const auto& fills = row["updated_fields"];
     return std::find(fills.begin(), fills.end(), "access_until") == fills.end()
                ? ""
                : "no longer has an end of access";
@@ -145,7 +145,7 @@ void import_users(json_api& gateway, std::span<const legacy_user> people, const 
         const auto preview = gateway.post("/v1/imports", import_request(batch, options));
         const auto path = "/v1/imports/" + preview["import_id"].get<std::string>();
         report_rows(gateway, path, batch, counts);
-        if (!options.should_apply || (preview["new"] == 0 && preview["fills"] == 0))
+        if (!options.should_apply || (preview["new"] == 0 && preview["to_update"] == 0))
             continue;
         auto result = gateway.post(path + "/start", nlohmann::json::object());
         for (; result["state"] != "done"; result = gateway.get(path))
@@ -153,10 +153,10 @@ void import_users(json_api& gateway, std::span<const legacy_user> people, const 
         if (result["refused"] != preview["refused"])
             throw std::runtime_error("some accounts changed during the import: run the command again");
         created += result["created"].get<int>();
-        updated += result["filled"].get<int>();
+        updated += result["updated"].get<int>();
     }
-    fmt::print("users: {} new, {} to update, {} unchanged, {} rejected\n", counts["new"], counts["fills"],
-        counts["known"], counts["refused"]);
+    fmt::print("users: {} new, {} to update, {} unchanged, {} rejected\n", counts["new"], counts["to_update"],
+        counts["unchanged"], counts["refused"]);
     if (options.should_apply)
         fmt::print("  {} created, {} updated\n", created, updated);
     if (options.course_id)

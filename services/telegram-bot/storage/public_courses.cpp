@@ -23,7 +23,7 @@ std::optional<courses::student_snapshot> read_public_courses(db::transaction& tx
         auto& c = out.courses.emplace_back();
         c.course.id = db::get<std::int64_t>(r, "course_id");
         c.course.title = db::get<std::string>(r, "title");
-        c.course.state = db::get<std::string>(r, "state");
+        c.course.state = db::get<courses::course_state>(r, "state");
         const auto version = db::get<std::string>(r, "syllabus");
         c.syllabus = tx.shared_instance<courses::syllabus_cache>().find(c.course.id, version);
         if (!c.syllabus && at_once)

@@ -36,7 +36,7 @@ struct course_settings
 {
     std::int64_t id = 0;
     std::optional<std::string> title{};
-    std::optional<std::string> state{};
+    std::optional<courses::course_state> state{};
     std::optional<std::string> stepik_client_id{};
     std::optional<base::secret> stepik_client_secret{};
     std::optional<std::optional<base::secret>> boomstream_api_key{};

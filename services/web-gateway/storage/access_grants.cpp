@@ -5,8 +5,8 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(audit_state, (), (dry_run, state, started_at, finished_at, detail))
-BOOST_DESCRIBE_STRUCT(request_state, (), (state, detail, at))
+BOOST_DESCRIBE_STRUCT(boomstream_audit, (), (dry_run, state, started_at, finished_at, detail))
+BOOST_DESCRIBE_STRUCT(request_progress, (), (state, detail, at))
 
 namespace {
 
@@ -78,7 +78,7 @@ trail_grant read_grant(const pqxx::row& r)
     trail_grant out;
     out.id = db::get<base::uuid>(r, "grant_id");
     out.subscription_code = db::get<std::string>(r, "subscription_code");
-    out.state = db::get<std::string>(r, "state");
+    out.state = db::get<grant_state>(r, "state");
     out.cause = db::get_optional<std::string>(r, "cause").value_or("");
     out.priority = db::get_optional<std::string>(r, "priority").value_or("");
     out.attempts = db::get_optional<int>(r, "attempts").value_or(0);
@@ -112,9 +112,9 @@ provider_health read_provider_health(const pqxx::row& r)
     return out;
 }
 
-audit_state read_audit(const pqxx::row& r)
+boomstream_audit read_audit(const pqxx::row& r)
 {
-    auto out = db::read<audit_state>(r);
+    auto out = db::read<boomstream_audit>(r);
     out.missing = db::get_optional<int>(r, "missing").value_or(0);
     out.extra = db::get_optional<int>(r, "extra").value_or(0);
     out.wrong_expiry_count = db::get_optional<int>(r, "wrong_expiry_count").value_or(0);
@@ -193,35 +193,35 @@ std::optional<provider_health> provider_health_of(db::transaction& tx, std::int6
     return read_provider_health(rows[0]);
 }
 
-std::optional<request_state> grant_request_state(db::transaction& tx, const base::uuid& request_id)
+std::optional<request_progress> find_grant_request(db::transaction& tx, const base::uuid& request_id)
 {
-    return db::read_first<request_state>(tx.exec(select_grant_request, request_id));
+    return db::read_first<request_progress>(tx.exec(select_grant_request, request_id));
 }
 
-std::optional<request_state> buyer_request_state(db::transaction& tx, const base::uuid& request_id)
+std::optional<request_progress> find_buyer_request(db::transaction& tx, const base::uuid& request_id)
 {
-    return db::read_first<request_state>(tx.exec(select_buyer_request, request_id));
+    return db::read_first<request_progress>(tx.exec(select_buyer_request, request_id));
 }
 
-std::optional<audit_state> audit_request_state(db::transaction& tx, const base::uuid& request_id)
+std::optional<boomstream_audit> find_audit_request(db::transaction& tx, const base::uuid& request_id)
 {
     const auto rows = tx.exec(select_audit, request_id);
     return rows.empty() ? std::nullopt : std::optional(read_audit(rows[0]));
 }
 
-std::vector<audit_state> list_boomstream_audits(
+std::vector<boomstream_audit> list_boomstream_audits(
     db::transaction& tx, std::int64_t course_id, int skip, int limit)
 {
-    std::vector<audit_state> out;
+    std::vector<boomstream_audit> out;
     for (const auto& r : tx.exec(select_audits, course_id, skip, limit))
         out.push_back(read_audit(r));
     return out;
 }
 
-std::map<std::int64_t, std::vector<audit_state>> recent_boomstream_audits(
+std::map<std::int64_t, std::vector<boomstream_audit>> recent_boomstream_audits(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses)
 {
-    std::map<std::int64_t, std::vector<audit_state>> out;
+    std::map<std::int64_t, std::vector<boomstream_audit>> out;
     for (const auto& r : tx.exec(select_last_audits, courses))
         out[db::get<std::int64_t>(r, "course_id")].push_back(read_audit(r));
     return out;

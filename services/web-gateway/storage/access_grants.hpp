@@ -42,7 +42,7 @@ struct grant_filter
     std::optional<std::int64_t> course_id{};
     std::optional<base::uuid> user_id{};
     std::optional<std::int64_t> lesson_id{};
-    std::optional<std::string> state{};
+    std::optional<grant_state> state{};
     std::optional<std::string> cause{};
     std::optional<std::string> provider_reason{}; // Boomstream's last response, verbatim
     std::optional<base::time_point> from{};       // confirmed at or after this
@@ -83,21 +83,29 @@ struct provider_health
 std::map<std::int64_t, provider_health> provider_health_of_courses(db::transaction& tx);
 std::optional<provider_health> provider_health_of(db::transaction& tx, std::int64_t course_id);
 
-struct request_state
+struct request_progress
 {
-    std::string state; // done, refused, pending
+    request_state state = request_state::pending;
     std::optional<std::string> detail{};
     std::optional<base::time_point> at{};
 };
-std::optional<request_state> grant_request_state(db::transaction& tx, const base::uuid& request_id);
+std::optional<request_progress> find_grant_request(db::transaction& tx, const base::uuid& request_id);
 
 // The state of a request about devices or buyers.
-std::optional<request_state> buyer_request_state(db::transaction& tx, const base::uuid& request_id);
+std::optional<request_progress> find_buyer_request(db::transaction& tx, const base::uuid& request_id);
 
-struct audit_state
+// Column: access.audits.state.
+BOOST_DEFINE_ENUM_CLASS(audit_state, waiting, running, done, failed)
+
+constexpr audit_state fallback_of(audit_state)
+{
+    return audit_state::running;
+}
+
+struct boomstream_audit
 {
     bool dry_run = true;
-    std::string state;
+    audit_state state = audit_state::waiting;
     int missing = 0;
     int extra = 0;
     int wrong_expiry_count = 0;
@@ -107,14 +115,14 @@ struct audit_state
     std::string findings;                // JSON text
     std::optional<std::string> detail{}; // why it failed
 };
-std::optional<audit_state> audit_request_state(db::transaction& tx, const base::uuid& request_id);
+std::optional<boomstream_audit> find_audit_request(db::transaction& tx, const base::uuid& request_id);
 
 // The audits of one course, requested or daily, newest first: skips `skip` and returns up to `limit`, without
 // findings.
-std::vector<audit_state> list_boomstream_audits(
+std::vector<boomstream_audit> list_boomstream_audits(
     db::transaction& tx, std::int64_t course_id, int skip, int limit);
 // The last three audits of each course. No `courses`: all courses.
-std::map<std::int64_t, std::vector<audit_state>> recent_boomstream_audits(
+std::map<std::int64_t, std::vector<boomstream_audit>> recent_boomstream_audits(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses);
 
 } // namespace coursegate::web_gateway

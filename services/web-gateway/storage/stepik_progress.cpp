@@ -50,7 +50,8 @@ course_health read_health(const pqxx::row& r)
     course_health out;
     out.ok = db::get<bool>(r, "ok");
     out.problems = texts::phrases_from_json(db::get<std::string>(r, "problems"));
-    out.token_state = db::get_optional<std::string>(r, "token_state").value_or("");
+    out.token_state =
+        db::get_optional<stepik_token_state>(r, "token_state").value_or(stepik_token_state::unknown);
     out.grade_book_plan = db::get_optional<std::string>(r, "needed_plan");
     out.can_view_grades = db::get_optional<bool>(r, "can_view_grades").value_or(false);
     out.has_learners_group = db::get_optional<bool>(r, "has_learners_group").value_or(false);

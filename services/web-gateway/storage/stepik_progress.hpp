@@ -3,6 +3,7 @@
 
 #include "domain/course.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/access_trail.hpp"
 #include "coursegate/courses/sync_estimate.hpp"
@@ -34,12 +35,21 @@ struct last_pass
 std::optional<last_pass> last_pass_of(
     db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id);
 
+// Whether Stepik accepts the course's keys.
+// Column: learning.course_health.token_state.
+BOOST_DEFINE_ENUM_CLASS(stepik_token_state, unknown, ok, wrong_secret, refused, unreadable_key)
+
+constexpr stepik_token_state fallback_of(stepik_token_state)
+{
+    return stepik_token_state::unknown;
+}
+
 // The course's Stepik sync status.
 struct course_health
 {
     bool ok = true;
     std::vector<texts::phrase> problems;
-    std::string token_state;
+    stepik_token_state token_state = stepik_token_state::unknown;
     bool can_view_grades = false;
     bool has_learners_group = false;
     std::optional<base::time_point> last_good_sweep_at{};

@@ -282,8 +282,8 @@ TEST_CASE("the other slices' real views have what is read from them")
         load_recent_syncs(tx, 5, id);
         grants_of_lesson(tx, id, 5, 1);
         find_access_decision(tx, id, 5, 1);
-        grant_request_state(tx, id);
-        audit_request_state(tx, id);
+        find_grant_request(tx, id);
+        find_audit_request(tx, id);
     };
     g.run([&]() -> async::task<void> { co_await g.db().transact(body); });
 }

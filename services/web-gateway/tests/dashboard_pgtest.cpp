@@ -1,5 +1,6 @@
 #include "classroom_fixture.hpp"
 
+#include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/metrics/metrics.hpp"
 #include "coursegate/testkit/avoid_midnight.hpp"
 #include "coursegate/testkit/openapi.hpp"
@@ -559,9 +560,11 @@ TEST_CASE("the dashboard in JSON says what the page says")
     const auto page = c.dashboard();
     CHECK(page.contains(course["progress"].get<std::string>()));
     for (const auto& m : course["modules"])
-        for (const auto& l : m["lessons"])
-            CHECK(has(
-                lesson_html(page, l["lesson_id"]), "data-state=\"" + l["state"].get<std::string>() + "\""));
+        for (const auto& l : m["lessons"]) {
+            const auto state = base::find_api_enum<courses::display_state>(l["state"].get<std::string>());
+            CHECK(has(lesson_html(page, l["lesson_id"]),
+                "data-state=\"" + std::string(style_of(state.value())) + "\""));
+        }
     if (language == "uk")
         CHECK(course["last_synced_label"] == "Оновлено 3 хвилини тому.");
     const auto wrong = c.b.get("/v1/me/dashboard?course=5");

@@ -237,7 +237,7 @@ TEST_CASE("an API client reads a student, and unlocks and locks lessons in bulk"
     CHECK(c.call_with_key(key, "GET", path + "/roles").at("/roles") == "[]");
     const auto lessons = c.call_with_key(key, "GET", path + "/lessons?lang=en");
     CHECK(lessons.pluck("/courses/0/lessons", "state") ==
-          std::vector<std::string>{"open", "moving", "moving", "locked"});
+          std::vector<std::string>{"open", "unlocking", "unlocking", "locked"});
     CHECK(lessons.at("/courses/0/lessons/0/sentence") == "The video for “Hello” is unlocked.");
 
     const std::string params = R"({"course": 5, "action": "close", "reason": "a mistake")";

@@ -65,7 +65,7 @@ course_snapshots snapshot_courses(const courses::student_snapshot& v)
         bool is_finished = true;
         courses::for_each_lesson(v, c, [&](const courses::visible_lesson& l) {
             course.open += l.seen == courses::display_state::open ? 1 : 0;
-            course.has_pending = course.has_pending || l.seen == courses::display_state::moving;
+            course.has_pending = course.has_pending || l.seen == courses::display_state::unlocking;
             const auto id = l.t.lesson.id;
             const bool is_passed = l.t.progress && l.t.progress->passed;
             is_finished = is_finished && (is_passed || l.t.lesson.gradable_steps == 0);
@@ -79,7 +79,7 @@ course_snapshots snapshot_courses(const courses::student_snapshot& v)
                 });
             lesson_snapshot now;
             now.at = lesson_status_of(l);
-            now.is_pending = l.seen == courses::display_state::moving;
+            now.is_pending = l.seen == courses::display_state::unlocking;
             now.position = course.lessons.size();
             now.video = {c.course.id, id, l.t.lesson.name(), "/lessons/" + std::to_string(id), course.title};
             if (in_courses > 1) // the link must name the course

@@ -37,7 +37,7 @@ std::string_view lesson_icon(const outlined_lesson& l)
     switch (l.state) {
     case display_state::open:
         return l.is_passed ? "✅" : "🔓";
-    case display_state::moving:
+    case display_state::unlocking:
         return "⏳";
     case display_state::locked:
         break;

@@ -149,7 +149,7 @@ message lesson_card_message(
     else
         add_no_progress_hint(out, t, s.student, c);
     lesson_links(ctx, t, s, c).append_button_rows(out.rows);
-    if (s.is_own && c.lesson.state == display_state::moving)
+    if (s.is_own && c.lesson.state == display_state::unlocking)
         out.rows.push_back({callback_button(
             "🔄 " + t.tr.text(say("Refresh")), make_callback_data("lesson", {c.course_id, c.lesson.id}))});
     if (s.can_refresh_progress() && c.lesson.state == display_state::locked)

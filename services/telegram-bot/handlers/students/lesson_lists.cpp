@@ -64,9 +64,9 @@ std::vector<lock_reason> group_lock_reasons(
     // First the lessons that the student can act on, then those being unlocked.
     std::stable_sort(out.begin(), out.end(), [](const lock_reason& a, const lock_reason& b) {
         const auto rank = [](const lock_reason& r) {
-            return !r.first.link.empty() && !r.first.to_author     ? 0
-                   : r.first.lesson.state == display_state::moving ? 1
-                                                                   : 2;
+            return !r.first.link.empty() && !r.first.to_author        ? 0
+                   : r.first.lesson.state == display_state::unlocking ? 1
+                                                                      : 2;
         };
         return rank(a) < rank(b);
     });

@@ -1,7 +1,5 @@
 #include "domain/catalog/media_map.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 #include <algorithm>
 #include <set>
 
@@ -64,10 +62,7 @@ void collect_changes(const std::map<lesson_part_key, media_part>& before,
 
 std::string_view to_string(media_outcome o)
 {
-    static constexpr base::enum_names<media_outcome, 4> all{
-        {{{media_outcome::added, "added"}, {media_outcome::changed, "changed"},
-            {media_outcome::unchanged, "unchanged"}, {media_outcome::refused, "refused"}}}};
-    return all.name_of(o);
+    return base::name_of(o);
 }
 
 std::optional<std::size_t> media_plan::first_refused() const

@@ -5,6 +5,8 @@
 #include "domain/course.hpp"
 #include "domain/errors.hpp"
 
+#include "coursegate/base/enums.hpp"
+
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -21,6 +23,7 @@ enum class media_outcome
     unchanged,
     refused,
 };
+BOOST_DESCRIBE_ENUM(media_outcome, added, changed, unchanged, refused)
 std::string_view to_string(media_outcome o);
 
 struct media_row_plan

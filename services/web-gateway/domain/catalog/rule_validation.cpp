@@ -2,6 +2,7 @@
 
 #include "domain/errors.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/validation.hpp"
 
 namespace coursegate::web_gateway {
@@ -14,8 +15,7 @@ std::int64_t validate_scope(
             throw invalid("scope_id", "With the scope \"course\", this must be the course ID or be omitted.");
         return course_id;
     }
-    if (scope != "module" && scope != "lesson")
-        throw invalid("scope", "The scope must be one of course, module, lesson.");
+    site::validate_one_of(scope, "scope", {"course", "module", "lesson"});
     if (!scope_id)
         throw request_error(
             error_kind::invalid, slug::missing_field, "The ID of the " + scope + " is required.", "scope_id");
@@ -24,12 +24,10 @@ std::int64_t validate_scope(
 
 courses::rule_kind validate_rule_kind(const std::string& name)
 {
-    if (const auto rule = courses::parse_rule_kind(name))
-        return *rule;
-    std::string names;
+    std::vector<std::string_view> names;
     for (const auto rule : courses::rule_kinds)
-        names += (names.empty() ? "" : ", ") + std::string(to_string(rule));
-    throw invalid("rule", "The rule must be one of " + names + ".");
+        names.push_back(to_string(rule));
+    return *courses::parse_rule_kind(site::validate_one_of(name, "rule", names));
 }
 
 access_rule validate_rule(std::int64_t course_id, const std::string& scope,

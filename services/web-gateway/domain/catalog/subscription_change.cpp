@@ -1,5 +1,6 @@
 #include "domain/catalog/subscription_change.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <algorithm>
@@ -19,9 +20,7 @@ constexpr auto subscription_is_shared =
 
 std::string validate_subscription_type(std::string_view text, const std::string& field)
 {
-    if (text != "group" && text != "single")
-        throw invalid(field, "The kind must be one of group, single.");
-    return std::string(text);
+    return site::validate_one_of(text, field, {"group", "single"});
 }
 
 subscription_change plan_subscription_change(const media_catalog& media, const std::string& code,

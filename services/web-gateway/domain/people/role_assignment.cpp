@@ -1,5 +1,6 @@
 #include "domain/people/role_assignment.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/validation.hpp"
 
@@ -11,8 +12,7 @@ role_assignment parse_role_assignment(std::string_view role, std::optional<std::
 {
     if (role == role::student)
         throw invalid("role", "The student role cannot be assigned or removed.");
-    if (std::find(role::grantable.begin(), role::grantable.end(), role) == role::grantable.end())
-        throw invalid("role", "Role must be one of: author, support, ops, admin.");
+    site::validate_one_of(role, "role", {role::grantable.begin(), role::grantable.end()});
     if (role == role::author && !course_id)
         throw request_error(
             error_kind::invalid, slug::missing_field, "The author role requires a course.", "course_id");

@@ -5,6 +5,7 @@
 #include "storage/catalog/courses.hpp"
 #include "storage/lifecycle/archiving.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -17,9 +18,7 @@ async::task<http::response> archive_course_form(gateway& g, http::request& reque
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
     auto f = submitted_form(request);
-    const auto action = f.text("action");
-    if (action != "archive" && action != "restore")
-        throw invalid("action", "Must be archive or restore.");
+    const auto action = site::validate_one_of(f.text("action"), "action", {"archive", "restore"});
     const bool is_archived = action == "archive";
     const auto confirmed =
         validate_number(f.text_or("subscriptions_ending", "0"), "subscriptions_ending", 0, INT32_MAX);

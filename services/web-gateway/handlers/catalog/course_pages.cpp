@@ -29,7 +29,7 @@ nlohmann::json course_list_item(const page_translator& tr, const course& c, cons
     out["path"] = path_of_course(c.id);
     out["course_title"] = c.name();
     const bool is_well = reading && reading->ok && (!provider || provider->ok) && !has_faulty_lesson;
-    const bool is_paused = c.state == "paused";
+    const bool is_paused = c.state == course_state::paused;
     const bool is_starting = reading && !reading->ok && reading->problems.empty();
     out["look"] = is_starting ? "locked" : !is_well ? "failed" : is_paused ? "locked" : "open";
     out["state"] = tr.text(is_starting ? say("syncing")
@@ -79,7 +79,7 @@ nlohmann::json course_header_json(
     out["course_title"] = c.name();
     out["course_path"] = path_of_course(c.id);
     out["course_on_stepik"] = courses::stepik_course_link(c.id);
-    out["is_paused"] = c.state == "paused" && !c.archived_at;
+    out["is_paused"] = c.state == course_state::paused && !c.archived_at;
     out["is_archived"] = c.archived_at.has_value();
     // On a page for the whole team, what can be changed is the course itself.
     const auto needed = who.route_needs == right::member ? right::course : who.route_needs;
@@ -134,7 +134,7 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
         for (const auto& c : courses)
             if (may.can_view(c.id)) {
                 summaries[c.id] = load_course_summary(tx, c.id);
-                if (c.state == "connected" && !c.has_ended(base::now()) &&
+                if (c.state == course_state::connected && !c.has_ended(base::now()) &&
                     (!list_lesson_problems(tx, c.id).empty() ||
                         !list_missing_subscriptions(tx, c.id).empty()))
                     faulty.insert(c.id);

@@ -97,7 +97,7 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
         end_of_day = validate_time(until + "T23:59:59Z", "access_until"); // rejects an invalid date
     if (const auto day = site::parse_day_range(until, site::reader_of(who)))
         end_of_day = texts::within_last_day(day->to); // in the author's calendar
-    desired.state = f.text_or("paused", "") == "on" ? "paused" : "connected";
+    desired.state = f.text_or("paused", "") == "on" ? course_state::paused : course_state::connected;
     desired.students_losing_access =
         validate_number(f.text_or("students_losing_access", "0"), "students_losing_access", 0, INT32_MAX);
     f.reject_unread_fields();
@@ -130,7 +130,7 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
     data["fields"] = nlohmann::json::array({{{"name", "title"}, {"value", *desired.title}},
         {{"name", "sweep_interval_seconds"}, {"value", seconds}},
         {{"name", "access_until"}, {"value", until}},
-        {{"name", "paused"}, {"value", desired.state == "paused" ? "on" : ""}},
+        {{"name", "paused"}, {"value", desired.state == course_state::paused ? "on" : ""}},
         {{"name", "students_losing_access"}, {"value", std::to_string(concerned)}}});
     co_return render_admin_page(g, who, "/admin/courses", "confirm_earlier_expiry", std::move(data));
 }

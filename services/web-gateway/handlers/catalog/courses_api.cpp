@@ -26,11 +26,7 @@ course_settings parse_course_settings(body_reader body, const http::request& req
     desired.id = path_id(request, "course_id");
     if (const auto title = body.optional_text("title"))
         desired.title = validate_line(*title, "title", 200);
-    if (const auto state = body.optional_text("state")) {
-        if (*state != "connected" && *state != "paused")
-            throw invalid("state", "The state must be one of connected, paused.");
-        desired.state = *state;
-    }
+    desired.state = body.optional_choice<course_state>("state");
     if (const auto id = body.optional_text("stepik_client_id"))
         desired.stepik_client_id = validate_key(*id, "stepik_client_id");
     if (const auto secret = body.optional_text("stepik_client_secret"))
@@ -215,7 +211,8 @@ async::task<http::response> sweep_status_route(gateway& g, api_call& c)
         return health_of_course(tx, id).value_or(course_health{});
     });
     nlohmann::json out;
-    out["state"] = now.last_good_sweep_at && *now.last_good_sweep_at > since ? "done" : "running";
+    const bool is_done = now.last_good_sweep_at && *now.last_good_sweep_at > since;
+    out["state"] = json_of(is_done ? request_state::done : request_state::running);
     out["finished_at"] = json_of(now.last_good_sweep_at);
     out["students"] = now.students;
     out["pages_done"] = now.pages_done;

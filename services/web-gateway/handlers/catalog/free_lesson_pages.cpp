@@ -93,7 +93,7 @@ std::string free_lesson_blocker(
         return tr.text(say("The lesson has no video yet."));
     if (!v.course.has_boomstream_key)
         return tr.text(say("The Boomstream API key is missing"));
-    if (v.course.state == "paused" || v.course.has_ended(base::now()))
+    if (v.course.state == course_state::paused || v.course.has_ended(base::now()))
         return tr.text(say("The course is paused, or access to it has expired."));
     const auto& code = status.subscription_code;
     if (!code)

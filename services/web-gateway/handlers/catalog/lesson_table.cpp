@@ -59,8 +59,8 @@ std::vector<lesson_table_row> lesson_table_rows(const page_translator& tr, const
         auto row = by_lesson[l.id];
         row.lesson = &l;
         row.is_free = !l.is_removed && std::ranges::binary_search(v.free.ticked, l.id);
-        row.fails_for_visitors =
-            row.is_free && v.course.state != "paused" && !free_lesson_blocker(tr, v, v.free, l).empty();
+        row.fails_for_visitors = row.is_free && v.course.state != course_state::paused &&
+                                 !free_lesson_blocker(tr, v, v.free, l).empty();
         if (!l.is_removed || row.least_ready)
             out.push_back(std::move(row));
     }

@@ -32,7 +32,8 @@ checklist_step credentials_checklist_step(
 {
     checklist_step out;
     out.path = "/admin/courses/connect?course=" + std::to_string(c.id);
-    const bool stepik_refuses = reading && reading->token_state != "ok" && reading->token_state != "unknown";
+    const bool stepik_refuses = reading && reading->token_state != stepik_token_state::ok &&
+                                reading->token_state != stepik_token_state::unknown;
     if (stepik_refuses) {
         out.sentence = tr.text(say("Stepik rejected the API keys"));
         out.action = say("Check API keys");

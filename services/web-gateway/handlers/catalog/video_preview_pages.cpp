@@ -10,6 +10,7 @@
 #include "storage/catalog/video_previews.hpp"
 #include "storage/student/playback_attempts.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -139,9 +140,7 @@ async::task<http::response> confirm_playback_form(gateway& g, http::request& req
     require_can_edit(who, id);
     const auto lesson_id = path_id(request, "lesson_id");
     auto f = submitted_form(request);
-    const auto witness = f.text("witness");
-    if (witness != "player" && witness != "author")
-        throw invalid("witness", "The witness must be player or author.");
+    const auto witness = site::validate_one_of(f.text("witness"), "witness", {"player", "author"});
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     co_await g.db.transact([&](db::transaction& tx) {

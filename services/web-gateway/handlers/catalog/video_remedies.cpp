@@ -1,5 +1,6 @@
 #include "handlers/catalog/video_remedies.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -39,10 +40,9 @@ async::task<http::response> video_remedy_form(gateway& g, http::request& request
     const auto course_id = path_id(request, "course_id");
     require_can_edit(who, course_id);
     auto f = submitted_form(request);
-    const auto action = f.text("action");
+    const auto action =
+        site::validate_one_of(f.text("action"), "action", {"add_to_subscription", "move", "needs_no_video"});
     const bool adds = action == "add_to_subscription", moves = action == "move";
-    if (!adds && !moves && action != "needs_no_video")
-        throw invalid("action", "Must be one of add_to_subscription, move, needs_no_video.");
     const auto video = adds ? f.text("video") : std::string();
     const auto lesson_id = adds ? 0 : f.id("lesson");
     const auto target_id = moves ? f.id("to_lesson") : 0;

@@ -15,6 +15,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
+BOOST_DEFINE_ENUM_CLASS(question_state, waiting, done)
+
 nlohmann::json question_json(const question_thread& q)
 {
     auto out = site::json_of(q);
@@ -25,11 +27,8 @@ nlohmann::json question_json(const question_thread& q)
 async::task<http::response> list_questions(gateway& g, const http::request& request, question_search s)
 {
     query_reader query(request);
-    if (const auto state = query.text("state")) {
-        if (*state != "waiting" && *state != "done")
-            throw invalid("state", "This must be \"waiting\" or \"done\".");
-        s.is_unanswered = *state == "waiting";
-    }
+    if (const auto state = query.choice<question_state>("state"))
+        s.is_unanswered = *state == question_state::waiting;
     const auto limit = query.limit(20, 100);
     s.limit = limit + 1;
     s.skipped = query.offset();

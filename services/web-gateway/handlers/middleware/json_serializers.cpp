@@ -15,7 +15,7 @@ nlohmann::json json_of(const user& u)
 
 nlohmann::json json_of(const course& c)
 {
-    return {{"course_id", c.id}, {"title", c.title}, {"state", c.state}, {"source", c.source},
+    return {{"course_id", c.id}, {"title", c.title}, {"state", json_of(c.state)}, {"source", c.source},
         {"stepik_client_id", c.stepik_client_id}, {"has_boomstream_key", c.has_boomstream_key},
         {"default_subscription", json_of(c.default_subscription)}, {"access_until", json_of(c.access_until)},
         {"sweep_interval_seconds", json_of(c.sweep_interval_seconds)}, {"contact", json_or_null(c.contact)},
@@ -94,7 +94,7 @@ nlohmann::json json_of(const std::optional<provider_health>& h, const course& c)
 nlohmann::json json_of(const trail_grant& g)
 {
     return {{"grant_id", base::to_string(g.id)}, {"subscription_code", g.subscription_code},
-        {"state", g.state}, {"cause", g.cause}, {"priority", g.priority}, {"attempts", g.attempts},
+        {"state", json_of(g.state)}, {"cause", g.cause}, {"priority", g.priority}, {"attempts", g.attempts},
         {"provider_reason", json_of(g.provider_reason)}, {"next_attempt_at", json_of(g.next_attempt_at)},
         {"queued_at", json_of(g.queued_at)}, {"requested_at", json_of(g.requested_at)},
         {"confirmed_at", json_of(g.confirmed_at)}, {"revoked_at", json_of(g.revoked_at)},
@@ -112,7 +112,7 @@ nlohmann::json json_of(const sync_estimate& e)
     return out;
 }
 
-nlohmann::json json_of(const audit_state& a)
+nlohmann::json json_of(const boomstream_audit& a)
 {
     return {{"dry_run", a.dry_run}, {"missing", a.missing}, {"extra", a.extra},
         {"wrong_expiry_count", a.wrong_expiry_count}, {"repaired", a.repaired},

@@ -36,7 +36,7 @@ nlohmann::json json_of(const std::optional<course_health>& h); // a course that 
 nlohmann::json json_of(const std::optional<provider_health>& h, const course& c);
 nlohmann::json json_of(const trail_grant& g);
 nlohmann::json json_of(const sync_estimate& e);
-nlohmann::json json_of(const audit_state& a); // without its findings
+nlohmann::json json_of(const boomstream_audit& a); // without its findings
 nlohmann::json progress_json(const access_trail& t);
 
 } // namespace coursegate::web_gateway

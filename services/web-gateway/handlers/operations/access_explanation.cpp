@@ -195,7 +195,7 @@ nlohmann::json explanation_json(const access_trail& t, const texts::localizer& t
     nlohmann::json course;
     course["course_id"] = t.course.id;
     course["title"] = t.course.title;
-    course["state"] = t.course.state;
+    course["state"] = json_of(t.course.state);
 
     auto lesson = json_of(t.lesson);
     lesson["module_title"] = t.lesson.module_title;

@@ -12,6 +12,7 @@
 
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/site/audience.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/csv_response.hpp"
 #include "coursegate/site/export_permission.hpp"
 #include "coursegate/site/local_dates.hpp"
@@ -192,22 +193,13 @@ struct segment_params
     std::optional<std::int64_t> after{};
 };
 
-student_segment parse_segment(const std::string& show)
-{
-    if (show != "enrolled" && show != "active" && show != "passed")
-        throw invalid("show", "The value must be enrolled, active or passed.");
-    return show == "enrolled" ? student_segment::enrolled
-           : show == "active" ? student_segment::active
-                              : student_segment::passed;
-}
-
 segment_params parse_segment_params(const http::request& request, const visitor& who)
 {
     query_reader query(request);
     segment_params out;
     out.course_id = query.required_id("course");
     out.show = query.required_text("show");
-    out.segment = parse_segment(out.show);
+    out.segment = site::validate_choice<student_segment>(out.show, "show");
     if (out.segment == student_segment::passed)
         out.lesson_id = query.required_id("lesson");
     out.after = query.id("after");
@@ -290,9 +282,7 @@ async::task<http::response> analytics_csv(gateway& g, http::request& request, co
 {
     query_reader query(request);
     const auto course_id = query.required_id("course");
-    const auto table = query.required_text("table");
-    if (table != "lessons" && table != "days")
-        throw invalid("table", "The value must be lessons or days.");
+    const auto table = site::validate_one_of(query.required_text("table"), "table", {"lessons", "days"});
     const auto day_count = site::read_period_days(query);
     query.reject_unread_fields();
     require_can_view(who, course_id);
@@ -447,7 +437,8 @@ async::task<http::response> segment_students_route(gateway& g, api_call& c)
 {
     const auto course_id = path_id(c.request, "course_id");
     query_reader query(c.request);
-    const auto which = parse_segment(query.text("show").value_or("enrolled"));
+    const auto which =
+        site::validate_choice<student_segment>(query.text("show").value_or("enrolled"), "show");
     const auto lesson_id =
         which == student_segment::passed ? std::optional(query.required_id("lesson")) : std::nullopt;
     const auto after = query.id("cursor"); // the last Stepik id

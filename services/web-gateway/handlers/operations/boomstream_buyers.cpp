@@ -8,6 +8,7 @@
 #include "storage/people/student_search_and_timeline.hpp"
 #include "storage/work_requests.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/pagination.hpp"
@@ -32,9 +33,7 @@ struct buyer_decision
 
 std::string validate_buyer_action(const std::string& action)
 {
-    if (action != "keep" && action != "rules" && action != "leave")
-        throw invalid("resolution", "The value must be one of keep, rules, leave.");
-    return action;
+    return site::validate_one_of(action, "resolution", {"keep", "rules", "leave"});
 }
 
 struct imported_buyer

@@ -6,6 +6,7 @@
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/operations/boomstream_write_pause.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -75,8 +76,7 @@ async::task<http::response> write_pause_form(gateway& g, http::request& request,
     const auto by = actor_with_reason(who, request, f);
     f.reject_unread_fields();
     require_operator(rights_of(who));
-    if (what != "pause" && what != "resume")
-        throw invalid("what", "The value must be pause or resume.");
+    site::validate_one_of(what, "what", {"pause", "resume"});
     co_await g.db.transact([&](db::transaction& tx) { set_writes_paused(tx, by, what == "pause"); });
     co_return http::response::redirect("/admin/problems?done=writes");
 }

@@ -11,14 +11,11 @@
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
 
-#include <algorithm>
 #include <array>
 
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr auto grant_state_names =
-    std::to_array<std::string_view>({"pending", "requested", "confirmed", "failed", "revoked"});
 constexpr auto grant_cause_names = std::to_array<std::string_view>(
     {"on_pass", "always", "on_enrollment", "with_previous", "after_days", "manual", "entitled", "backfill"});
 static_assert(grant_cause_names.size() == courses::rule_kinds.size() + 2, "each access rule is a cause");
@@ -59,16 +56,10 @@ async::task<http::response> list_grants_route(gateway& g, api_call& c)
     filter.course_id = query.id("course");
     const auto who = query.text("user");
     filter.lesson_id = query.id("lesson");
-    filter.state = query.text("state");
-    if (filter.state && std::find(grant_state_names.begin(), grant_state_names.end(), *filter.state) ==
-                            grant_state_names.end())
-        throw invalid("state", "The state must be one of wanted, asked, confirmed, failed, revoked.");
-    filter.cause = query.text("cause");
-    if (filter.cause && std::find(grant_cause_names.begin(), grant_cause_names.end(), *filter.cause) ==
-                            grant_cause_names.end())
-        throw invalid("cause",
-            "The cause must be one of on_pass, always, on_enrollment, with_previous, after_days, manual, "
-            "backfill, entitled.");
+    filter.state = query.choice<grant_state>("state");
+    if (const auto cause = query.text("cause"))
+        filter.cause =
+            site::validate_one_of(*cause, "cause", {grant_cause_names.begin(), grant_cause_names.end()});
     filter.provider_reason = query.text("provider_reason");
     filter.from = query.text("from", validate_time);
     filter.to = query.text("to", validate_time);

@@ -18,6 +18,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/faults/readiness.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -51,9 +52,9 @@ std::string next_retry_text(
 }
 
 // "3 missing, 1 too many": what an audit found, or how it stands.
-std::string audit_result_text(const page_translator& tr, const audit_state& a)
+std::string audit_result_text(const page_translator& tr, const boomstream_audit& a)
 {
-    if (a.state == "failed")
+    if (a.state == audit_state::failed)
         return tr.text(say("Failed: {why}"), {{"why", translate(tr, texts::phrase(a.detail.value_or("?")))}});
     if (!a.finished_at)
         return tr.text(a.started_at ? say("In progress.") : say("Queued."));
@@ -96,9 +97,7 @@ std::string failure_reason_text(const page_translator& tr, const std::string& re
 
 bool parse_needs_action(const std::string& word)
 {
-    if (word != "person" && word != "itself")
-        throw invalid("for", "The value must be one of person, itself.");
-    return word == "person";
+    return site::validate_one_of(word, "for", {"person", "itself"}) == "person";
 }
 
 struct retried_grant
@@ -148,7 +147,7 @@ struct health_view
     std::vector<course> courses; // those that the reader sees
     std::vector<staff_problem> problems;
     std::vector<failure_group> failures;
-    std::map<std::int64_t, std::vector<audit_state>> audits;
+    std::map<std::int64_t, std::vector<boomstream_audit>> audits;
     std::vector<faults::course_readiness> readiness;
     std::vector<std::string> offline_daemons{};
     std::vector<std::string> silent_daemons{}; // their sections are missing

@@ -44,16 +44,37 @@ struct labeled_value
 {
     std::string_view name;
     std::string_view text;
-    std::string_view style = {};
 };
 
-constexpr auto grant_state_labels = std::to_array<labeled_value>({
-    {"pending", say("pending"), "moving"},
-    {"requested", say("requested"), "moving"},
-    {"confirmed", say("unlocked"), "open"},
-    {"failed", say("failed"), "bad"},
-    {"revoked", say("locked"), "locked"},
-});
+struct badge
+{
+    std::string_view text;
+    std::string_view style;
+};
+
+constexpr badge badge_of(grant_state state)
+{
+    switch (state) {
+    case grant_state::pending:
+        return {say("pending"), "moving"};
+    case grant_state::requested:
+        return {say("requested"), "moving"};
+    case grant_state::confirmed:
+        return {say("unlocked"), "open"};
+    case grant_state::failed:
+        return {say("failed"), "bad"};
+    case grant_state::revoked:
+        break;
+    }
+    return {say("locked"), "locked"};
+}
+
+constexpr auto grant_state_labels = [] {
+    std::array<labeled_value, base::enumerators<grant_state>.size()> labels;
+    std::ranges::transform(base::enumerators<grant_state>, labels.begin(),
+        [](const auto& known) { return labeled_value{known.name, badge_of(known.value).text}; });
+    return labels;
+}();
 
 constexpr auto grant_cause_labels = std::to_array<labeled_value>({
     {"on_pass", say("lesson passed")},
@@ -98,7 +119,8 @@ struct grant_list_params
         number("course", filter.course_id);
         number("lesson", filter.lesson_id);
         add("student", filter.student);
-        add("state", filter.state);
+        if (filter.state)
+            add("state", std::string(base::name_of(*filter.state)));
         add("cause", filter.cause);
         add("day", day);
         return out;
@@ -113,9 +135,7 @@ grant_list_params parse_grant_list_params(const http::request& request, const vi
     out.filter.course_id = query.id("course");
     out.filter.lesson_id = query.id("lesson");
     out.filter.student = query.text("student");
-    out.filter.state = query.text("state");
-    if (out.filter.state && find_label(grant_state_labels, *out.filter.state) == nullptr)
-        throw invalid("state", "The state must be one of wanted, asked, confirmed, failed, revoked.");
+    out.filter.state = query.choice<grant_state>("state");
     out.filter.cause = query.text("cause");
     if (out.filter.cause && find_label(grant_cause_labels, *out.filter.cause) == nullptr)
         throw invalid("cause", "Invalid grant cause.");
@@ -168,13 +188,12 @@ private:
         out["initials"] = initials_of(name_or_email(links.name(g.user_id), g.email));
         out["lesson"] = g.lesson_title.empty() ? std::to_string(g.lesson_id) : g.lesson_title;
         out["course"] = g.course_title.empty() ? std::to_string(g.course_id) : g.course_title;
-        const auto* state = find_label(grant_state_labels, g.state);
-        out["state"] = state != nullptr ? state->style : std::string_view();
-        out["state_label"] = state != nullptr ? text(state->text) : g.state;
-        out["note"] = g.state == "failed"    ? g.provider_reason.value_or("")
-                      : g.state == "revoked" ? g.revoke_reason.value_or("")
-                                             : std::string();
-        if (g.state == "confirmed" && g.is_video_broken)
+        out["state"] = badge_of(g.state).style;
+        out["state_label"] = text(badge_of(g.state).text);
+        out["note"] = g.state == grant_state::failed    ? g.provider_reason.value_or("")
+                      : g.state == grant_state::revoked ? g.revoke_reason.value_or("")
+                                                        : std::string();
+        if (g.state == grant_state::confirmed && g.is_video_broken)
             out.update({{"state", "bad"}, {"state_label", text(say("Cannot watch"))}});
         const auto* cause = find_label(grant_cause_labels, g.cause);
         out["cause"] = cause != nullptr ? text(cause->text) : g.cause;
@@ -198,13 +217,12 @@ private:
 };
 
 template <std::size_t N>
-nlohmann::json filter_options(const grant_table_builder& builder, const std::array<labeled_value, N>& all,
-    const std::optional<std::string>& chosen)
+nlohmann::json filter_options(
+    const grant_table_builder& builder, const std::array<labeled_value, N>& all, std::string_view chosen)
 {
     auto out = nlohmann::json::array();
     for (const auto& w : all) {
-        out.push_back(
-            {{"value", w.name}, {"text", builder.text(w.text)}, {"chosen", chosen && *chosen == w.name}});
+        out.push_back({{"value", w.name}, {"text", builder.text(w.text)}, {"chosen", chosen == w.name}});
     }
     return out;
 }
@@ -367,8 +385,9 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
     data["none"] = found.grants.empty();
     data["in_detail"] = may.sees_all; // percentiles and stages are for those who run the site
     data["courses"] = course_filter_options(found.courses, params.filter.course_id);
-    data["states"] = filter_options(builder, grant_state_labels, params.filter.state);
-    data["causes"] = filter_options(builder, grant_cause_labels, params.filter.cause);
+    data["states"] = filter_options(
+        builder, grant_state_labels, params.filter.state ? base::name_of(*params.filter.state) : "");
+    data["causes"] = filter_options(builder, grant_cause_labels, params.filter.cause.value_or(""));
     data["student_asked"] = params.filter.student.value_or("");
     data["lesson_asked"] = params.filter.lesson_id ? std::to_string(*params.filter.lesson_id) : std::string();
     data["day_asked"] = params.day.value_or("");

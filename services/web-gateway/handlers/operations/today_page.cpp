@@ -153,7 +153,8 @@ nlohmann::json recent_unlocks_json(const page_translator& tr, const today_view& 
             {"initials", initials_of(name)}, {"path", path}, {"lesson", unlock.lesson_title},
             {"when", tr.time_ago(unlock.at)}, {"when_exactly", base::to_iso8601(unlock.at)},
             {"is_fresh", tr.now() - unlock.at < highlight_period},
-            {"is_unlocked", unlock.state == "confirmed"}, {"has_failed", unlock.state == "failed"}});
+            {"is_unlocked", unlock.state == grant_state::confirmed},
+            {"has_failed", unlock.state == grant_state::failed}});
     }
     return out;
 }

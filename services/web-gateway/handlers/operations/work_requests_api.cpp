@@ -63,34 +63,36 @@ async::task<http::response> handle_lesson_request(gateway& g, api_call& c, lesso
 void describe_grant_request(db::transaction& tx, const work_request& o, nlohmann::json& out)
 {
     const bool is_about_buyer = o.kind == "devices" || o.kind == "takeover";
-    const auto state =
-        is_about_buyer ? buyer_request_state(tx, o.request_id) : grant_request_state(tx, o.request_id);
-    out["state"] = state ? state->state : "pending";
-    out["detail"] = state ? json_of(state->detail) : nlohmann::json();
-    out["finished_at"] = state && state->state != "pending" ? json_of(state->at) : nlohmann::json();
+    const auto found =
+        is_about_buyer ? find_buyer_request(tx, o.request_id) : find_grant_request(tx, o.request_id);
+    const auto progress = found.value_or(request_progress{});
+    out["state"] = json_of(progress.state);
+    out["detail"] = json_of(progress.detail);
+    out["finished_at"] = is_finished(progress.state) ? json_of(progress.at) : nlohmann::json();
 }
 
 void describe_sync(db::transaction& tx, const work_request& o, nlohmann::json& out)
 {
-    const auto state = find_sync_request(tx, o.request_id);
-    out["state"] = state && state->finished_at ? "done" : "pending";
-    out["outcome"] = state ? json_of(state->outcome) : nlohmann::json();
-    out["detail"] = state ? json_of(state->detail) : nlohmann::json();
-    out["finished_at"] = state ? json_of(state->finished_at) : nlohmann::json();
+    const auto sync = find_sync_request(tx, o.request_id);
+    out["state"] = json_of(sync && sync->finished_at ? request_state::done : request_state::pending);
+    out["outcome"] = sync ? json_of(sync->outcome) : nlohmann::json();
+    out["detail"] = sync ? json_of(sync->detail) : nlohmann::json();
+    out["finished_at"] = sync ? json_of(sync->finished_at) : nlohmann::json();
 }
 
 void describe_audit(db::transaction& tx, const work_request& o, nlohmann::json& out)
 {
-    const auto state = audit_request_state(tx, o.request_id);
-    out["state"] = !state ? "pending" : state->finished_at ? "done" : "running";
-    out["outcome"] = state && state->finished_at ? nlohmann::json(state->state) : nlohmann::json();
-    out["detail"] = state ? json_of(state->detail) : nlohmann::json();
-    out["finished_at"] = state ? json_of(state->finished_at) : nlohmann::json();
-    if (!state)
+    const auto audit = find_audit_request(tx, o.request_id);
+    out["state"] = json_of(!audit               ? request_state::pending
+                           : audit->finished_at ? request_state::done
+                                                : request_state::running);
+    out["outcome"] = audit && audit->finished_at ? json_of(audit->state) : nlohmann::json();
+    out["detail"] = audit ? json_of(audit->detail) : nlohmann::json();
+    out["finished_at"] = audit ? json_of(audit->finished_at) : nlohmann::json();
+    if (!audit)
         return;
-    auto audit = json_of(*state);
-    audit["findings"] = nlohmann::json::parse(state->findings, nullptr, false);
-    out["audit"] = std::move(audit);
+    out["audit"] = json_of(*audit);
+    out["audit"]["findings"] = nlohmann::json::parse(audit->findings, nullptr, false);
 }
 
 } // namespace
@@ -190,14 +192,14 @@ async::task<http::response> list_audits_route(gateway& g, api_call& c)
         require_course(tx, course_id, "course_id");
         return list_boomstream_audits(tx, course_id, skip, limit + 1);
     });
-    const auto shape = [](const audit_state& a) {
+    const auto shape = [](const boomstream_audit& a) {
         auto out = json_of(a);
-        out["state"] = a.state;
+        out["state"] = json_of(a.state);
         out["finished_at"] = json_of(a.finished_at);
         out["detail"] = json_of(a.detail);
         return out;
     };
-    const auto cursor = [&](const audit_state&) { return std::to_string(skip + limit); };
+    const auto cursor = [&](const boomstream_audit&) { return std::to_string(skip + limit); };
     co_return http::response::json(200, list_response("audits", found, limit, shape, cursor));
 }
 

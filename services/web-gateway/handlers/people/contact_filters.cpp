@@ -1,6 +1,7 @@
 #include "handlers/people/contact_filters.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
@@ -87,8 +88,7 @@ bool add_submitted_filter(site::query_reader& query, site::audience_filter& to)
 {
     const auto match = query.text("match").value_or("is");
     const auto added = query.text("filter");
-    if (match != "is" && match != "is_not")
-        throw site::invalid("match", "Must be is or is_not.");
+    site::validate_one_of(match, "match", {"is", "is_not"});
     if (!added)
         return false;
     const auto before = site::to_string(to.terms);

@@ -8,6 +8,22 @@
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
+namespace {
+
+std::string_view state_label(import_state state)
+{
+    switch (state) {
+    case import_state::previewed:
+        return say("previewed, not imported");
+    case import_state::running:
+        return say("importing");
+    case import_state::done:
+        break;
+    }
+    return say("import completed");
+}
+
+} // namespace
 
 std::string import_page_path(const base::uuid& id)
 {
@@ -32,16 +48,20 @@ std::string import_formatter::format_row_error(const row_error& f) const
 
 std::string import_formatter::format_outcome(const import_row& r) const
 {
-    if (r.outcome == "new")
+    switch (r.outcome) {
+    case import_outcome::new_:
         return text(say("New student"));
-    if (r.outcome == "created")
+    case import_outcome::created:
         return text(say("Account created"));
-    if (r.outcome == "known")
+    case import_outcome::known:
         return text(say("Existing account, no changes"));
-    if (r.outcome == "fills")
+    case import_outcome::fills:
         return text(say("Account will be updated"));
-    if (r.outcome == "filled")
+    case import_outcome::filled:
         return text(say("Missing details added"));
+    case import_outcome::refused:
+        break;
+    }
     return text(say("Row skipped"));
 }
 
@@ -50,28 +70,31 @@ std::string import_formatter::format_table_error(const input::table_error& f) co
     return translate_error(pages_, language(), f.message());
 }
 
-std::string import_formatter::format_stepik_status(const std::string& state) const
+std::string import_formatter::format_stepik_status(std::optional<stepik_link_status> status) const
 {
-    if (state == "awaited")
+    switch (status.value_or(stepik_link_status::linked)) {
+    case stepik_link_status::awaited:
         return text(say("Searching Stepik by email."));
-    if (state == "not_found")
+    case stepik_link_status::not_found:
         return text(
             say("No student in your Stepik courses has this email address. Ask which address they use on "
                 "Stepik, or have them sign in with Stepik."));
-    if (state == "unclear")
+    case stepik_link_status::unclear:
         return text(
             say("Stepik found a student, but may have matched a similar address or a name. Confirm the "
                 "match on the student page, or have the student sign in with Stepik."));
-    if (state == "several")
+    case stepik_link_status::several:
         return text(
             say("Several Stepik users match this email address. Select the right one on the student page."));
-    if (state == "linked_to_other_user")
+    case stepik_link_status::linked_to_other_user:
         return text(say("Their Stepik account is already linked to another account."));
-    if (state ==
-        "student_of_other_author") // found before unverified IDs were restricted to their author's courses
+    case stepik_link_status::student_of_other_author:
         return text(
             say("This student is also enrolled with another author. They can link Stepik by signing in "
                 "with it, or an admin can link it."));
+    case stepik_link_status::linked:
+        break;
+    }
     return {};
 }
 
@@ -90,9 +113,7 @@ nlohmann::json import_formatter::summary_json(const import_view& i) const
     return {{"path", import_page_path(i.import_id)},
         {"file", i.file_name.empty() ? text(say("Pasted table")) : i.file_name},
         {"when", time_ago(i.created_at)}, {"rows", format_row_count(i.total)},
-        {"state", i.state == "done"      ? text(say("import completed"))
-                  : i.state == "running" ? text(say("importing"))
-                                         : text(say("previewed, not imported"))}};
+        {"state", text(state_label(i.state))}};
 }
 
 // "Phone, Last name"
@@ -110,9 +131,9 @@ nlohmann::json import_formatter::rows_json(const std::vector<import_row>& list) 
     for (const auto& r : list) {
         out.push_back({{"line", r.line}, {"email", r.email},
             {"student", r.first_name + (r.last_name.empty() ? "" : " ") + r.last_name},
-            {"reason", r.error                ? format_row_error(*r.error)
-                       : r.outcome == "fills" ? format_filled_fields(r)
-                                              : format_stepik_status(r.stepik_link_status)}});
+            {"reason", r.error                              ? format_row_error(*r.error)
+                       : r.outcome == import_outcome::fills ? format_filled_fields(r)
+                                                            : format_stepik_status(r.link_status)}});
         if (r.user_id)
             out.back()["student_path"] = student_page_path(*r.user_id);
     }

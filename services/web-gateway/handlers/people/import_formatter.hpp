@@ -26,7 +26,7 @@ struct import_formatter : localizer
     std::string format_table_error(const input::table_error& f) const;
     std::string delimiter_name(const std::string& mark) const;
     // Why a student's progress is not tracked yet, and how to fix it.
-    std::string format_stepik_status(const std::string& state) const;
+    std::string format_stepik_status(std::optional<stepik_link_status> status) const;
     nlohmann::json summary_json(const import_view& i) const;
     nlohmann::json rows_json(const std::vector<import_row>& list) const;
 

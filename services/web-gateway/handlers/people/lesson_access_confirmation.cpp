@@ -101,7 +101,7 @@ async::task<http::response> confirm_lesson_access_page(
     data["lessons"] = nlohmann::json::array();
     for (const auto& l : meant)
         data["lessons"].push_back({{"lesson_id", l.lesson_id}, {"lesson", l.title},
-            {"state", to_string(l.state)}, {"state_label", tr.text(state_label_of(l.state))}});
+            {"state", style_of(l.state)}, {"state_label", tr.text(state_label_of(l.state))}});
     co_return render_admin_page(g, who, "/admin/students", "confirm_lesson_access", std::move(data));
 }
 

@@ -39,7 +39,7 @@ const cell_style& cell_style_of(const visible_lesson& l)
 {
     if (l.seen == display_state::open)
         return make_video_view(l.t, true).is_watched ? watched_cell : unlocked_cell;
-    if (l.seen == display_state::moving)
+    if (l.seen == display_state::unlocking)
         return unlocking_cell;
     if (l.at == stage::revoked)
         return revoked_cell;
@@ -95,7 +95,7 @@ private:
         for (const auto& g : t.grants) {
             if (g.confirmed_at && (!opened || *g.confirmed_at > *opened))
                 opened = g.confirmed_at;
-            if (g.state != "confirmed" && g.provider_reason)
+            if (g.state != grant_state::confirmed && g.provider_reason)
                 refused = *g.provider_reason;
         }
         if (opened)

@@ -15,6 +15,7 @@
 #include "coursegate/input/access_code.hpp"
 #include "coursegate/site/csv_response.hpp"
 #include "coursegate/site/csv_writer.hpp"
+#include "coursegate/site/json_of.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -36,9 +37,6 @@ constexpr int rows_shown = 200; // of each kind; all are in the file
 constexpr int rows_per_chunk = 1000;
 constexpr int imports_listed = 10;                   // on the page
 constexpr std::chrono::seconds tick_time_budget{10}; // the next tick continues: a long tick looks like a hang
-
-// The outcomes of a row, as the API names them.
-constexpr std::array<std::string_view, 6> outcomes{"new", "created", "known", "fills", "filled", "refused"};
 
 void require_import_permission(const staff_member& who)
 {
@@ -144,10 +142,10 @@ base::uuid import_owner_id(const api_call& c)
 
 nlohmann::json import_json(const import_view& i)
 {
-    return {{"import_id", base::to_string(i.import_id)}, {"file_name", i.file_name}, {"state", i.state},
-        {"created_at", base::to_iso8601(i.created_at)}, {"total", i.total}, {"new", i.waiting},
-        {"created", i.created}, {"known", i.known}, {"fills", i.fills}, {"filled", i.filled},
-        {"refused", i.refused}, {"people", i.people}, {"linked", i.linked},
+    return {{"import_id", base::to_string(i.import_id)}, {"file_name", i.file_name},
+        {"state", site::json_of(i.state)}, {"created_at", base::to_iso8601(i.created_at)}, {"total", i.total},
+        {"new", i.waiting}, {"created", i.created}, {"unchanged", i.known}, {"to_update", i.fills},
+        {"updated", i.filled}, {"refused", i.refused}, {"people", i.people}, {"linked", i.linked},
         {"unused_columns", i.unused_columns}, {"encoding", i.encoding}, {"separator", i.separator}};
 }
 
@@ -262,24 +260,24 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
     invitation_counts counts;
     co_await g.db.snapshot([&](db::transaction& tx) {
         i = require_own_import(tx, who.user_id, id);
-        const bool running = i.state == "running";
-        const auto some = [&](const char* outcome) {
+        const bool running = i.state == import_state::running;
+        const auto some = [&](const import_row_filter& filter) {
             return running ? std::vector<import_row>()
-                           : list_import_rows(tx, g.keys, id, outcome, 0, rows_shown);
+                           : list_import_rows(tx, g.keys, id, filter, 0, rows_shown);
         };
-        refused_rows = some("refused");
-        known_rows = some("known");
-        filling_rows = some("fills");
-        new_rows = some("new");
-        unlinked_rows = some("not_linked");
+        refused_rows = some({import_outcome::refused});
+        known_rows = some({import_outcome::known});
+        filling_rows = some({import_outcome::fills});
+        new_rows = some({import_outcome::new_});
+        unlinked_rows = some({.is_unlinked = true});
         counts = count_import_invitations(tx, id);
     });
 
     const import_formatter formatter(g.pages, reader_of(who));
     auto data = formatter.summary_json(i);
-    data["previewed"] = i.state == "previewed";
-    data["running"] = i.state == "running";
-    data["over"] = i.state == "done";
+    data["previewed"] = i.state == import_state::previewed;
+    data["running"] = i.state == import_state::running;
+    data["over"] = i.state == import_state::done;
     const int done = i.total - i.waiting - i.fills;
     data["done_rows"] = done;
     data["total"] = i.total;
@@ -295,14 +293,14 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
     const auto creates = formatter.plural(say("Create {n} student"), say("Create {n} students"), i.waiting);
     const auto fills = formatter.plural(say("Update {n} account"), say("Update {n} accounts"), i.fills);
     data["start"] = i.fills == 0 ? creates : i.waiting == 0 ? fills : creates + " · " + fills;
-    if (i.state == "done" && i.created + i.filled + i.known > 0) {
+    if (i.state == import_state::done && i.created + i.filled + i.known > 0) {
         data["invitation"] = invitation_text(g, request, formatter);
         data["copies"] = true;
         data["letters"] = g.passwords.can_send_email() && i.people > 0
                               ? invitation_status_json(formatter, counts)
                               : nlohmann::json();
     }
-    data["any_people"] = i.people > 0 && i.state == "done";
+    data["any_people"] = i.people > 0 && i.state == import_state::done;
     data["linked"] = formatter.text(say("Linked: {linked} of {people}."),
         {{"linked", formatter.number(i.linked)}, {"people", formatter.number(i.people)}});
     data["any_linked"] = i.linked > 0;
@@ -328,7 +326,7 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
     data["cut"] = std::max({refused_rows.size(), known_rows.size(), filling_rows.size(), new_rows.size(),
                       unlinked_rows.size()}) == static_cast<std::size_t>(rows_shown);
     auto out = render_admin_page(g, who, students_path, "import_details", std::move(data));
-    if (i.state == "running")
+    if (i.state == import_state::running)
         out.headers.set("Refresh", "1"); // shows the progress without a script
     co_return out;
 }
@@ -363,7 +361,7 @@ async::task<http::response> send_import_invitations_form(
     co_await g.db.transact([&](db::transaction& tx) {
         require_own_import(tx, who.user_id, id);
         std::vector<base::uuid> accounts;
-        for (const auto& r : list_import_rows(tx, g.keys, id, "", 0, max_student_rows))
+        for (const auto& r : list_import_rows(tx, g.keys, id, {}, 0, max_student_rows))
             if (r.user_id)
                 accounts.push_back(*r.user_id);
         invite_imported_students(tx, who.user_id, id, accounts);
@@ -391,14 +389,14 @@ async::task<http::response> download_import_results(gateway& g, http::request& r
     auto after = std::make_shared<int>(0);
     auto more = [&g, id, csv, formatter, after]() -> async::task<csv_chunk> {
         const auto rows = co_await g.db.transact([&](db::transaction& tx) {
-            return list_import_rows(tx, g.keys, id, "", *after, rows_per_chunk);
+            return list_import_rows(tx, g.keys, id, {}, *after, rows_per_chunk);
         });
         csv_chunk out;
         for (const auto& r : rows)
             out.rows += csv.format_row({std::to_string(r.line), r.email, r.first_name, r.last_name,
                 formatter.format_outcome(r), r.error ? formatter.format_row_error(*r.error) : std::string(),
-                r.stepik_link_status == "linked" ? formatter.text(say("linked"))
-                                                 : formatter.format_stepik_status(r.stepik_link_status),
+                r.link_status == stepik_link_status::linked ? formatter.text(say("linked"))
+                                                            : formatter.format_stepik_status(r.link_status),
                 r.generated_code ? input::format_access_code(r.generated_code->expose()) : std::string()});
         out.is_last = rows.size() < static_cast<std::size_t>(rows_per_chunk);
         if (!rows.empty())
@@ -474,15 +472,13 @@ async::task<http::response> import_rows_route(gateway& g, api_call& c)
     const auto owner = import_owner_id(c);
     const auto id = path_uuid(c.request, "id");
     query_reader query(c.request);
-    const auto outcome = query.text("outcome").value_or("");
-    if (!outcome.empty() && std::find(outcomes.begin(), outcomes.end(), outcome) == outcomes.end())
-        throw invalid("outcome", "Outcome must be one of: new, created, known, fills, filled, refused.");
+    const auto outcome = query.choice<import_outcome>("outcome");
     const auto after = static_cast<int>(query.id("cursor").value_or(0)); // the last line
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
     const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
         require_own_import(tx, owner, id);
-        return list_import_rows(tx, g.keys, id, outcome, after, limit + 1);
+        return list_import_rows(tx, g.keys, id, {outcome}, after, limit + 1);
     });
     const import_formatter formatter(g.pages, english_reader());
     const auto shape = [&](const import_row& r) {
@@ -491,10 +487,9 @@ async::task<http::response> import_rows_route(gateway& g, api_call& c)
         out["email"] = r.email;
         out["first_name"] = r.first_name;
         out["last_name"] = r.last_name;
-        out["outcome"] = r.outcome;
-        out["fills"] = r.fills;
-        out["stepik_link_status"] =
-            r.stepik_link_status.empty() ? nlohmann::json() : nlohmann::json(r.stepik_link_status);
+        out["outcome"] = site::json_of(r.outcome);
+        out["updated_fields"] = r.fills;
+        out["stepik_link_status"] = site::json_of(r.link_status);
         if (!r.access_effect.empty())
             out["access_effect"] = r.access_effect;
         if (!r.identities.empty())
@@ -533,7 +528,7 @@ async::task<http::response> import_codes_route(gateway& g, api_call& c)
         const auto hidden = c.staff.is_key ? staff_account_lines(tx, id) : std::set<int>();
         nlohmann::json out;
         out["codes"] = nlohmann::json::array();
-        for (const auto& r : list_import_rows(tx, g.keys, id, "created", 0, max_student_rows))
+        for (const auto& r : list_import_rows(tx, g.keys, id, {import_outcome::created}, 0, max_student_rows))
             if (r.generated_code && !hidden.contains(r.line))
                 out["codes"].push_back(
                     {{"line", r.line}, {"email", r.email}, {"boom_code", r.generated_code->expose()}});

@@ -11,6 +11,7 @@
 #include "storage/people/team_invitations.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -191,10 +192,8 @@ async::task<http::response> review_team_invitation_form(
     auto f = submitted_form(request);
     const auto what = f.text("what");
     f.reject_unread_fields();
-    if (what == "confirm")
+    if (site::validate_one_of(what, "what", {"confirm", "withdraw"}) == "confirm")
         require_fresh_sign_in(who);
-    else if (what != "withdraw")
-        throw invalid("what", "Must be confirm or withdraw.");
     const auto by = who.as_actor(request);
     bool was_open = false;
     auto body = [&](db::transaction& tx) {
@@ -217,10 +216,8 @@ async::task<http::response> team_member_form(gateway& g, http::request& request,
     const auto what = f.text("what");
     const auto names = f.checked_boxes("right-");
     f.reject_unread_fields();
-    if (what == "save")
+    if (site::validate_one_of(what, "what", {"save", "remove"}) == "save")
         require_fresh_sign_in(who);
-    else if (what != "remove")
-        throw invalid("what", "Must be save or remove.");
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
         if (what == "save")

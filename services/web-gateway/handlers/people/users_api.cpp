@@ -12,6 +12,7 @@
 
 #include "coursegate/courses/access_explanation.hpp"
 #include "coursegate/courses/student_snapshot.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/pagination.hpp"
@@ -51,7 +52,7 @@ nlohmann::json lessons_json(const student_snapshot& v, const student_course& c, 
     out["lessons"] = nlohmann::json::array();
     for_each_lesson(v, c, [&](const visible_lesson& l) {
         out["lessons"].push_back(
-            {{"lesson_id", l.t.lesson.id}, {"title", l.t.lesson.title}, {"state", to_string(l.seen)},
+            {{"lesson_id", l.t.lesson.id}, {"title", l.t.lesson.title}, {"state", json_of(l.seen)},
                 {"stage", to_string(l.at)}, {"sentence", explain_access(tr, l.t, l.at, day).sentence}});
     });
     return out;
@@ -173,10 +174,7 @@ async::task<http::response> request_lesson_access_route(gateway& g, api_call& c)
     body_reader body(c.request);
     lesson_access_input params;
     params.course_id = validate_id(body.integer("course"), "course");
-    const auto what = body.text("action");
-    if (what != "open" && what != "close")
-        throw invalid("action", "Must be open or close.");
-    params.unlocks = what == "open";
+    params.unlocks = site::validate_one_of(body.text("action"), "action", {"open", "close"}) == "open";
     params.all = body.optional_flag("all").value_or(false);
     for (const auto lesson : body.optional_integers("lessons", max_lessons_per_response))
         params.lessons.insert(validate_id(lesson, "lessons"));

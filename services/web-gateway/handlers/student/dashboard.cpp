@@ -48,7 +48,7 @@ void write_json(json_writer& out, const lesson_view& l)
     out.member("lesson_id", l.lesson_id);
     out.member("title", l.title);
     out.member("path", l.path);
-    out.member("state", to_string(l.state));
+    out.member("state", base::api_name_of(l.state));
     out.member("state_label", l.state_label);
     out.member("sentence", l.sentence);
     out.member("action", l.action);
@@ -80,7 +80,7 @@ void write_json(json_writer& out, const course_view& c)
     if (c.certificate) {
         out.name("certificate");
         out.begin_object();
-        out.member("state", c.certificate->state);
+        out.member("state", base::api_name_of(c.certificate->state));
         out.member("sentence", c.certificate->sentence);
         out.member("action", c.certificate->action);
         out.member("path", c.certificate->path);

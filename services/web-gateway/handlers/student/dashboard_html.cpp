@@ -77,7 +77,7 @@ public:
         if (name == "path")
             return std::string_view(l_.path);
         if (name == "state")
-            return to_string(l_.state);
+            return style_of(l_.state);
         if (name == "icon")
             return is_watched() ? std::string_view("eye") : l_.icon;
         if (name == "state_label")

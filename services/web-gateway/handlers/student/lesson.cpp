@@ -55,7 +55,7 @@ public:
         for (const auto& p : all) {
             out["courses"].push_back(
                 {{"course_title", p.t.course.name()}, {"path", path_of_lesson(lesson_id, p.t.course.id)},
-                    {"state", to_string(p.seen)}, {"state_label", text(state_label_of(p.seen))}});
+                    {"state", style_of(p.seen)}, {"state_label", text(state_label_of(p.seen))}});
         }
         return out;
     }
@@ -73,7 +73,7 @@ public:
         out["lesson_id"] = l.id;
         out["title"] = l.name();
         out["path"] = path_of_lesson(l.id, p.t.course.id);
-        out["state"] = to_string(p.seen);
+        out["state"] = json_of(p.seen);
         out["state_label"] = text(state_label_of(p.seen));
         out["rule"] = json_of(p.t.rule);
         out["progress"] = progress_json(p.t);
@@ -96,11 +96,11 @@ public:
         out["lesson_title"] = l.name();
         out["course_title"] = p.t.course.name();
         out["on_stepik"] = stepik_step_url(l.id, {});
-        out["state"] = to_string(p.seen);
+        out["state"] = style_of(p.seen);
         out["icon"] = icon_of(p.at);
         out["state_label"] = text(state_label_of(p.at));
         out["from"] = path_of_lesson(l.id, p.t.course.id);
-        out["updating"] = p.seen == display_state::moving ? "true" : "false";
+        out["updating"] = p.seen == display_state::unlocking ? "true" : "false";
         out["before"] = p.before ? adjacent_lesson_json(*p.before, p.t.course.id) : nlohmann::json();
         out["after"] = p.after ? next_lesson_json(*p.after) : nlohmann::json();
         out["sentence"] = status_message(p).sentence; // for screen readers
@@ -168,7 +168,7 @@ private:
     nlohmann::json next_lesson_json(const following_lesson& l) const
     {
         auto out = adjacent_lesson_json(l.t.lesson, l.t.course.id);
-        out["state"] = to_string(l.seen);
+        out["state"] = style_of(l.seen);
         out["icon"] = icon_of(l.at);
         out["state_label"] = text(state_label_of(l.at));
         const bool is_to_solve = l.at == stage::steps_missing;

@@ -14,13 +14,19 @@
 namespace coursegate::web_gateway {
 namespace {
 
-std::string_view submission_state_label(const std::string& state)
+std::string_view submission_state_label(task_state state)
 {
-    if (state == "done")
+    switch (state) {
+    case task_state::done:
         return say("done");
-    if (state == "leased")
+    case task_state::leased:
         return say("in review");
-    return state == "failed" ? say("review delayed") : say("awaiting review");
+    case task_state::failed:
+        return say("review delayed");
+    case task_state::waiting:
+        break;
+    }
+    return say("awaiting review");
 }
 
 } // namespace
@@ -33,7 +39,7 @@ nlohmann::json lesson_list_item(
     return {{"id", l.lesson_id}, {"title", l.title},
         {"path", student != nullptr ? lesson_path(*student, l.course_id, l.lesson_id)
                                     : path_of_lesson(l.lesson_id, l.course_id)},
-        {"state", to_string(l.state)}, {"icon", is_watched ? std::string_view("eye") : l.icon},
+        {"state", style_of(l.state)}, {"icon", is_watched ? std::string_view("eye") : l.icon},
         {"state_label", is_watched ? tr.text(say("watched")) : l.state_label}, {"is_open", is_open},
         {"is_watched", is_watched}, {"is_done", l.is_done}, {"is_here", is_here},
         {"task_count", l.task_count},
@@ -80,10 +86,10 @@ nlohmann::json homework_json(const texts::localizer& tr, const lesson_homework& 
             return !p.is_used_today && t.reply_path.starts_with(p.path);
         });
         out["tasks"].push_back({{"number", t.number}, {"sent", input::shorten(t.sent, 120)}, {"path", t.path},
-            {"look", t.state == "done" ? "open" : "moving"},
+            {"look", t.state == task_state::done ? "open" : "moving"},
             {"state_label", tr.text(submission_state_label(t.state))}, {"when", tr.time_ago(t.updated_at)},
             {"answer_html", site::plain_text_to_html(t.answer)},
-            {"reply_path", t.state == "done" && is_of_package ? t.reply_path : std::string()}});
+            {"reply_path", t.state == task_state::done && is_of_package ? t.reply_path : std::string()}});
     }
     return out;
 }

@@ -40,12 +40,12 @@ std::optional<stall_diagnosis> diagnose_stall(
         request_playback_repair(tx, by, who.user_id, link->course_id, link->lesson_id, is_automatic);
     if (!is_automatic)
         record_lookup_request(tx, link->link_id, request_id);
-    const auto repair = buyer_request_state(tx, request_id);
-    if (!repair || repair->state == "pending")
+    const auto repair = find_buyer_request(tx, request_id);
+    if (!repair || repair->state == request_state::pending)
         return stall_diagnosis{.is_pending = true};
     stall_diagnosis out;
     out.is_unconfirmed =
-        !is_automatic && repair->state == "refused"; // an automatic repair may still be queued
+        !is_automatic && repair->state == request_state::refused; // an automatic repair may still be queued
     out.is_at_device_limit =
         is_at_device_limit(tx, who.user_id, link->course_id, link->lesson_id, link->part);
     out.fails_for_others = is_playback_failing(tx, *link);

@@ -82,7 +82,8 @@ void attach_upload(
     const bool fits = is_subscribed && !plan_media_changes(media, rows).first_refused();
     actor by;
     by.who = "web-gateway";
-    if (finish_upload(tx, u, fits || is_there ? "done" : "not_attached", code) && fits && !is_there)
+    if (finish_upload(tx, u, fits || is_there ? upload_state::done : upload_state::not_attached, code) &&
+        fits && !is_there)
         put_media(tx, by, c, rows, std::nullopt, false);
 }
 
@@ -142,7 +143,8 @@ async::task<void> poll_uploads(gateway& g)
             (not_subscribed != credential_problem::boomstream_unavailable || u->is_given_up))
             attach_upload(tx, *u, file.code, !not_subscribed);
         else if (u->is_given_up || (u->is_overdue && !file.error && file.code.empty()))
-            finish_upload(tx, *u, file.code.empty() ? "not_arrived" : "not_processed", std::nullopt);
+            finish_upload(tx, *u, file.code.empty() ? upload_state::not_arrived : upload_state::not_processed,
+                std::nullopt);
     });
 }
 

@@ -17,7 +17,7 @@ std::vector<stepik::application> untitled_course_applications(db::transaction& t
 {
     std::vector<stepik::application> out;
     for (const auto& c : list_courses(tx)) {
-        if (!c.title.empty() || c.state != "connected")
+        if (!c.title.empty() || c.state != course_state::connected)
             continue;
         if (const auto secret = load_course_keys(tx, keys, c.id).stepik_client_secret) {
             auto& app = out.emplace_back();

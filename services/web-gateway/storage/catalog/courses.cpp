@@ -120,7 +120,7 @@ bool decrypts_to(const base::keyring& keys, const char* column, std::int64_t cou
 nlohmann::json audit_snapshot(const course_with_keys& k)
 {
     const auto& c = k.course;
-    nlohmann::json out{{"title", c.title}, {"state", c.state}, {"source", c.source},
+    nlohmann::json out{{"title", c.title}, {"state", base::name_of(c.state)}, {"source", c.source},
         {"stepik_client_id", c.stepik_client_id}};
     out["sweep_interval_seconds"] =
         c.sweep_interval_seconds ? nlohmann::json(*c.sweep_interval_seconds) : nlohmann::json();
@@ -233,7 +233,7 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
         if (!desired.stepik_client_secret)
             throw missing("stepik_client_secret");
         course_with_keys blank;
-        blank.course.state = "connected";
+        blank.course.state = course_state::connected;
         const auto fresh = apply_settings(keys, blank, desired, source);
         if (dry_run)
             return {fresh.course, true, true};
@@ -262,7 +262,7 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
         throw request_error(error_kind::invalid, slug::missing_field,
             "A client secret is required when changing the Stepik application.", "stepik_client_secret");
 
-    if (before->course.archived_at && desired.state == "connected")
+    if (before->course.archived_at && desired.state == course_state::connected)
         throw validation_error("state", texts::say("This course is archived. Restore it first."));
     if (!dry_run)
         record_key_owner(tx, by, desired);

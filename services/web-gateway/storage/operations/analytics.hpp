@@ -3,6 +3,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -69,6 +70,7 @@ enum class student_segment
     active,
     passed, // a lesson
 };
+BOOST_DESCRIBE_ENUM(student_segment, enrolled, active, passed)
 
 struct segment_student
 {

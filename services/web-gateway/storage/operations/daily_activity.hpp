@@ -2,6 +2,8 @@
 // that were backfilled when a course was connected are not counted.
 #pragma once
 
+#include "domain/course.hpp"
+
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
@@ -37,7 +39,7 @@ struct recent_unlock
     base::uuid user_id{};
     std::string email;
     std::string lesson_title;
-    std::string state; // pending, requested, confirmed or failed; also by the status of the lesson's videos
+    grant_state state = grant_state::pending; // never revoked; also by the status of the lesson's videos
     base::time_point at{};
 };
 

@@ -2,6 +2,8 @@
 // a pass to an unlocked video.
 #pragma once
 
+#include "domain/course.hpp"
+
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
@@ -22,7 +24,7 @@ struct live_grant
     std::string course_title;
     std::int64_t lesson_id = 0;
     std::string lesson_title;
-    std::string state;
+    grant_state state = grant_state::pending;
     std::string cause;
     std::string priority;
     std::optional<std::string> provider_reason{};
@@ -44,7 +46,7 @@ struct live_filter
     std::optional<std::int64_t> course_id{};
     std::optional<std::int64_t> lesson_id{};
     std::optional<std::string> student{}; // part of email or name, or the Stepik id
-    std::optional<std::string> state{};
+    std::optional<grant_state> state{};
     std::optional<std::string> cause{};
     std::optional<base::time_point> from{}; // confirmed at or after this
     std::optional<base::time_point> to{};   // confirmed before this

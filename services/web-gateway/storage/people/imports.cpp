@@ -27,8 +27,7 @@ BOOST_DESCRIBE_STRUCT(import_view, (),
         known, fills, filled, refused, people, linked))
 BOOST_DESCRIBE_STRUCT(new_user, (), (email, first_name, last_name, stepik_user_id, phone, locale))
 BOOST_DESCRIBE_STRUCT(import_row, (),
-    (line, email, first_name, last_name, outcome, fills, stepik_link_status, user_id, access_effect,
-        identities))
+    (line, email, first_name, last_name, outcome, fills, link_status, user_id, access_effect, identities))
 
 namespace {
 
@@ -83,24 +82,24 @@ constexpr db::statement select_own_imports{"accounts.select_own_imports", R"(
     select * from accounts.import_summaries where user_id = $1 and ($2::uuid is null or import_id < $2)
     order by import_id desc limit $3)"};
 
-// u: the account that the importer has made for the row. stepik_link_status: the status of the Stepik link; what was found out
+// u: the account that the importer has made for the row. link_status: the status of the Stepik link; what was found out
 // before the account changed last says nothing about it.
 constexpr db::statement select_import_rows{"accounts.select_import_rows", R"(
-    select r.*, u.id as user_id, s.stepik_link_status, array_remove(array[case when r.telegram_id is not null then 'telegram' end,
+    select r.*, u.id as user_id, s.link_status, array_remove(array[case when r.telegram_id is not null then 'telegram' end,
       case when r.google_sub is not null then 'google' end], null) as identities
     from accounts.imports i join accounts.import_rows r using (import_id)
     left join accounts.users u on lower(u.email) = lower(r.email) and u.created_by = 'user/' || i.user_id
       and r.outcome in ('created', 'filled', 'known') and i.state <> 'previewed'
       and case when r.line is not null then accounts.creator_has_access(u) end
-    cross join lateral (select case when u.id is null then '' when u.stepik_user_id is not null then 'linked'
+    cross join lateral (select case when u.id is null then null when u.stepik_user_id is not null then 'linked'
       else coalesce((select f.outcome from accounts.stepik_matches f
           where f.user_id = u.id and f.outcome <> 'linked' and f.found_at >= u.updated_at),
         (select case when bool_or(l.outcome = 'several' and l.looked_up_at >= u.updated_at) then 'several'
             when bool_or(l.outcome = 'unclear' and l.looked_up_at >= u.updated_at) then 'unclear'
             when bool_and(coalesce(l.outcome = 'not_found' and l.looked_up_at >= u.updated_at, false)) then 'not_found' end
-          from learning.v_email_lookups l where l.user_id = u.id), 'awaited') end as stepik_link_status) s
+          from learning.v_email_lookups l where l.user_id = u.id), 'awaited') end as link_status) s
     where i.import_id = $1 and r.line > $3
-      and ($2 = '' or r.outcome = $2 or ($2 = 'not_linked' and s.stepik_link_status not in ('', 'linked')))
+      and ($2::text is null or r.outcome = $2) and (not $5::boolean or s.link_status <> 'linked')
     order by r.line limit $4)"};
 
 constexpr db::statement select_staff_lines{"accounts.select_staff_lines", R"(
@@ -203,7 +202,7 @@ existing_accounts load_existing_accounts(
 
 struct row_plan
 {
-    std::string outcome;
+    import_outcome outcome;
     row_error error{};
     std::string fills{}; // "phone,last_name"
 };
@@ -229,11 +228,11 @@ row_plan plan_existing_row(
     const existing_accounts& others, const incomplete_account& known, const new_user& params)
 {
     const auto changes = missing_field_updates(known, params);
-    row_plan out{"fills"};
+    row_plan out{import_outcome::fills};
     if (changes.empty())
-        return {"known"};
+        return {import_outcome::known};
     if (auto clash = stepik_id_conflict(others, changes.stepik_user_id.value_or(std::nullopt)))
-        return {"refused", std::move(*clash)};
+        return {import_outcome::refused, std::move(*clash)};
     for (const auto& field : changed_field_names(changes))
         out.fills += (out.fills.empty() ? "" : ",") + field;
     return out;
@@ -242,15 +241,15 @@ row_plan plan_existing_row(
 row_plan plan_import_row(const existing_accounts& others, const student_row& r)
 {
     if (r.error)
-        return {"refused", *r.error};
+        return {import_outcome::refused, *r.error};
     if (const auto known = others.accounts.find(base::to_lower(r.values.email));
         known != others.accounts.end())
         return plan_existing_row(others, known->second, r.values);
     if (auto clash = stepik_id_conflict(others, r.values.stepik_user_id))
-        return {"refused", std::move(*clash)};
+        return {import_outcome::refused, std::move(*clash)};
     if (r.is_phone_taken)
-        return {"new", duplicate_phone_warning()};
-    return {"new"};
+        return {import_outcome::new_, duplicate_phone_warning()};
+    return {import_outcome::new_};
 }
 
 // A student of the legacy system may have signed in with Stepik under another address. Rejecting the row would leave
@@ -320,17 +319,17 @@ new_user new_user_from_row(const base::keyring& keys, const base::uuid& import_i
 }
 
 // Fills in what the account still lacks. Changes nothing if somebody else was faster, or the account is gone.
-std::string fill_missing_fields(
+import_outcome fill_missing_fields(
     db::transaction& tx, const actor& by, const staff_member& importer, const new_user& params)
 {
     const auto found = find_accounts_by_emails(tx, importer, {params.email}, false);
     if (found.empty())
-        return "known";
+        return import_outcome::known;
     const auto changes = missing_field_updates(found.begin()->second, params);
     if (changes.empty())
-        return "known";
+        return import_outcome::known;
     apply_user_changes(tx, by, found.begin()->second.who.id, changes);
-    return "filled";
+    return import_outcome::filled;
 }
 
 std::vector<identity> declared_identities(const pqxx::row& import, const pqxx::row& r)
@@ -358,10 +357,10 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
     const auto identities = declared_identities(import, r);
     auto params = new_user_from_row(keys, import_id, r);
     params.is_code_given = params.first_code || identities.empty(); // a generated code would never expire
-    row_plan v{"created"};
+    row_plan v{import_outcome::created};
     std::optional<db::param> kept_code;
     try {
-        if (db::get<std::string>(r, "outcome") == "fills")
+        if (db::get<import_outcome>(r, "outcome") == import_outcome::fills)
             v.outcome = fill_missing_fields(tx, by, importer, params);
         else {
             const auto made = create_user(tx, keys, by, params);
@@ -374,17 +373,18 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
     }
     catch (const request_error& error) { // thrown before anything was written
         if (error.field() == "email")
-            v = {"known"};
+            v = {import_outcome::known};
         else
-            v = {"refused", {error.field(), error.slug()}};
+            v = {import_outcome::refused, {error.field(), error.slug()}};
     }
     if (const auto course_id = db::get_optional<std::int64_t>(import, "course_id");
-        course_id && v.outcome != "refused")
+        course_id && v.outcome != import_outcome::refused)
     {
         const auto until = db::get_optional<base::time_point>(r, "access_until");
         for (const auto& [email, account] : find_accounts_by_emails(tx, importer, {params.email}, true))
-            if (import_student_expiry(tx, by, account.who.id, *course_id, until) && v.outcome == "known")
-                v.outcome = "filled";
+            if (import_student_expiry(tx, by, account.who.id, *course_id, until) &&
+                v.outcome == import_outcome::known)
+                v.outcome = import_outcome::filled;
     }
     tx.exec(update_row, import_id, line, v.outcome, v.error.column, v.error.reason,
         kept_code ? *kept_code : db::param(nullptr));
@@ -414,9 +414,10 @@ void save_import_preview(db::transaction& tx, const base::keyring& keys, const a
         phones, text, fills;
     for (const auto& r : rows) {
         auto v = plan_import_row(others, r);
-        if ((v.outcome == "known" || v.outcome == "fills") && plan_row_access(others, i, r).is_changed)
-            v = {"fills", {}, v.fills + (v.fills.empty() ? "" : ",") + "access_until"};
-        const bool is_new = v.outcome == "new";
+        if ((v.outcome == import_outcome::known || v.outcome == import_outcome::fills) &&
+            plan_row_access(others, i, r).is_changed)
+            v = {import_outcome::fills, {}, v.fills + (v.fills.empty() ? "" : ",") + "access_until"};
+        const bool is_new = v.outcome == import_outcome::new_;
         lines.push_back(r.line);
         emails.push_back(r.error ? r.email : r.values.email);
         first_names.push_back(r.values.first_name);
@@ -427,7 +428,7 @@ void save_import_preview(db::transaction& tx, const base::keyring& keys, const a
                             ? encrypt_access_code(keys, i.import_id, r.line, *r.values.first_code)
                             : std::string());
         locales.push_back(r.values.locale);
-        outcomes.push_back(v.outcome);
+        outcomes.emplace_back(base::name_of(v.outcome));
         columns.push_back(v.error.column);
         reasons.push_back(v.error.reason);
         phones.push_back(v.error.column == "phone" ? "" : r.values.phone.value_or(""));
@@ -460,18 +461,20 @@ std::vector<import_view> list_imports(
 }
 
 std::vector<import_row> list_import_rows(db::transaction& tx, const base::keyring& keys,
-    const base::uuid& import_id, const std::string& outcome, int after, int limit)
+    const base::uuid& import_id, const import_row_filter& filter, int after, int limit)
 {
     std::vector<import_row> out;
-    for (const auto& r : tx.exec(select_import_rows, import_id, outcome, after, limit)) {
+    for (const auto& r :
+        tx.exec(select_import_rows, import_id, filter.outcome, after, limit, filter.is_unlinked))
+    {
         auto one = db::read<import_row>(r);
         // The fields that an account gets, and the state of its Stepik link, matter more than a note on what
         // was left out.
         if (auto column = db::get<std::string>(r, "error_column");
-            !column.empty() && one.outcome != "fills" && outcome != "not_linked")
+            !column.empty() && one.outcome != import_outcome::fills && !filter.is_unlinked)
             one.error = row_error{std::move(column), db::get<std::string>(r, "error_reason"),
                 deserialize_row_error(db::get_optional<std::string>(r, "error_message"))};
-        if (one.outcome == "created" && !r["code_ciphertext"].is_null())
+        if (one.outcome == import_outcome::created && !r["code_ciphertext"].is_null())
             one.generated_code =
                 decrypt_access_code(keys, import_id, one.line, db::get_bytes(r, "code_ciphertext"));
         out.push_back(std::move(one));

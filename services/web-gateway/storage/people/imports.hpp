@@ -9,6 +9,7 @@
 #include "domain/people/import_table.hpp"
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
@@ -40,9 +41,63 @@ struct new_import
         course_id{}; // in which the rows get their access expiry, or lose an imported one
     std::map<int, legacy_row> legacy_rows; // for each line of the table; empty for an author's import
 };
-// Stores the table with the expected outcome of each row: known (the importer sees an account with the email), fills
-// (the row has something that this account lacks), refused (for example, another user has the Stepik ID), or new. It
-// changes no account. Only the newest few of a person's unstarted imports are kept. Writes an audit row.
+// Column: accounts.imports.state. API: Import.state.
+BOOST_DEFINE_ENUM_CLASS(import_state, previewed, running, done)
+
+// What the preview expects of a row, and then what the import has done with it.
+// Column: accounts.import_rows.outcome. API: ImportOutcome.
+enum class import_outcome
+{
+    new_, // will be created
+    created,
+    known, // the importer sees an account with the email
+    fills, // the row has something that this account lacks
+    filled,
+    refused, // for example, another user has the Stepik ID
+};
+BOOST_DESCRIBE_ENUM(import_outcome, new_, created, known, fills, filled, refused)
+
+constexpr std::string_view api_name(import_outcome outcome)
+{
+    switch (outcome) {
+    case import_outcome::known:
+        return "unchanged";
+    case import_outcome::fills:
+        return "to_update";
+    case import_outcome::filled:
+        return "updated";
+    case import_outcome::new_:
+    case import_outcome::created:
+    case import_outcome::refused:
+        break;
+    }
+    return base::name_of(outcome);
+}
+
+// How far the search for an imported student's Stepik account has come.
+enum class stepik_link_status
+{
+    linked,
+    awaited,
+    not_found,
+    several,
+    unclear,
+    linked_to_other_user,
+    student_of_other_author, // found before unverified IDs were restricted to their author's courses
+};
+BOOST_DESCRIBE_ENUM(stepik_link_status, linked, awaited, not_found, several, unclear, linked_to_other_user,
+    student_of_other_author)
+
+constexpr std::string_view api_name(stepik_link_status status)
+{
+    return status == stepik_link_status::awaited   ? "pending"
+           : status == stepik_link_status::several ? "multiple_matches"
+           : status == stepik_link_status::unclear ? "uncertain_match"
+                                                   : base::name_of(status);
+}
+
+// Stores the table with the expected outcome of each row. It changes no account.
+// Only the newest few of a person's unstarted imports are kept. Writes an audit row.
 void save_import_preview(
     db::transaction& tx, const base::keyring& keys, const actor& by, const new_import& i);
 inline constexpr int max_import_previews = 5;
@@ -54,7 +109,7 @@ struct import_view
     std::vector<std::string> unused_columns;
     std::string encoding;  // in which the table was read
     std::string separator; // "," ";" or a tab; empty: one column
-    std::string state;     // previewed, running, done
+    import_state state = import_state::previewed;
     base::time_point created_at{};
     int total = 0;   // rows; the sum of the next six
     int waiting = 0; // new and not created yet
@@ -79,21 +134,24 @@ struct import_row
     std::string email;
     std::string first_name;
     std::string last_name;
-    std::string outcome;              // new, created, known, fills, filled, refused
+    import_outcome outcome = import_outcome::new_;
     std::vector<std::string> fills{}; // the fields that the row fills in
     std::optional<row_error> error{};
-    // The state of the Stepik link, for an account that the importer made. Empty for other accounts, and
-    // before the start.
-    std::string stepik_link_status{};
+    // Only for an account that the importer made, and not before the start.
+    std::optional<stepik_link_status> link_status{};
     std::optional<base::uuid> user_id{};          // set for the same accounts
     std::optional<base::secret> generated_code{}; // the generated code, if the table had none
     std::string access_effect{};           // the expected imported_access::effect; empty without a course
     std::vector<std::string> identities{}; // the providers whose IDs are to be linked
 };
-// The rows after line `after`, in the order of the file. An empty `outcome` means all rows; "not_linked" means people
-// whose progress is not read from Stepik's gradebook.
+struct import_row_filter
+{
+    std::optional<import_outcome> outcome{};
+    bool is_unlinked = false; // only people whose progress is not read from Stepik's gradebook
+};
+// The rows after line `after`, in the order of the file.
 std::vector<import_row> list_import_rows(db::transaction& tx, const base::keyring& keys,
-    const base::uuid& import_id, const std::string& outcome, int after, int limit);
+    const base::uuid& import_id, const import_row_filter& filter, int after, int limit);
 
 // The lines whose accounts have a role by now.
 std::set<int> staff_account_lines(db::transaction& tx, const base::uuid& import_id);

@@ -25,7 +25,7 @@ lesson_homework homework_of(
                 db::get<bool>(r, "is_used_today")});
         else
             out.tasks.push_back({db::get<std::int64_t>(r, "number"), db::get<std::string>(r, "title"),
-                db::get<std::string>(r, "state"), db::get<std::string>(r, "answer"),
+                db::get<task_state>(r, "state"), db::get<std::string>(r, "answer"),
                 db::get<base::time_point>(r, "updated_at"), db::get<std::string>(r, "path"),
                 db::get<std::string>(r, "reply_path")});
     return out;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -10,6 +11,13 @@
 #include <vector>
 
 namespace coursegate::web_gateway {
+
+BOOST_DEFINE_ENUM_CLASS(task_state, waiting, leased, done, failed)
+
+constexpr task_state fallback_of(task_state)
+{
+    return task_state::waiting;
+}
 
 struct lesson_homework
 {
@@ -22,8 +30,8 @@ struct lesson_homework
     struct task
     {
         std::int64_t number = 0;
-        std::string sent;   // the link, the file's name or the comment
-        std::string state;  // waiting, leased, done, failed
+        std::string sent; // the link, the file's name or the comment
+        task_state state = task_state::waiting;
         std::string answer; // empty: none yet
         base::time_point updated_at{};
         std::string path;       // of the task's own page

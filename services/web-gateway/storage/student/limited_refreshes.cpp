@@ -28,8 +28,8 @@ std::map<std::int64_t, base::uuid> look_for_new_courses(
             std::ranges::any_of(view.courses, [&](const auto& own) { return own.course.id == course.id; });
         const bool is_worth_asking =
             view.courses.empty() || std::ranges::count(without_gradebook, course.id) > 0;
-        if (std::ssize(out) < allowed && !is_known && is_worth_asking && course.state == "connected" &&
-            !view.student.must_connect_for(course.id))
+        if (std::ssize(out) < allowed && !is_known && is_worth_asking &&
+            course.state == course_state::connected && !view.student.must_connect_for(course.id))
             if (const auto request_id = request_limited_refresh(tx, by, view.student, course.id))
                 out.emplace(course.id, *request_id);
     }

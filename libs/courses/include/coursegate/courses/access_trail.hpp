@@ -3,6 +3,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/access_verdict.hpp"
 #include "coursegate/courses/course.hpp"
@@ -65,7 +66,7 @@ struct trail_grant
 {
     base::uuid id{};
     std::string subscription_code;
-    std::string state; // wanted, asked, confirmed, failed, revoked
+    grant_state state = grant_state::pending;
     std::string cause;
     std::string priority;
     int attempts = 0;
@@ -146,7 +147,8 @@ struct access_trail
     bool is_entitlement_only() const { return entitlement && current_verdict.allowed_by == reason::entitled; }
 };
 
-// The stage of one student's access to one lesson. Public: `stage` in the response of GET /v1/access-explanation.
+// The stage of one student's access to one lesson.
+// API: AccessStatus.
 enum class stage
 {
     open,              // every part has its confirmed grant
@@ -178,6 +180,11 @@ enum class stage
     video_unavailable, // earned, but Boomstream cannot play a part: see its video_status
     being_decided,     // all conditions are met; the next evaluation unlocks the lesson
 };
+BOOST_DESCRIBE_ENUM(stage, open, revoked, access_ended, no_video, no_subscription, no_account,
+    no_stepik_account, no_code, course_paused, not_enrolled, not_connected, not_checked, left_course, teaches,
+    stepik_unreadable, purchase_required, steps_missing, waits_for_days, waits_for_previous, waits_for_author,
+    cannot_be_passed, not_in_course, pending, requested, retrying, needs_author, video_unavailable,
+    being_decided)
 std::string_view to_string(stage s);
 
 stage stage_of(const access_trail& t);

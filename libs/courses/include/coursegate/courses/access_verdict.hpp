@@ -16,6 +16,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/courses/course.hpp"
 
 #include <cstddef>
@@ -121,6 +122,10 @@ enum class reason
     no_code,         // the account has no Boomstream code
     course_paused,   // the author paused the course
 };
+BOOST_DESCRIBE_ENUM(reason, passed, always, enrolled, with_previous, days_passed, granted_manually, entitled,
+    stays_open, purchase_required, not_passed, cannot_be_passed, previous_not_open, not_enrolled, too_early,
+    waits_for_author, locked_manually, not_in_course, no_stepik_account, left_course, teaches, access_ended,
+    no_video, no_subscription, no_account, no_code, course_paused)
 std::string_view to_string(reason r);
 std::optional<reason> parse_reason(std::string_view word);
 

@@ -1,6 +1,7 @@
 // A course's certificate as the dashboard and the bot show it. A module has the pages.
 #pragma once
 
+#include "coursegate/courses/states.hpp"
 #include "coursegate/texts/localizer.hpp"
 
 #include <optional>
@@ -10,21 +11,22 @@ namespace coursegate::courses {
 
 struct course_certificate
 {
-    // "earned", "issued" and "withdrawn" as in accounts.v_awards. "offered": the course ends with a
-    // certificate, and the student has not earned it yet.
-    std::string state;
+    award_state state = award_state::offered;
     std::string path{};    // the page of the student's next step
     std::string missing{}; // the first thing that an earned one waits for: "exam", "purchase", "name"
 };
 
 struct certificate_view
 {
-    std::string state;
+    award_state state = award_state::offered;
     std::string sentence;
     std::string action;
     std::string path; // on the site, and in the Mini App
 
-    bool is_reached() const { return state == "earned" || state == "issued"; } // its action is the next step
+    bool is_reached() const
+    {
+        return state == award_state::earned || state == award_state::issued;
+    } // its action is the next step
 };
 
 std::optional<certificate_view> make_certificate_view(

@@ -3,6 +3,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/courses/rule_kind.hpp"
+#include "coursegate/courses/states.hpp"
 #include "coursegate/courses/video_status.hpp"
 
 #include <cstdint>
@@ -26,7 +27,7 @@ struct course
 {
     std::int64_t id = 0; // Stepik's
     std::string title;
-    std::string state; // connected, paused
+    course_state state = course_state::connected;
     std::optional<std::string> default_subscription{};
     std::string
         contact{}; // how students reach the author: an email, "@name" at Telegram, a URL; may be empty

@@ -11,6 +11,7 @@
 
 namespace coursegate::courses {
 
+// API: RuleName.
 BOOST_DEFINE_ENUM_CLASS(rule_kind, on_pass, always, on_enrollment, with_previous, after_days, manual)
 
 // In the order in which authors see them.

@@ -52,13 +52,7 @@ private:
     async::batcher<std::shared_ptr<pending_load>> batcher_; // shared: the entry outlives a cancelled caller
 };
 
-enum class display_state
-{
-    open,
-    moving, // nothing to do but wait
-    locked,
-};
-std::string_view to_string(display_state l);      // also the name of its style
+std::string_view style_of(display_state l);       // the class of its color
 std::string_view state_label_of(display_state l); // a translatable text
 // The symbol in icons.svg and the label of the stage's display state. A lesson without a video has its own.
 std::string_view icon_of(stage s);

@@ -66,7 +66,7 @@ std::optional<recording_upload> claim_sent_upload(db::transaction& tx)
     return db::read_first<recording_upload>(tx.exec(update_upload_taken));
 }
 
-bool finish_upload(db::transaction& tx, const recording_upload& u, const std::string& state,
+bool finish_upload(db::transaction& tx, const recording_upload& u, upload_state state,
     const std::optional<std::string>& boom_media)
 {
     return tx.exec(update_upload_settled, u.show_id, state, boom_media).affected_rows() > 0;

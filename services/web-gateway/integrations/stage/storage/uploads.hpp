@@ -1,6 +1,7 @@
 // An author's request to put the recording of a live stream into a lesson. stage reads the request and sends the file.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
@@ -35,8 +36,11 @@ void request_upload(db::transaction& tx, const site::actor& by, const recording_
 // An upload that stage has ended; it is due again after 30 seconds.
 std::optional<recording_upload> claim_sent_upload(db::transaction& tx);
 
-// `state` as in catalog.uploads. False: another instance has settled the upload.
-bool finish_upload(db::transaction& tx, const recording_upload& u, const std::string& state,
+// Column: catalog.uploads.state.
+BOOST_DEFINE_ENUM_CLASS(upload_state, waiting, done, not_arrived, not_processed, not_attached)
+
+// False: another instance has settled the upload.
+bool finish_upload(db::transaction& tx, const recording_upload& u, upload_state state,
     const std::optional<std::string>& boom_media);
 
 extern const db::due_condition upload_check_is_due;
