@@ -16,64 +16,73 @@
 int main(int argc, char** argv)
 try {
     using namespace coursegate;
-    using namespace coursegate::stepik_sync;
 
-    config cfg;
+    stepik_sync::config config;
     runtime::slice_daemon daemon{argc, argv, "stepik-sync",
         "Syncs courses and student progress from Stepik and publishes events for passed lessons.",
-        [&cfg](runtime::environment& env) { cfg = read_config(env); }};
+        [&config](runtime::environment& env) { config = stepik_sync::read_config(env); }};
     auto& database = daemon.database();
     const auto& keys = daemon.keys();
     const auto& instance = daemon.configuration().instance;
 
-    http::client web{daemon.executor(), stepik_client::http_client_settings()};
-    budget::call_budget budget{
-        daemon.executor(), database, stepik_budget(cfg.requests_per_second, cfg.concurrency, instance)};
-    course_gate gate{daemon.executor(), database, budget, cfg.concurrency};
-    stepik_client::settings stepik_settings;
-    stepik_settings.url = cfg.stepik_url;
-    stepik_client stepik{daemon.executor(), web, budget, stepik_settings, &gate};
+    // Every call to Stepik passes its course's gate, and then the budget that all instances share.
+    http::client http_client{daemon.executor(), stepik::stepik_client::http_client_settings()};
+    budget::call_budget call_budget{daemon.executor(), database,
+        stepik_sync::stepik_budget(config.requests_per_second, config.concurrency, instance)};
+    stepik_sync::course_gate course_gate{daemon.executor(), database, call_budget, config.concurrency};
+    stepik::stepik_client stepik_client{
+        daemon.executor(), http_client, call_budget, {.url = config.stepik_url}, &course_gate};
 
-    health_store health{database, cfg.sweep_every};
-    structure_store structure{database, cfg.sweep_every};
-    sweep_store::settings sweep_settings;
-    sweep_settings.instance = instance;
-    sweep_settings.sweep_interval_seconds = cfg.sweep_interval_seconds;
-    sweep_settings.concurrency = cfg.concurrency;
-    sweep_settings.requests_per_second = cfg.requests_per_second;
-    sweep_store sweeps{database, sweep_settings};
-    request_store requests{database, std::chrono::seconds(min_poll_seconds)};
-    request_shares shares{cfg.requests_per_second};
-    connection_monitor monitor{health};
-    lookup_store students{database, cfg.sweep_every};
-    email_store emails{database, cfg.sweep_every};
-    token_store tokens{database, keys};
-    student_reader reader{stepik, database, tokens, keys,
-        {{.client_id = cfg.sign_in_client_id, .client_secret = cfg.sign_in_client_secret},
-            std::chrono::seconds(cfg.sweep_interval_seconds.value_or(enrollment_check_seconds))}};
-    lookups lookup_runner{stepik, reader, students, emails, structure, monitor, keys};
+    // Storage.
+    stepik_sync::health_store health_store{database, config.sweep_every};
+    stepik_sync::structure_store structure_store{database, config.sweep_every};
+    stepik_sync::sweep_store sweep_store{
+        database, {.instance = instance,
+                      .sweep_interval_seconds = config.sweep_interval_seconds,
+                      .requests_per_second = config.requests_per_second,
+                      .concurrency = config.concurrency}};
+    stepik_sync::request_store request_store{database, std::chrono::seconds(stepik_sync::min_poll_seconds)};
+    stepik_sync::lookup_store lookup_store{database, config.sweep_every};
+    stepik_sync::email_store email_store{database, config.sweep_every};
+    stepik_sync::token_store token_store{database, keys};
+
+    // The poller runs the schedule, and its readers find and store the passed lessons.
+    stepik_sync::student_reader student_reader{stepik_client, database, token_store, keys,
+        {.sign_in = {.client_id = config.sign_in_client_id, .client_secret = config.sign_in_client_secret},
+            .max_enrollment_age = std::chrono::seconds(
+                config.sweep_interval_seconds.value_or(stepik_sync::enrollment_check_seconds))}};
+    stepik_sync::submission_reader submission_reader{stepik_client, database, keys};
+    stepik_sync::poller poller{sweep_store, student_reader, submission_reader, database};
+    stepik_sync::connection_monitor connection_monitor{health_store};
+    stepik_sync::lookups lookups{
+        stepik_client, student_reader, lookup_store, email_store, structure_store, connection_monitor, keys};
+    stepik_sync::request_shares request_shares{config.requests_per_second};
 
     auto& subscriptions = daemon.subscriptions();
     subscriptions.on<events::sync_requested>("stepik-sync.requests", "stepik_sync.on_sync_requested",
-        on_sync_requested{reader, requests, shares, monitor});
+        stepik_sync::on_sync_requested{student_reader, request_store, request_shares, connection_monitor});
     subscriptions.on<events::sweep_page_due>("stepik-sync.work", "stepik_sync.on_sweep_page_due",
-        on_sweep_page_due{stepik, sweeps, structure, monitor, keys});
+        stepik_sync::on_sweep_page_due{
+            stepik_client, sweep_store, structure_store, connection_monitor, keys});
     subscriptions.on<events::structure_sync_due>("stepik-sync.work", "stepik_sync.on_structure_sync_due",
-        on_structure_sync_due{stepik, structure, monitor, keys});
-    subscriptions.on<events::course_connected>(
-        "stepik-sync.work", "stepik_sync.on_course_connected", on_course_connected{structure});
+        stepik_sync::on_structure_sync_due{stepik_client, structure_store, connection_monitor, keys});
+    subscriptions.on<events::course_connected>("stepik-sync.work", "stepik_sync.on_course_connected",
+        stepik_sync::on_course_connected{structure_store});
     if (slices::is_enabled("rewards"))
-        register_exam_questions(subscriptions, {stepik, database, keys});
+        stepik_sync::register_exam_questions(subscriptions, {stepik_client, database, keys});
 
-    daemon.run_periodically(
-        std::chrono::seconds(10), "unlinked-tokens", [&tokens] { return tokens.delete_unlinked(); });
-    graceful_shutdown shutdown{budget, sweeps};
-    submission_reader submissions{stepik, database, keys};
-    poller schedule{sweeps, reader, submissions, database};
-    const timer_targets timers{schedule, sweeps, monitor, lookup_runner, students, emails};
-    start_timers(daemon, timers, cfg.sweep_every);
+    stepik_sync::start_timers(daemon,
+        {.poller = poller,
+            .lookups = lookups,
+            .connection_monitor = connection_monitor,
+            .sweep_store = sweep_store,
+            .lookup_store = lookup_store,
+            .email_store = email_store,
+            .token_store = token_store},
+        config.sweep_every);
 
-    return daemon.run({budget}, {shutdown});
+    stepik_sync::graceful_shutdown graceful_shutdown{call_budget, sweep_store};
+    return daemon.run({call_budget}, {graceful_shutdown});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);

@@ -6,19 +6,22 @@
 #include "handlers/poller.hpp"
 #include "handlers/student_lookups.hpp"
 #include "storage/sweep_store.hpp"
+#include "storage/token_store.hpp"
 
 namespace coursegate::stepik_sync {
 
-// start_timers() registers the timers with the daemon; all arguments must outlive the daemon.
+// Everything referenced here must outlive the timers.
 struct timer_targets
 {
-    poller& schedule;
-    sweep_store& sweeps;
-    connection_monitor& monitor;
-    lookups& people;
-    lookup_store& students;
-    email_store& emails;
+    stepik_sync::poller& poller;
+    stepik_sync::lookups& lookups;
+    stepik_sync::connection_monitor& connection_monitor;
+    stepik_sync::sweep_store& sweep_store;
+    stepik_sync::lookup_store& lookup_store;
+    stepik_sync::email_store& email_store;
+    stepik_sync::token_store& token_store;
 };
+
 void start_timers(
     runtime::slice_daemon& daemon, const timer_targets& targets, std::chrono::seconds sweep_every);
 
