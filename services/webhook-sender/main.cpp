@@ -15,27 +15,27 @@ try {
     using namespace coursegate;
     using namespace coursegate::webhook_sender;
 
-    site::inner_settings inner;
+    site::inner_settings inner_settings;
     bool allow_private = false;
     runtime::slice_daemon daemon{argc, argv, "webhook-sender",
         "Sends course events to webhook endpoints as signed HTTP requests.", [&](runtime::environment& env) {
-            inner = site::read_inner_settings(env);
+            inner_settings = site::read_inner_settings(env);
             allow_private = env.flag("WEBHOOK_PRIVATE_ADDRESSES",
                 "allow webhook URLs in private networks and over http://", false);
         }};
     auto& db = daemon.database();
     runtime::register_account_hooks(daemon, {.erase = erase_user_data});
     const site::pages pages;
-    const context ctx{db, daemon.keys(), pages, allow_private};
+    const context ctx{.db = db, .keys = daemon.keys(), .pages = pages, .allow_private = allow_private};
 
-    sender sending{daemon.executor(), db, daemon.keys(), allow_private};
+    webhook_sender::sender sender{daemon.executor(), db, daemon.keys(), allow_private};
     db::listener listener{daemon.executor(), daemon.configuration().database};
-    listener.on_notification(std::string(log_channel), [&sending] { sending.wake(); });
-    listener.on_notification(std::string(due_channel), [&sending] { sending.wake(); });
-    site::inner_server server{daemon, inner, pages, routes(ctx)};
+    listener.on_notification(std::string(log_channel), [&sender] { sender.wake(); });
+    listener.on_notification(std::string(due_channel), [&sender] { sender.wake(); });
+    site::inner_server server{daemon, inner_settings, pages, routes(ctx)};
 
     daemon.run_periodically(std::chrono::hours(1), "purge", [&db] { return purge_old_deliveries(db); });
-    return daemon.run({listener, sending}, {server});
+    return daemon.run({listener, sender}, {server});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);

@@ -133,7 +133,7 @@ paths:
       x-scope: courses
       summary: Update, pause or resume a webhook
       description: |
-        Omitted fields are unchanged. Events are queued while the webhook is paused, and sent when it resumes. The state `off` means
+        Omitted fields are unchanged. Events are queued while the webhook is paused, and sent when it resumes. The state `disabled` means
         that it was disabled automatically (`disabled_reason`): no new events are queued until it is active again.
       parameters:
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Actor'
@@ -319,7 +319,7 @@ paths:
                   - event_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e94
                     type: lesson_passed
                     event: {type: lesson_passed, event_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e94, time: '2026-01-02T03:09:05.102000Z', course_id: 247644, lesson_id: 1140055, stepik_user_id: 900000101, backfill: false, latest_passed_at: '2026-01-02T03:09:05.000000Z', seen_at: '2026-01-02T03:09:05.100000Z'}
-                    state: waiting
+                    state: pending
                     attempt_count: 2
                     created_at: '2026-01-02T03:09:05.140000Z'
                     last_attempt_at: '2026-01-02T03:09:10.200000Z'
@@ -427,7 +427,7 @@ components:
           - certificate_issued
           - certificate_revoked
           - exam_finished
-    DeliveryState: {type: string, enum: [waiting, delivered, abandoned]}
+    DeliveryState: {type: string, enum: [pending, delivered, failed]}
     Webhook:
       type: object
       required: [webhook_id, url, types, course_id, includes_contact_details, owner, state, disabled_reason, failing_since, old_secret_expires_at, created_at]
@@ -438,7 +438,7 @@ components:
         course_id: {type: integer, format: int64, nullable: true, description: 'Null: all courses that the owner can edit.'}
         includes_contact_details: {type: boolean}
         owner: {type: string, nullable: true, description: 'Email address; null for the admin token.'}
-        state: {type: string, enum: [active, paused, 'off']}
+        state: {type: string, enum: [active, paused, disabled]}
         disabled_reason:
           type: string
           nullable: true

@@ -5,6 +5,7 @@
 #include "domain/errors.hpp"
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/secret.hpp"
 #include "coursegate/site/staff_rights.hpp"
 
@@ -17,6 +18,48 @@
 #include <string_view>
 
 namespace coursegate::webhook_sender {
+
+// ---- States ----
+
+// Column: webhooks.webhooks.state. API: Webhook.state.
+enum class webhook_state
+{
+    active,
+    paused, // by its owner; events are queued
+    off,    // by the sender, because the endpoint is gone or keeps failing; no events are queued
+};
+BOOST_DESCRIBE_ENUM(webhook_state, active, paused, off)
+
+constexpr std::string_view api_name(webhook_state state)
+{
+    switch (state) {
+    case webhook_state::off:
+        return "disabled";
+    case webhook_state::active:
+    case webhook_state::paused:
+        break;
+    }
+    return base::name_of(state);
+}
+
+// Column: webhooks.webhooks.disabled_reason. API: Webhook.disabled_reason.
+BOOST_DEFINE_ENUM_CLASS(disable_reason, gone, failing)
+
+// Column: webhooks.deliveries.state. API: DeliveryState.
+BOOST_DEFINE_ENUM_CLASS(delivery_state, waiting, delivered, abandoned)
+
+constexpr std::string_view api_name(delivery_state state)
+{
+    switch (state) {
+    case delivery_state::waiting:
+        return "pending";
+    case delivery_state::abandoned:
+        return "failed";
+    case delivery_state::delivered:
+        break;
+    }
+    return base::name_of(state);
+}
 
 // ---- Settings ----
 

@@ -44,9 +44,35 @@ std::string webhook_path(const base::uuid& id)
     return std::string(section) + "/" + base::to_string(id);
 }
 
-std::string_view state_label(const std::string& state)
+std::string_view state_label(webhook_state state)
 {
-    return state == "active" ? say("active") : state == "paused" ? say("paused") : say("disabled");
+    switch (state) {
+    case webhook_state::active:
+        return say("active");
+    case webhook_state::paused:
+        return say("paused");
+    case webhook_state::off:
+        break;
+    }
+    return say("disabled");
+}
+
+struct badge
+{
+    std::string_view label, tone;
+};
+
+badge badge_of(delivery_state state)
+{
+    switch (state) {
+    case delivery_state::waiting:
+        return {say("pending"), "moving"};
+    case delivery_state::delivered:
+        return {say("delivered"), "open"};
+    case delivery_state::abandoned:
+        break;
+    }
+    return {say("delivery failed"), "bad"};
 }
 
 // Staff with read-only access have no webhooks.
@@ -151,8 +177,10 @@ async::task<http::response> render_webhook_list(
     for (const auto& w : found) {
         data["webhooks"].push_back({{"path", webhook_path(w.webhook_id)}, {"address", w.settings.url},
             {"course_title", webhook_course_label(tr, courses, w)},
-            {"state_label", tr.text(state_label(w.state))}, {"fails", w.state == "active" && w.failing_since},
-            {"is_active", w.state == "active"}, {"owner", w.owner.empty() ? "admin-token" : w.owner}});
+            {"state_label", tr.text(state_label(w.state))},
+            {"fails", w.state == webhook_state::active && w.failing_since},
+            {"is_active", w.state == webhook_state::active},
+            {"owner", w.owner.empty() ? "admin-token" : w.owner}});
     }
     data["none"] = found.empty();
     data["form_first"] = found.empty() || !error.empty();
@@ -175,11 +203,9 @@ stored_response secret_response(const base::uuid& id, const base::secret& secret
 
 std::string delivery_status_text(const page_translator& tr, const webhook& w, const webhook_delivery& d)
 {
-    if (d.state == "delivered")
-        return tr.text(say("delivered"));
-    if (d.state == "abandoned")
-        return tr.text(say("delivery failed"));
-    if (w.state != "active")
+    if (d.state != delivery_state::waiting)
+        return tr.text(badge_of(d.state).label);
+    if (w.state != webhook_state::active)
         return tr.text(say("waiting for the webhook to be resumed"));
     if (!d.next_attempt_at)
         return tr.text(say("waiting for an earlier event for the same student"));
@@ -196,7 +222,7 @@ nlohmann::json delivery_row_json(const page_translator& tr, const webhook& w, co
     out["when_exactly"] = base::to_iso8601(d.created_at);
     out["type"] = d.type;
     out["follows"] = delivery_status_text(tr, w, d);
-    out["tone"] = d.state == "delivered" ? "open" : d.state == "abandoned" ? "bad" : "moving";
+    out["tone"] = badge_of(d.state).tone;
     out["attempt_count"] = d.attempt_count;
     out["result"] = d.response_status ? std::to_string(*d.response_status) : d.problem;
     out["event"] = nlohmann::json::parse(d.body).dump(2);
@@ -208,7 +234,7 @@ nlohmann::json delivery_row_json(const page_translator& tr, const webhook& w, co
 
 std::string problem_text(const page_translator& tr, const webhook& w)
 {
-    if (w.disabled_reason == "gone")
+    if (w.disabled_reason == disable_reason::gone)
         return tr.text(say("Disabled: the endpoint returned 410 Gone. New events are not queued."));
     if (w.disabled_reason)
         return tr.text(say("Disabled: deliveries have failed for three days. New events are not queued."));
@@ -233,7 +259,7 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
 {
     const auto id = path_uuid(request, "id");
     query_reader query(request);
-    const auto state = query.text("state");
+    const auto state = query.choice<delivery_state>("state");
     const auto before = query.id("before");
     const auto done = query.text("done");
     query.reject_unread_fields();
@@ -251,27 +277,28 @@ async::task<http::response> render_webhook(const context& ctx, http::request& re
     data["path"] = webhook_path(id);
     data["address"] = w.settings.url;
     data["course_title"] = webhook_course_label(tr, courses, w);
-    data["state_label"] =
-        tr.text(w.state == "active" && w.failing_since ? say("needs attention") : state_label(w.state));
+    data["state_label"] = tr.text(
+        w.state == webhook_state::active && w.failing_since ? say("needs attention") : state_label(w.state));
     data["wrong"] = problem_text(tr, w);
-    if (w.state == "paused")
+    if (w.state == webhook_state::paused)
         data["paused"] = tr.text(say("Paused: new events are queued and will be sent when you resume."));
-    data["is_active"] = w.state == "active";
+    data["is_active"] = w.state == webhook_state::active;
     if (w.old_secret_expires_at)
         data["old_secret"] = tr.text(say("The previous secret remains valid until {day}."),
             {{"day", tr.format_day(*w.old_secret_expires_at)}});
-    for (const auto& [value, name] : std::to_array<std::pair<std::string, std::string_view>>(
-             {{"", say("All")}, {"waiting", say("pending")}, {"delivered", say("delivered")},
-                 {"abandoned", say("delivery failed")}}))
-        data["filters"].push_back({{"path", webhook_path(id) + (value.empty() ? "" : "?state=" + value)},
-            {"text", tr.text(name)}, {"chosen", state.value_or("") == value}});
+    data["filters"].push_back(
+        {{"path", webhook_path(id)}, {"text", tr.text(say("All"))}, {"chosen", !state}});
+    for (const auto& known : base::enumerators<delivery_state>)
+        data["filters"].push_back(
+            {{"path", webhook_path(id) + "?state=" + std::string(base::api_name_of(known.value))},
+                {"text", tr.text(badge_of(known.value).label)}, {"chosen", state == known.value}});
     for (const auto& one : found)
         data["rows"].push_back(delivery_row_json(tr, w, one));
     data["none"] = found.empty();
     data["nothing_yet"] = found.empty() && !state && !before;
     if (more)
         data["older"] = webhook_path(id) + "?before=" + std::to_string(found.back().delivery_id) +
-                        (state ? "&state=" + *state : "");
+                        (state ? "&state=" + std::string(base::api_name_of(*state)) : "");
     data["today"] = format_iso_date(base::now(), reader_of(who));
     data["once"] = base::to_string(base::new_uuid());
     data["done"] = done ? confirmation_message(tr, *done) : std::string();
@@ -362,20 +389,17 @@ async::task<http::response> webhook_command_form(
     require_webhook_access(who);
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
-    const auto what = f.text("what");
+    const auto what = site::validate_one_of(f.text("what"), "what", {"pause", "resume", "test", "delete"});
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    webhook_changes changes;
-    changes.state = what == "pause" ? "paused" : "active";
+    const webhook_changes changes{.state = what == "pause" ? webhook_state::paused : webhook_state::active};
     co_await ctx.db.transact([&](db::transaction& tx) {
         if (what == "delete")
             delete_webhook(tx, by, who, id);
         else if (what == "test")
             send_test_event(tx, by, require_webhook(tx, who, id));
-        else if (what == "pause" || what == "resume")
-            change_webhook(tx, by, who, id, changes);
         else
-            throw invalid("what", "The value must be pause, resume, test or delete.");
+            change_webhook(tx, by, who, id, changes);
     });
     if (what == "delete")
         co_return http::response::redirect(std::string(section) + "?deleted=1");

@@ -26,10 +26,10 @@ nlohmann::json json_of(const webhook& w)
 nlohmann::json json_of(const webhook_delivery& d)
 {
     return {{"event_id", json_of(d.event_id)}, {"type", d.type}, {"event", nlohmann::json::parse(d.body)},
-        {"state", d.state}, {"attempt_count", d.attempt_count}, {"created_at", json_of(d.created_at)},
-        {"last_attempt_at", json_of(d.last_attempt_at)}, {"next_attempt_at", json_of(d.next_attempt_at)},
-        {"response_status", json_of(d.response_status)}, {"response_body", d.response_body},
-        {"problem", d.problem}, {"duration_ms", json_of(d.duration_ms)}};
+        {"state", json_of(d.state)}, {"attempt_count", d.attempt_count},
+        {"created_at", json_of(d.created_at)}, {"last_attempt_at", json_of(d.last_attempt_at)},
+        {"next_attempt_at", json_of(d.next_attempt_at)}, {"response_status", json_of(d.response_status)},
+        {"response_body", d.response_body}, {"problem", d.problem}, {"duration_ms", json_of(d.duration_ms)}};
 }
 
 namespace {
@@ -39,11 +39,11 @@ std::set<std::string> parse_event_types(const std::vector<std::string>& list)
     return validate_webhook_types({list.begin(), list.end()}, "types");
 }
 
-std::string validate_state(std::string state)
+// Only the sender disables a webhook.
+webhook_state validate_state(std::string_view text, const std::string& field)
 {
-    if (state != "active" && state != "paused")
-        throw invalid("state", "The state must be one of active, paused.");
-    return state;
+    return site::validate_choice_among<webhook_state>(
+        text, field, {webhook_state::active, webhook_state::paused});
 }
 
 // The secret is in this one response and nowhere else.
@@ -71,7 +71,7 @@ async::task<http::response> create_webhook_route(
     if (const auto id = body.optional_integer("course_id"))
         params.settings.course_id = validate_id(*id, "course_id");
     params.settings.includes_contact_details = body.optional_flag("includes_contact_details").value_or(false);
-    params.is_paused = validate_state(body.optional_text("state").value_or("active")) == "paused";
+    params.state = body.optional_text("state", validate_state).value_or(webhook_state::active);
     body.reject_unread_fields();
     params.secret = generate_webhook_secret();
 
@@ -116,8 +116,7 @@ async::task<http::response> change_webhook_route(
     if (changes.course_id && *changes.course_id)
         validate_id(**changes.course_id, "course_id");
     changes.includes_contact_details = body.optional_flag("includes_contact_details");
-    if (auto state = body.optional_text("state"))
-        changes.state = validate_state(std::move(*state));
+    changes.state = body.optional_text("state", validate_state);
     body.reject_unread_fields();
 
     const auto by = who.as_actor(request);
@@ -166,9 +165,7 @@ async::task<http::response> list_deliveries_route(
 {
     const auto id = webhook_id_from_path(request);
     query_reader query(request);
-    const auto state = query.text("state");
-    if (state && *state != "waiting" && *state != "delivered" && *state != "abandoned")
-        throw invalid("state", "The state must be one of waiting, delivered, abandoned.");
+    const auto state = query.choice<delivery_state>("state");
     const auto before = query.number("cursor");
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();

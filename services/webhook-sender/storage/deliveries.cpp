@@ -295,7 +295,9 @@ void record_attempt(
     const auto found = tx.exec(lock_webhook, w.webhook_id, webhook_retry_period.count());
     if (found.empty())
         return; // deleted meanwhile
-    const auto state = t.is_delivered ? "delivered" : t.next_attempt_at ? "waiting" : "abandoned";
+    const auto state = t.is_delivered      ? delivery_state::delivered
+                       : t.next_attempt_at ? delivery_state::waiting
+                                           : delivery_state::abandoned;
     const auto tried = tx.exec(update_tried, d.delivery_id, d.attempt_count, state, t.next_attempt_at,
         t.response_status, t.response_body, t.problem, t.took.count());
     if (tried.empty())
@@ -309,15 +311,15 @@ void record_attempt(
         tx.exec(update_failing, w.webhook_id, since);
     }
     const bool is_dead = t.is_gone || (!t.is_delivered && db::get<bool>(found[0], "fails_for_long"));
-    if (!is_dead || db::get<std::string>(found[0], "state") == "off")
+    if (!is_dead || db::get<webhook_state>(found[0], "state") == webhook_state::off)
         return;
-    const std::string because = t.is_gone ? "gone" : "failing";
-    tx.exec(disable_webhook, w.webhook_id, because);
+    const auto reason = t.is_gone ? disable_reason::gone : disable_reason::failing;
+    tx.exec(disable_webhook, w.webhook_id, reason);
     actor by;
     by.who = service;
     write_audit(tx, service, by, "webhook.disable",
         webhook_audit_target(w.webhook_id, db::get_optional<std::int64_t>(found[0], "course_id")), nullptr,
-        {{"host", webhook_host(w.url)}, {"disabled_reason", because}});
+        {{"host", webhook_host(w.url)}, {"disabled_reason", base::name_of(reason)}});
     notify_owner_disabled(tx, by, w, d, t, found[0]);
 }
 
@@ -328,7 +330,7 @@ std::chrono::seconds oldest_due_age(db::transaction& tx)
 }
 
 std::vector<webhook_delivery> deliveries_of(db::transaction& tx, const base::uuid& webhook_id,
-    const std::optional<std::string>& state, const std::optional<std::int64_t>& before, int limit)
+    std::optional<delivery_state> state, const std::optional<std::int64_t>& before, int limit)
 {
     return db::read_all<webhook_delivery>(tx.exec(select_deliveries, webhook_id, state, before, limit));
 }

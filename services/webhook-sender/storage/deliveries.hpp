@@ -103,7 +103,7 @@ struct webhook_delivery
     base::uuid event_id{};
     std::string type;
     std::string body;
-    std::string state; // waiting, delivered, abandoned
+    delivery_state state = delivery_state::waiting;
     int attempt_count = 0;
     base::time_point created_at{};
     std::optional<base::time_point> last_attempt_at{};
@@ -115,7 +115,7 @@ struct webhook_delivery
 };
 // The newest first; `before` is the cursor: the last id of the previous page.
 std::vector<webhook_delivery> deliveries_of(db::transaction& tx, const base::uuid& webhook_id,
-    const std::optional<std::string>& state, const std::optional<std::int64_t>& before, int limit);
+    std::optional<delivery_state> state, const std::optional<std::int64_t>& before, int limit);
 
 // The next three functions each write an audit row.
 // Queues an event whose only purpose is to test the webhook; returns the event's id.

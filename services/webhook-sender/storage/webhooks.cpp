@@ -181,9 +181,9 @@ void require_course_quota(const webhook_counts& o)
         throw webhook_limit_error("This course has", max_webhooks_per_course, "course_id");
 }
 
-nlohmann::json audit_snapshot(const webhook_settings& s, const std::string& state)
+nlohmann::json audit_snapshot(const webhook_settings& s, webhook_state state)
 {
-    return {{"host", webhook_host(s.url)}, {"types", s.types}, {"state", state},
+    return {{"host", webhook_host(s.url)}, {"types", s.types}, {"state", base::name_of(state)},
         {"includes_contact_details", s.includes_contact_details},
         {"course_id", s.course_id ? nlohmann::json(*s.course_id) : nlohmann::json()}};
 }
@@ -224,12 +224,11 @@ webhook create_webhook(
     if (there.of_person >= max_webhooks_per_user)
         throw webhook_limit_error("You have", max_webhooks_per_user, "url");
     require_course_quota(there);
-    const std::string state = w.is_paused ? "paused" : "active";
     tx.exec(insert_webhook, w.webhook_id, owner_user_id(who), w.settings.url, to_vector(w.settings.types),
-        w.settings.course_id, state, encrypted_param(keys, w.webhook_id, "secret_ciphertext", w.secret),
+        w.settings.course_id, w.state, encrypted_param(keys, w.webhook_id, "secret_ciphertext", w.secret),
         w.settings.includes_contact_details);
     write_audit(tx, service, by, "webhook.create", webhook_audit_target(w.webhook_id, w.settings.course_id),
-        nullptr, audit_snapshot(w.settings, state));
+        nullptr, audit_snapshot(w.settings, w.state));
     return require_webhook(tx, who, w.webhook_id);
 }
 

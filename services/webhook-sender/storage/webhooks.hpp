@@ -31,9 +31,9 @@ struct webhook
 {
     base::uuid webhook_id{};
     webhook_settings settings;
-    std::string owner;                            // the owner's email; empty: the admin token
-    std::string state;                            // active, paused, off
-    std::optional<std::string> disabled_reason{}; // gone, failing
+    std::string owner; // the owner's email; empty: the admin token
+    webhook_state state = webhook_state::active;
+    std::optional<disable_reason> disabled_reason{};
     std::optional<base::time_point> failing_since{};
     std::optional<base::time_point> old_secret_expires_at{};
     base::time_point created_at{};
@@ -48,7 +48,7 @@ struct new_webhook
 {
     base::uuid webhook_id{};
     webhook_settings settings;
-    bool is_paused = false;
+    webhook_state state = webhook_state::active; // or paused
     base::secret secret;
 };
 // Throws `request_error`: course_not_found, forbidden, too_many_webhooks. The error names the field "course_id" if the
@@ -69,9 +69,9 @@ struct webhook_changes // a field that is not set stays unchanged
     std::optional<std::set<std::string>> types{};
     std::optional<std::optional<std::int64_t>> course_id{};
     std::optional<bool> includes_contact_details{};
-    std::optional<std::string> state{}; // active, paused
+    std::optional<webhook_state> state{}; // active or paused
 };
-// Deliveries that wait while the webhook is paused or off are sent when it is active again. A call that
+// Deliveries that wait while the webhook is paused or disabled are sent when it is active again. A call that
 // changes nothing writes no audit row. A new course is checked as in create_webhook().
 webhook change_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id,
     const webhook_changes& changes);

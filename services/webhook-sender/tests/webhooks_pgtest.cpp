@@ -67,7 +67,7 @@ TEST_CASE("an event arrives signed, and a student's next one waits until it has 
           std::set{first, other}); // not the second one of the first student
 
     const auto path = "/v1/webhooks/" + hook["webhook_id"].get<std::string>();
-    const auto rows = o.call_api("GET", path + "/deliveries?state=waiting").body["deliveries"];
+    const auto rows = o.call_api("GET", path + "/deliveries?state=pending").body["deliveries"];
     REQUIRE(rows.size() == 2);
     CHECK(rows[0]["event_id"] == second);
     CHECK(rows[0]["next_attempt_at"].is_null());
@@ -233,7 +233,7 @@ TEST_CASE("after three days without success an event is given up, and the webhoo
     update webhooks.deliveries set first_attempt_at = first_attempt_at - interval '3 days', due_at = now())");
     now.run_until([&] { return o.count_deliveries("state = 'abandoned'") == 1; });
     const auto off = o.call_api("GET", path).body;
-    CHECK(off["state"] == "off");
+    CHECK(off["state"] == "disabled");
     CHECK(off["disabled_reason"] == "failing");
     const auto word = o.last_event("notification_requested");
     CHECK(word["user_id"] == base::to_string(o.clara.user_id));
@@ -293,7 +293,7 @@ TEST_CASE(
     command("resume");
     now.run_until([&] { return o.count_deliveries("state = 'delivered'") == 3; });
     CHECK(page_contains(o.gateway.get(o.clara, path + "?state=delivered"), event));
-    CHECK_FALSE(page_contains(o.gateway.get(o.clara, path + "?state=abandoned"), event));
+    CHECK_FALSE(page_contains(o.gateway.get(o.clara, path + "?state=failed"), event));
     CHECK(o.gateway.post(o.clara, path + "/resend", {{"event", event}}).status == 303);
     now.run_until([&] { return o.endpoint.requests.size() == 4; });
     CHECK(o.endpoint.requests.back().id == event);
