@@ -27,15 +27,15 @@ try {
     runtime::register_account_hooks(daemon, {.merge = merge_accounts, .erase = erase_account});
 
     const site::pages pages;
-    const context ctx{daemon.database(), pages, settings, daemon.keys()};
-    wiring w{daemon, ctx};
-    register_sending(w);
-    register_editor(w);
-    register_analytics(w);
-    register_drafts(w);
-    register_posters(w);
+    const context ctx{.db = daemon.database(), .pages = pages, .settings = settings, .keys = daemon.keys()};
+    publisher::wiring wiring{.daemon = daemon, .ctx = ctx};
+    register_sending(wiring);
+    register_editor(wiring);
+    register_analytics(wiring);
+    register_drafts(wiring);
+    register_posters(wiring);
 
-    site::inner_server server{daemon, settings.inner, pages, std::move(w.routes)};
+    site::inner_server server{daemon, settings.inner, pages, std::move(wiring.routes)};
     return daemon.run({}, {server});
 }
 catch (const std::exception& e) {

@@ -570,7 +570,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Draft'}
-              example: {draft_id: 01900000-0000-7000-8000-000000000040, kind: text, prompt: For beginners, state: waiting, text: null, failure: null, calls: 0, tokens: 5000, requested_at: '2030-01-10T10:00:00.000000Z'}
+              example: {draft_id: 01900000-0000-7000-8000-000000000040, kind: text, prompt: For beginners, state: pending, text: null, failure: null, calls: 0, tokens: 5000, requested_at: '2030-01-10T10:00:00.000000Z'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -749,7 +749,7 @@ components:
         channel: {type: string, nullable: true, description: The title; null once the channel is disconnected.}
         state:
           type: string
-          enum: [waiting, requested, sent, refused, missed, unconfirmed, withdrawn]
+          enum: [pending, requested, sent, refused, missed, unconfirmed, unpublished]
           description: '`requested`: being sent. `unconfirmed`: Telegram did not respond, and delivery could not be verified.'
         reason:
           type: string
@@ -765,7 +765,7 @@ components:
           description: >-
             The available actions. `retry` sends the post again, or repeats a failed edit; for an `unconfirmed` post it
             means "it is not there". `dismiss` removes the problem from Today; where a held post is published in other channels, it
-            skips the `waiting` channel.
+            skips the `pending` channel.
     PostRevenue:
       type: array
       description: By currency, net of refunds.
@@ -828,7 +828,7 @@ components:
         draft_id: {type: string, format: uuid}
         kind: {type: string, enum: [text, picture]}
         prompt: {type: string}
-        state: {type: string, enum: [waiting, running, ready, failed]}
+        state: {type: string, enum: [pending, running, ready, failed]}
         text: {type: string, nullable: true, description: 'The validated text, with placeholders.'}
         failure: {type: string, nullable: true, description: 'One of `rules`, `refusal`, `unavailable`, `key`, `quota`, `budget` and `gone`.'}
         calls: {type: integer}

@@ -181,7 +181,7 @@ def is_edited_and_unpublished(c):
     c.shows("Смотрите")
     c.act("cancel")
     yield
-    c.has(state="withdrawn")
+    c.has(state="unpublished")
     assert not c.messages()
 
 
@@ -192,7 +192,7 @@ def is_unpublished_after_two_days(c):
     backdate_chat(c.school, c.chat, 49 * 3600)
     c.act("cancel")
     yield
-    c.has(state="withdrawn")
+    c.has(state="unpublished")
     assert not Phone.buttons(c.shows("Этот пост отозван."))
 
 
@@ -203,7 +203,7 @@ def is_deleted_manually(c):
     delete_post_as_owner(c.school, c.chat, c.shows("")["message_id"])
     put_product(c.school, product, "700")
     yield
-    c.has(state="withdrawn", reason="deleted_manually")
+    c.has(state="unpublished", reason="deleted_manually")
     assert not c.messages()
 
 
@@ -220,7 +220,7 @@ def disconnected_channel_only_unpublishes(c, leave, reason):
     assert "500 ₽" in c.shows("Малая группа")["text"].replace("\xa0", " ") and "прежний текст" in c.page()
     c.act("cancel")
     yield
-    c.has(state="withdrawn")
+    c.has(state="unpublished")
     assert not c.messages()
     c.world.sql("update telegram.channels set course_id = null where channel_id = %s", c.channel)
 

@@ -27,7 +27,7 @@ nlohmann::json preview_json(
             out.push_back(texts::translate(tr, one.sentence));
         return out;
     };
-    nlohmann::json out{{"title", p.subject_title}, {"state", p.state},
+    nlohmann::json out{{"title", p.subject_title}, {"state", site::json_of(p.state)},
         {"is_published", is_published(tx, p.post_id)}, {"hold_reason", site::json_of(p.hold_reason)},
         {"revision", p.revision}, {"facts_digest", site::json_or_null(review.facts_digest)},
         {"send_at", site::json_of(p.send_at)}, {"poster_url", nullptr}, {"channels", to.titles},
@@ -37,7 +37,7 @@ nlohmann::json preview_json(
         return out;
     if (p.has_poster)
         out["poster_url"] = poster_url(ctx.settings.site_url, p.post_id, p.revision, *review.current) +
-                            (p.state == "draft" ? "?token=" + poster_access_token(ctx, p) : "");
+                            (p.state == post_state::draft ? "?token=" + poster_access_token(ctx, p) : "");
     const auto link = ctx.settings.site_url + (to.code.empty() ? review.current->path : "/p/" + to.code);
     out["link"] = link;
     for (std::size_t i = 0; i < p.texts.size(); ++i)

@@ -4,6 +4,7 @@
 #include "storage/analytics/tracking_links_and_clicks.hpp"
 #include "storage/editor/pre_approval_checks.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/form.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -19,7 +20,7 @@ namespace {
 // The facts, if the post's texts may be copied: they pass the same rules as for an approval.
 std::optional<post_facts> load_exportable_facts(db::transaction& tx, const post& p)
 {
-    const auto review = p.state == "cancelled" ? post_review{} : check_post_facts_and_texts(tx, p);
+    const auto review = p.state == post_state::cancelled ? post_review{} : check_post_facts_and_texts(tx, p);
     const auto is_sound = [](const text_validation& found) { return found.errors.empty(); };
     const bool is_offered = review.current && !review.current->is_cancelled;
     return is_offered && std::ranges::all_of(review.checks, is_sound) ? review.current : std::nullopt;
@@ -42,8 +43,7 @@ nlohmann::json export_post_text(db::transaction& tx, const context& ctx, const h
     const visitor& who, const std::string& platform, int text_variant_number)
 {
     const auto p = lock_editable_post(tx, who, site::path_uuid(request, "id"));
-    if (platform != "max" && platform != "vk" && platform != "other")
-        throw site::invalid("platform", "Must be max, vk or other.");
+    site::validate_one_of(platform, "platform", {"max", "vk", "other"});
     if (static_cast<std::size_t>(text_variant_number) > p.texts.size())
         throw site::invalid("text_variant_number", "Post variant not found.");
     const auto f = load_exportable_facts(tx, p);

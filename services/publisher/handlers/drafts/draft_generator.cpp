@@ -22,7 +22,7 @@ std::optional<draft_brief> load_draft_brief(db::transaction& tx, const claimed_d
 {
     const auto p = draft.post_id ? find_post(tx, *draft.post_id) : std::nullopt;
     const auto f = p ? load_post_facts(tx, p->subject_kind, p->subject_id, p->course_id) : std::nullopt;
-    if (!f || f->is_cancelled || p->state == "cancelled")
+    if (!f || f->is_cancelled || p->state == post_state::cancelled)
         return std::nullopt;
     return draft_brief{*f, p->locale, load_subject_description(tx, *p), draft.prompt};
 }
@@ -143,7 +143,8 @@ async::task<void> draft_generator::generate_draft(claimed_draft draft)
     if (!outcome)
         co_return;
     metrics::get_counter("coursegate_model_calls_total", "Model calls for post drafts, by outcome",
-        {{"kind", draft.kind}, {"outcome", *outcome == "waiting" ? "again" : *outcome}})
+        {{"kind", draft.kind},
+            {"outcome", *outcome == base::name_of(draft_state::waiting) ? "again" : *outcome}})
         .increment();
     metrics::get_counter(
         "coursegate_model_tokens_total", "Tokens that count against MODEL_MAX_TOKENS_PER_DAY")

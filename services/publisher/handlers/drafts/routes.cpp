@@ -4,6 +4,7 @@
 #include "storage/facts/post_facts.hpp"
 #include "storage/posters/backgrounds.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -20,8 +21,8 @@ namespace {
 
 bool accepts_drafts(db::transaction& tx, const post& p, const visitor& who)
 {
-    return site::rights_of(who).can_edit(p.course_id) && p.state != "cancelled" && p.state != "done" &&
-           !is_published(tx, p.post_id);
+    return site::rights_of(who).can_edit(p.course_id) && p.state != post_state::cancelled &&
+           p.state != post_state::done && !is_published(tx, p.post_id);
 }
 
 site::request_error draft_request_error(
@@ -46,8 +47,7 @@ draft request_draft(db::transaction& tx, const context& ctx, const visitor& who,
 {
     const auto p = lock_post_for_drafts(tx, who, request);
     const auto& models = ctx.settings.models;
-    if (kind != "text" && kind != "picture")
-        throw site::invalid("kind", "Must be text or picture.");
+    site::validate_one_of(kind, "kind", {"text", "picture"});
     if ((kind == "text" ? models.text : models.image).url.empty())
         throw site::not_found("No AI model of this type is configured.", "kind");
     return enqueue_draft(tx, who, who.as_actor(request), p, kind,
@@ -60,7 +60,7 @@ post apply_draft(db::transaction& tx, const visitor& who, const http::request& r
 {
     const auto p = lock_post_for_drafts(tx, who, request);
     const auto taken = load_draft(tx, p.post_id, site::path_uuid(request, "draft_id"));
-    if (taken.state != "ready")
+    if (taken.state != draft_state::ready)
         throw site::invalid("draft_id", "This draft is not ready.");
     if (revision != p.revision)
         throw draft_request_error(site::error_kind::outdated, site::slug::outdated,
@@ -80,7 +80,7 @@ nlohmann::json drafts_page_data(db::transaction& tx, const context& ctx, const v
     const auto all = list_drafts(tx, p.post_id);
     const bool is_working = std::ranges::any_of(all, &draft::is_pending);
     nlohmann::json data{{"post_path", p.path()}, {"post_locale", p.locale},
-        {"revision", std::to_string(p.revision)}, {"is_approved", p.state != "draft"},
+        {"revision", std::to_string(p.revision)}, {"is_approved", p.state != post_state::draft},
         {"may_take", accepts_drafts(tx, p, who)}, {"is_working", is_working},
         {"prompt", all.empty() ? "" : all.front().prompt}};
     add_drafts_data(tx, ctx, p, who, data);
@@ -92,8 +92,9 @@ nlohmann::json drafts_page_data(db::transaction& tx, const context& ctx, const v
             shown = render_post_text(shown, *f, p.locale, ctx.settings.site_url + f->path).plain;
         data["drafts"].push_back({{"draft_id", base::to_string(one.draft_id)}, {"asked", one.prompt},
             {"when", tr.format_time(one.requested_at)}, {"is_picture", one.kind == "picture"},
-            {"is_open", one.is_pending()}, {"is_repeated", one.calls > (one.state == "running" ? 1 : 0)},
-            {"is_ready", one.state == "ready"}, {"failed_" + one.failure.value_or("not"), true},
+            {"is_open", one.is_pending()},
+            {"is_repeated", one.calls > (one.state == draft_state::running ? 1 : 0)},
+            {"is_ready", one.state == draft_state::ready}, {"failed_" + one.failure.value_or("not"), true},
             {"shown", shown}, {"is_first", &one == &all.front()}});
     }
     return data;

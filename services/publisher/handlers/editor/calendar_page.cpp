@@ -11,7 +11,6 @@
 
 #include <array>
 #include <chrono>
-#include <map>
 
 namespace coursegate::publisher {
 namespace {
@@ -81,8 +80,8 @@ async::task<http::response> calendar_page(const context& ctx, http::request& req
             {"earlier", field + "=" + format_date(first - length)},
             {"later", field + "=" + format_date(first + length)}};
         // Forgotten drafts would push the new ones out of the list. They stay in the calendar.
-        const post_filter held{{}, {}, {"held"}, 10};
-        const post_filter drafts{tr.now() - std::chrono::days(7), {}, {"draft"}, 10};
+        const post_filter held{{}, {}, post_state::held, 10};
+        const post_filter drafts{tr.now() - std::chrono::days(7), {}, post_state::draft, 10};
         for (const auto& only : {held, drafts})
             for (const auto& e : list_posts(tx, courses, only))
                 data["waiting"].push_back(calendar_entry_data(tr, e));
@@ -100,23 +99,42 @@ async::task<http::response> calendar_page(const context& ctx, http::request& req
     co_return to_response(part);
 }
 
+struct badge
+{
+    std::string_view label, tone;
+};
+
+badge badge_of(post_status status)
+{
+    switch (status) {
+    case post_status::draft:
+        return {say("Draft"), ""};
+    case post_status::held:
+        return {say("Needs reapproval"), "moving"};
+    case post_status::approved:
+        return {say("Scheduled"), "open"};
+    case post_status::sent:
+        return {say("Published"), "open"};
+    case post_status::partly_sent:
+        return {say("Partially published"), "moving"};
+    case post_status::unconfirmed:
+        return {say("Check the channel"), "moving"};
+    case post_status::unsent:
+        return {say("Not published"), "bad"};
+    case post_status::cancelled:
+        break;
+    }
+    return {say("Post cancelled"), ""};
+}
+
 } // namespace
 
 nlohmann::json calendar_entry_data(const site::page_translator& tr, const post_entry& e)
 {
-    struct badge
-    {
-        std::string_view label;
-        std::string_view tone;
-    };
-    static const std::map<std::string, badge> badges{{"draft", {say("Draft"), ""}},
-        {"held", {say("Needs reapproval"), "moving"}}, {"approved", {say("Scheduled"), "open"}},
-        {"sent", {say("Published"), "open"}}, {"partly_sent", {say("Partially published"), "moving"}},
-        {"unconfirmed", {say("Check the channel"), "moving"}}, {"unsent", {say("Not published"), "bad"}},
-        {"cancelled", {say("Post cancelled"), ""}}};
+    const auto shown = badge_of(e.status);
     auto out = site::json_of(e);
-    out["status_name"] = tr.text(badges.at(e.status).label);
-    out["tone"] = badges.at(e.status).tone;
+    out["status_name"] = tr.text(shown.label);
+    out["tone"] = shown.tone;
     out["when"] = tr.format_time(e.send_at);
     out["clock"] = site::format_date_time(e.send_at, tr.seen_by).substr(11, 5);
     return out;

@@ -48,11 +48,10 @@ nlohmann::json preview_data(
     nlohmann::json out{{"facts_digest", review.facts_digest}, {"marks_digest", review.warnings_digest},
         {"button", post_button_label(ctx.pages.translations(), p.locale, p.subject_kind)}};
     if (p.has_poster)
-        out["poster"] =
-            poster_url("", p.post_id, p.revision, f) +
-            (p.state.empty() ? "?course=" + std::to_string(p.course_id) + "&kind=" + p.subject_kind +
-                                   "&id=" + p.subject_id + "&locale=" + p.locale
-                             : "");
+        out["poster"] = poster_url("", p.post_id, p.revision, f) +
+                        (!p.is_stored ? "?course=" + std::to_string(p.course_id) + "&kind=" + p.subject_kind +
+                                            "&id=" + p.subject_id + "&locale=" + p.locale
+                                      : "");
     for (std::size_t i = 0; i < p.texts.size(); ++i) {
         nlohmann::json one{
             {"number", i + 1}, {"html", render_post_text(p.texts[i], f, p.locale, link, p.ad_label).html}};
@@ -95,19 +94,19 @@ nlohmann::json form_options_data(db::transaction& tx, const context& ctx, const 
     out["has_channels"] = out.contains("channels");
     // The sentence about Russian law is in this collapsible section, and the author should read it before the first
     // approval.
-    out["shows_ad_mark"] = !p.ad_label.empty() || (p.state.empty() && p.locale == "ru");
+    out["shows_ad_mark"] = !p.ad_label.empty() || (!p.is_stored && p.locale == "ru");
     out["is_timed"] = submitted.when == "at";
     out["late_policy"] = {{submitted.late_policy, true}};
     return out;
 }
 
-// The stored post, or else an empty one without a state. Only a form of revision 0 may name a post that is not there.
+// The stored post, or else an empty one. Only a form of revision 0 may name a post that is not there.
 post_input load_or_new_post(
     db::transaction& tx, const visitor& who, const base::uuid& post_id, const std::optional<post_form>& typed)
 {
     if (!typed || typed->revision != "0" || find_post(tx, post_id))
         return to_post_input(tx, load_visible_post(tx, who, post_id));
-    return {{.post_id = post_id, .state = ""}};
+    return {{.post_id = post_id, .is_stored = false}};
 }
 
 base::time_point previewed_send_at(const post_form& submitted, const post_input& stored)
@@ -133,15 +132,16 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
         p.send_at = previewed_send_at(submitted, stored);
     const auto review = check_post_facts_and_texts(tx, p);
     const bool may_change = site::rights_of(who).can_edit(p.course_id);
-    const bool has_form = may_change && review.current && p.state != "cancelled";
+    const bool has_form = may_change && review.current && p.state != post_state::cancelled;
     nlohmann::json data{{"post_id", base::to_string(post_id)}, {"typed", site::json_of(submitted)},
         {"heading", review.current ? review.current->title : p.subject_title}, {"is_gone", !review.current},
         {"event_path", p.subject_kind == "show" && review.current ? "/admin/events/" + p.subject_id : ""},
-        {"is_stored", !p.state.empty()}, {"is_cancelled", p.state == "cancelled"}, {"is_published", has_left},
-        {"may_change", may_change}, {"has_form", has_form}, {"has_second", p.texts.size() > 1},
-        {"held", {{p.hold_reason.value_or("none"), true}}}, {"copy_id", base::to_string(base::new_uuid())},
+        {"is_stored", p.is_stored}, {"is_cancelled", p.state == post_state::cancelled},
+        {"is_published", has_left}, {"may_change", may_change}, {"has_form", has_form},
+        {"has_second", p.texts.size() > 1}, {"held", {{p.hold_reason.value_or("none"), true}}},
+        {"copy_id", base::to_string(base::new_uuid())},
         {"is_confirmed", submitted.confirms_warnings == review.warnings_digest}, {"plain_texts", p.texts}};
-    data["is_planned"] = p.state == "approved" && !has_left;
+    data["is_planned"] = p.state == post_state::approved && !has_left;
     data["has_model"] = !ctx.settings.models.text.url.empty();
     if (review.current)
         data["look"] = preview_data(ctx, tr, p, review);
@@ -150,7 +150,7 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
     if (has_form && !has_left)
         for (const auto& twin : find_nearby_posts_on_subject(tx, p, submitted.channel_ids))
             data["similar_posts"].push_back(calendar_entry_data(tr, twin));
-    if (!p.state.empty()) {
+    if (p.is_stored) {
         data["entry"] = calendar_entry_data(tr, load_post_entry(tx, post_id));
         add_sections_data(tx, ctx, stored.fields, who, data);
     }

@@ -34,7 +34,7 @@ nlohmann::json post_details_json(db::transaction& tx, const context& ctx, const 
     const auto review = check_post_facts_and_texts(tx, p);
     auto out = site::json_of(p);
     out.erase("ai_generated_texts");
-    out.update({{"status", load_post_entry(tx, p.post_id).status}, {"path", p.path()},
+    out.update({{"status", site::json_of(load_post_entry(tx, p.post_id).status)}, {"path", p.path()},
         {"placements", site::json_of(list_placements(tx, p.post_id))},
         {"similar_posts",
             site::json_of(find_nearby_posts_on_subject(tx, p, to_post_input(tx, p).channel_ids))},
@@ -152,10 +152,11 @@ async::task<http::response> list_posts_route(const context& ctx, http::request& 
 {
     site::query_reader query(request);
     const auto limit = query.limit(100, 500);
-    post_filter only{query.text("from", site::validate_time), query.text("until", site::validate_time), {},
-        limit + 1, query.offset()};
-    if (const auto state = query.text("state"))
-        only.states = {site::validate_line(*state, "state", 20)};
+    const post_filter only{.from = query.text("from", site::validate_time),
+        .until = query.text("until", site::validate_time),
+        .state = query.choice<post_state>("state"),
+        .limit = limit + 1,
+        .offset = query.offset()};
     query.reject_unread_fields();
     auto found = co_await ctx.db.snapshot(
         [&](db::transaction& tx) { return list_posts(tx, site::rights_of(who).viewable_courses(), only); });

@@ -84,9 +84,9 @@ async::task<http::response> serve_poster(const context& ctx, http::request& requ
     co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto p =
             request.query.get("locale") ? std::optional(parse_unsaved_post(request)) : find_post(tx, post_id);
-        is_public = p && p->has_poster && p->state != "draft" && p->state != "cancelled";
+        is_public = p && p->has_poster && p->state != post_state::draft && p->state != post_state::cancelled;
         const auto token = request.query.get("token");
-        const bool has_token = p && p->state == "draft" && token &&
+        const bool has_token = p && p->state == post_state::draft && token &&
                                base::equal_in_constant_time(*token, poster_access_token(ctx, *p));
         if (is_public || has_token || (p && site::rights_of(who, site::right::sales).can_view(p->course_id)))
             f = load_post_facts(tx, p->subject_kind, p->subject_id, p->course_id);
@@ -199,14 +199,15 @@ std::string poster_access_token(const context& ctx, const post& p)
 void add_posters_data(
     db::transaction& tx, const context&, const post& p, const visitor& who, nlohmann::json& data)
 {
-    if (!site::rights_of(who).can_edit(p.course_id) || p.state == "cancelled" || is_published(tx, p.post_id))
+    if (!site::rights_of(who).can_edit(p.course_id) || p.state == post_state::cancelled ||
+        is_published(tx, p.post_id))
         return;
     const auto image = find_background_image(tx, p, false);
     auto& out = data["picture"];
     out["action"] = p.path() + "/picture";
     out["by_" + (image ? image->source : "nobody")] = true;
     out["can_remove"] = image && image->source != "show";
-    out["is_approved"] = p.state != "draft";
+    out["is_approved"] = p.state != post_state::draft;
 }
 
 } // namespace coursegate::publisher

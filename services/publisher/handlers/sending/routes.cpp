@@ -169,14 +169,14 @@ void add_sending_data(
     db::transaction& tx, const context& ctx, const post& p, const visitor& who, nlohmann::json& data)
 {
     const auto all = list_post_outcomes(tx, p.post_id);
-    if (std::ranges::all_of(all, [](const post_outcome& o) { return o.state == "waiting"; }) &&
-        p.state != "approved")
+    if (std::ranges::all_of(all, [](const post_outcome& o) { return o.state == placement_state::waiting; }) &&
+        p.state != post_state::approved)
         return;
     auto& out = data["outcomes"];
     out["may_decide"] = site::rights_of(who).can_edit(p.course_id);
     for (const auto& o : all) {
         auto row = site::json_of(o);
-        row["is"][o.state] = true;
+        row["is"][std::string(base::name_of(o.state))] = true;
         for (const auto* const code : {"channel_gone", "deleted_manually", "late_skipped", "show_began",
                  "show_cancelled", "skipped", "unknown_message"})
             if (o.reason == code) {

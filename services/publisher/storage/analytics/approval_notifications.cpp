@@ -30,7 +30,7 @@ constexpr db::statement update_approvals_requested{"posts.update_approvals_reque
 
 void notify_approvers(db::transaction& tx, const post& p, events::notification_requested notification)
 {
-    if (p.state == "draft" || p.state == "held")
+    if (p.state == post_state::draft || p.state == post_state::held)
         notification.deduplication_key =
             "post_waits/" + base::to_string(p.post_id) + "/" + notification.deduplication_key;
     notification.course_id = p.course_id;

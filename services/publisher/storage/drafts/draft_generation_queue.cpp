@@ -142,8 +142,8 @@ std::optional<std::string> save_draft_result(
     if (!is_ready && !r.failure &&
         db::get<std::int64_t>(lock_token_quota(tx, d.course_id, tokens_a_day), "tokens_left") < r.tokens)
         r.failure = "budget";
-    const std::string state = is_ready ? "ready" : r.failure ? "failed" : "waiting";
-    const auto charge = state == "waiting" ? r.tokens : r.tokens - reserved_tokens_per_call;
+    const auto state = is_ready ? draft_state::ready : r.failure ? draft_state::failed : draft_state::waiting;
+    const auto charge = state == draft_state::waiting ? r.tokens : r.tokens - reserved_tokens_per_call;
     const auto image = r.image ? db::bytea_param(*r.image) : db::param(std::nullopt);
     return db::get_first<std::string>(
         tx.exec(update_called_draft, d.draft_id, d.calls, state, charge, r.text, image, r.failure,

@@ -21,22 +21,39 @@ inline constexpr std::int64_t reserved_tokens_per_call =
     5'000;                                   // reserved until the provider names the real number
 inline constexpr int max_pending_drafts = 4; // of one author
 
+// Column: posts.drafts.state. API: Draft.state.
+BOOST_DEFINE_ENUM_CLASS(draft_state, waiting, running, ready, failed)
+
+constexpr std::string_view api_name(draft_state state)
+{
+    switch (state) {
+    case draft_state::waiting:
+        return "pending";
+    case draft_state::running:
+    case draft_state::ready:
+    case draft_state::failed:
+        break;
+    }
+    return base::name_of(state);
+}
+
 // What staff may read of a row of `drafts`; 0002_drafts.sql explains the columns.
 struct draft
 {
     base::uuid draft_id{};
-    std::string kind, prompt, state;
+    std::string kind, prompt;
+    draft_state state = draft_state::waiting;
     std::optional<std::string> text, failure;
     int calls = 0;
     std::int64_t tokens = 0;
     base::time_point requested_at{};
 
-    bool is_pending() const { return state == "waiting" || state == "running"; }
+    bool is_pending() const { return state == draft_state::waiting || state == draft_state::running; }
 };
 BOOST_DESCRIBE_STRUCT(draft, (), (draft_id, kind, prompt, state, text, failure, calls, tokens, requested_at))
 
 // Queues a draft for the locked post. The same prompt gives the draft that is still pending. Throws `request_error`
-// (limit_reached) naming "wish" if the author's tokens are spent, or other drafts have to finish first.
+// (limit_reached) naming "prompt" if the author's tokens are spent, or other drafts have to finish first.
 draft enqueue_draft(db::transaction& tx, const site::visitor& who, const site::actor& by, const post& p,
     const std::string& kind, const std::string& prompt, std::int64_t tokens_a_day);
 

@@ -8,6 +8,7 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/markdown.hpp"
 #include "coursegate/site/plain_text.hpp"
@@ -91,7 +92,7 @@ site::request_error post_conflict_error(std::string field, std::string_view text
 
 void require_not_cancelled(const post& p)
 {
-    if (p.state == "cancelled")
+    if (p.state == post_state::cancelled)
         throw post_conflict_error("id", say("This post was cancelled. Copy it to schedule it again."));
 }
 
@@ -150,8 +151,7 @@ void validate_post_input(post_input& params)
     p.locale = site::validate_locale(p.locale, "locale");
     if (!site::is_time_zone(p.time_zone))
         throw site::invalid("time_zone", "Must be an IANA time zone, such as Europe/Moscow.");
-    if (p.late_policy != "send" && p.late_policy != "skip" && p.late_policy != "ask")
-        throw site::invalid("late_policy", "The missed schedule policy must be send, skip or ask.");
+    site::validate_one_of(p.late_policy, "late_policy", {"send", "skip", "ask"});
     if (params.send_at > base::now() + std::chrono::days(366))
         throw site::validation_error("send_at", say("Select a time within the next year."));
     std::ranges::sort(params.channel_ids);
@@ -272,9 +272,9 @@ post save_post(db::transaction& tx, const site::visitor& who, const site::actor&
         const bool has_left = is_published(tx, p.post_id);
         const bool is_same_plan = has_same_schedule(params, to_post_input(tx, *before));
         // A post that is done and not published has failed everywhere, and saving it tries again.
-        const bool reopens =
-            !has_left && p.revision == before->revision &&
-            (before->state == "done" || (before->state == "approved" && params.resets_approval));
+        const bool reopens = !has_left && p.revision == before->revision &&
+                             (before->state == post_state::done ||
+                                 (before->state == post_state::approved && params.resets_approval));
         if (has_same_content(p, *before) && is_same_plan && !reopens)
             return *before;
         require_revision(*before, p.revision);
@@ -333,7 +333,7 @@ post approve_post(db::transaction& tx, const site::visitor& who, const site::act
     const auto p = lock_editable_post(tx, who, post_id);
     require_not_cancelled(p);
     require_revision(p, seen.revision);
-    if (p.state == "approved" || p.state == "done")
+    if (p.state == post_state::approved || p.state == post_state::done)
         return p;
     const auto review = check_post_facts_and_texts(tx, p);
     const auto& f = require_current_facts(review);
@@ -391,7 +391,7 @@ post cancel_post(
     db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& post_id)
 {
     auto p = lock_editable_post(tx, who, post_id);
-    if (p.state == "cancelled")
+    if (p.state == post_state::cancelled)
         return p;
     auto cancelled = db::read<post>(tx.exec(update_post_cancelled, post_id)[0]);
     audit_post(tx, by, is_published(tx, post_id) ? "withdraw" : "cancel", &p, cancelled);

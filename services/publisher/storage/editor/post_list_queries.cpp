@@ -9,7 +9,7 @@ constexpr db::statement select_post_entries{"posts.select_post_entries", R"(
     select s.* from (
       select post_id from posts where ($1::bigint[] is null or course_id = any ($1))
         and send_at >= coalesce($2::timestamptz, '-infinity') and send_at < coalesce($3::timestamptz, 'infinity')
-        and (cardinality($4::text[]) = 0 or state = any ($4))
+        and ($4::text is null or state = $4)
       order by send_at, post_id limit $5 offset $6) p
     join post_statuses s using (post_id) order by s.send_at, s.post_id)"};
 constexpr db::statement count_post_entries{"posts.count_post_entries", R"(
@@ -37,7 +37,7 @@ constexpr db::statement select_placements_in_post{
 std::vector<post_entry> list_posts(db::transaction& tx, const course_list& courses, const post_filter& only)
 {
     return db::read_all<post_entry>(
-        tx.exec(select_post_entries, courses, only.from, only.until, only.states, only.limit, only.offset));
+        tx.exec(select_post_entries, courses, only.from, only.until, only.state, only.limit, only.offset));
 }
 
 std::int64_t count_posts(

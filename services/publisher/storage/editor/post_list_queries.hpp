@@ -12,6 +12,10 @@ namespace coursegate::publisher {
 
 using course_list = std::optional<std::vector<std::int64_t>>;
 
+// A post's state and those of its placements, in one word.
+// API: PostStatus.
+BOOST_DEFINE_ENUM_CLASS(post_status, draft, held, approved, sent, partly_sent, unsent, unconfirmed, cancelled)
+
 // A row of the view post_statuses.
 struct post_entry
 {
@@ -19,14 +23,14 @@ struct post_entry
     std::int64_t course_id = 0;
     std::string subject_title;
     base::time_point send_at{};
-    std::string status;
+    post_status status = post_status::draft;
 };
 BOOST_DESCRIBE_STRUCT(post_entry, (), (post_id, course_id, subject_title, send_at, status))
 
 struct post_filter
 {
     std::optional<base::time_point> from{}, until{}; // of send_at; `until` is not included
-    std::vector<std::string> states{};               // empty: any
+    std::optional<post_state> state{};
     int limit = 0, offset = 0;
 };
 // By their time.
@@ -56,7 +60,9 @@ struct post_placement
 {
     base::uuid placement_id{}, channel_id{};
     int text_variant_number = 1;
-    std::string code, state, reason;
+    std::string code;
+    placement_state state = placement_state::waiting;
+    std::string reason;
     std::optional<base::time_point> sent_at;
     std::optional<std::string> url;
 };

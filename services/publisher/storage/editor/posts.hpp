@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/site/actor.hpp"
@@ -16,6 +17,38 @@
 #include <vector>
 
 namespace coursegate::publisher {
+
+// Column: posts.posts.state. API: Post.state.
+enum class post_state
+{
+    draft,
+    approved,
+    held, // it was due, and needs another approval; `hold_reason` says why
+    done, // no channel waits for it any longer; the placements have the outcomes
+    cancelled,
+};
+BOOST_DESCRIBE_ENUM(post_state, draft, approved, held, done, cancelled)
+
+// Of a post in one channel.
+// Column: posts.placements.state. API: PostOutcome.state.
+BOOST_DEFINE_ENUM_CLASS(placement_state, waiting, requested, sent, refused, missed, unconfirmed, withdrawn)
+
+constexpr std::string_view api_name(placement_state state)
+{
+    switch (state) {
+    case placement_state::waiting:
+        return "pending";
+    case placement_state::withdrawn:
+        return "unpublished";
+    case placement_state::requested:
+    case placement_state::sent:
+    case placement_state::refused:
+    case placement_state::missed:
+    case placement_state::unconfirmed:
+        break;
+    }
+    return base::name_of(state);
+}
 
 // A row of `posts`; 0001_posts.sql explains the columns.
 struct post
@@ -34,10 +67,11 @@ struct post
     bool skips_reapproval = false;
     base::time_point send_at{};
     std::string late_policy = "send";
-    std::string state = "draft";
+    post_state state = post_state::draft;
     std::optional<std::string> hold_reason{};
     int revision = 0;
     std::optional<base::time_point> approved_at{};
+    bool is_stored = true; // false: only the editor's form has it so far
 
     std::string path() const { return "/admin/posts/" + base::to_string(post_id); }
 };

@@ -32,7 +32,7 @@ bool store_background_image(
     db::transaction& tx, const base::uuid& post_id, std::string_view jpeg, bool is_ai_generated)
 {
     const auto p = lock_post(tx, post_id);
-    if (!p || p->state == "cancelled" || is_published(tx, post_id))
+    if (!p || p->state == post_state::cancelled || is_published(tx, post_id))
         return false;
     const auto changed = jpeg.empty()
                              ? tx.exec(delete_image, post_id)

@@ -4,6 +4,7 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -90,8 +91,8 @@ void record_delivery_outcome(db::transaction& tx, const base::uuid& placement_id
     if (!p)
         return;
     for (const auto& row : tx.exec(update_placement_answered, placement_id)) {
-        const auto state = db::get<std::string>(row, "state");
-        if (state == "waiting")
+        const auto state = db::get<placement_state>(row, "state");
+        if (state == placement_state::waiting)
             tx.exec(update_post_due_again, p->post_id);
         if (db::get<bool>(row, "is_new_trouble"))
             notify_delivery_problem(
@@ -99,27 +100,28 @@ void record_delivery_outcome(db::transaction& tx, const base::uuid& placement_id
     }
 }
 
-void notify_delivery_problem(db::transaction& tx, const post& p, std::string_view state,
+void notify_delivery_problem(db::transaction& tx, const post& p, placement_state state,
     const base::uuid& channel_id, base::time_point now)
 {
     using texts::say;
     const auto hour = base::to_iso8601(std::chrono::floor<std::chrono::hours>(now));
-    const auto heading = state == "refused"       ? say("A post was not published")
-                         : state == "unconfirmed" ? say("Was the post published?")
-                                                  : say("A post could not be updated");
+    const auto heading = state == placement_state::refused       ? say("A post was not published")
+                         : state == placement_state::unconfirmed ? say("Was the post published?")
+                                                                 : say("A post could not be updated");
     const auto text =
-        state == "refused"
+        state == placement_state::refused
             ? say("A channel rejected the post about “{title}”. See the post page for the reason and next "
                   "steps.")
-        : state == "unconfirmed"
+        : state == placement_state::unconfirmed
             ? say("Telegram did not confirm the post about “{title}”. Check the channel, then confirm the "
                   "result on the post page.")
             : say("The bot could not edit or unpublish the post about “{title}”, so subscribers still see "
                   "the old text.");
-    const auto key_prefix = state == "refused" ? "" : base::to_string(p.post_id) + "/";
+    const auto key_prefix = state == placement_state::refused ? "" : base::to_string(p.post_id) + "/";
     notify_approvers(tx, p,
         events::notification_requested(events::sender::school(), {},
-            "post_" + std::string(state) + "/" + key_prefix + base::to_string(channel_id) + "/" + hour,
+            "post_" + std::string(base::name_of(state)) + "/" + key_prefix + base::to_string(channel_id) +
+                "/" + hour,
             heading, text, {{"title", p.subject_title}}));
 }
 
@@ -132,8 +134,7 @@ void apply_placement_decision(db::transaction& tx, const site::visitor& who, con
     const base::uuid& post_id, const base::uuid& placement_id, const std::string& decision)
 {
     const auto p = lock_editable_post(tx, who, post_id);
-    if (decision != "mark_published" && decision != "retry" && decision != "dismiss")
-        throw site::invalid("decision", "decision must be mark_published, retry or dismiss.");
+    site::validate_one_of(decision, "decision", {"mark_published", "retry", "dismiss"});
     const auto all = list_post_outcomes(tx, post_id);
     const auto was = std::ranges::find(all, placement_id, &post_outcome::placement_id);
     if (was == all.end())
@@ -142,13 +143,13 @@ void apply_placement_decision(db::transaction& tx, const site::visitor& who, con
         throw site::request_error(site::error_kind::outdated, site::slug::outdated,
             "The placement's state has changed, and this decision no longer applies.", "decision");
     const auto state =
-        db::get<std::string>(tx.exec(update_placement_decided, placement_id, decision)[0], "state");
-    tx.exec(state == "waiting" ? update_post_due_again : update_post_no_longer_held, post_id);
+        db::get<placement_state>(tx.exec(update_placement_decided, placement_id, decision)[0], "state");
+    tx.exec(state == placement_state::waiting ? update_post_due_again : update_post_no_longer_held, post_id);
     const auto channel = base::to_string(was->channel_id);
     site::write_audit(tx, "publisher", by, "post.decide",
         "course/" + std::to_string(p.course_id) + "/post/" + base::to_string(post_id),
-        {{"channel_id", channel}, {"state", was->state}},
-        {{"channel_id", channel}, {"state", state}, {"decision", decision}});
+        {{"channel_id", channel}, {"state", base::name_of(was->state)}},
+        {{"channel_id", channel}, {"state", base::name_of(state)}, {"decision", decision}});
 }
 
 } // namespace coursegate::publisher

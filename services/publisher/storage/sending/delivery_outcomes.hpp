@@ -19,9 +19,9 @@ std::vector<base::uuid> placements_with_new_outcome(db::transaction& tx);
 // Stores the outcome and notifies the approvers of problems. Does nothing if there is no new outcome.
 void record_delivery_outcome(db::transaction& tx, const base::uuid& placement_id);
 
-// `state` is the placement's: refused, unsure, or sent where an edit has failed. A channel's rejections are reported
+// `state` is the placement's: refused, unconfirmed, or sent where an edit has failed. A channel's rejections are reported
 // once an hour.
-void notify_delivery_problem(db::transaction& tx, const post& p, std::string_view state,
+void notify_delivery_problem(db::transaction& tx, const post& p, placement_state state,
     const base::uuid& channel_id, base::time_point now);
 
 // The schema PostOutcome of openapi.yaml explains the members.
@@ -30,7 +30,7 @@ struct post_outcome
     base::uuid placement_id{};
     base::uuid channel_id{};
     std::optional<std::string> channel{};
-    std::string state;
+    placement_state state = placement_state::waiting;
     std::string reason;
     std::optional<base::time_point> sent_at{};
     std::optional<std::string> url{};

@@ -27,7 +27,7 @@ struct requested_placement
     base::uuid channel_id{};
     int text_variant_number = 1;
     std::string code;
-    std::string state;
+    placement_state state = placement_state::waiting;
     int requested_revision = 0;
     int attempt = 0;
     std::optional<base::time_point> not_after{};
@@ -124,7 +124,7 @@ events::post_requested build_post_event(const publish_context& ctx, const post& 
     if (const auto label = post_button_label(ctx.catalogue, p.locale, p.subject_kind); !label.empty())
         out.button_text = label;
     out.button_url = ctx.site_url + "/p/" + l.code;
-    out.is_withdrawn = p.state == "cancelled";
+    out.is_withdrawn = p.state == post_state::cancelled;
     if (out.is_withdrawn) {
         out.text = ctx.catalogue.text(p.locale, texts::say("This post has been removed."));
         return out;
@@ -153,7 +153,8 @@ void publish_post_event(
     db::transaction& tx, const requested_placement& l, const events::post_requested& event)
 {
     const auto content = text_with_preview_url(event);
-    if (content == l.requested_content && (l.state != "requested" || event.not_after == l.not_after))
+    if (content == l.requested_content &&
+        (l.state != placement_state::requested || event.not_after == l.not_after))
         return;
     tx.exec(update_placement_request, l.placement_id, content, event.not_after);
     outbox::add(tx, "publisher", event);
@@ -207,7 +208,7 @@ void hold_or_skip_post(db::transaction& tx, post p, std::string_view obstacle, b
     using texts::say;
     const bool is_missed =
         obstacle == "show_began" || obstacle == "show_cancelled" || obstacle == "late_skipped";
-    p.state = is_missed ? "done" : "held";
+    p.state = is_missed ? post_state::done : post_state::held;
     tx.exec(update_post_sending_state, p.post_id, p.state,
         is_missed ? std::nullopt : std::optional(std::string(obstacle)));
     if (is_missed)
@@ -247,7 +248,7 @@ void dispatch_due_post(db::transaction& tx, const publish_context& ctx, const ba
     const auto due = tx.exec(select_due_post, post_id);
     if (!p || due.empty())
         return;
-    tx.exec(update_post_sending_state, post_id, "done", std::optional<std::string>());
+    tx.exec(update_post_sending_state, post_id, post_state::done, std::optional<std::string>());
     if (!db::get<bool>(due[0], "has_waiting"))
         return;
     const auto now = db::get<base::time_point>(due[0], "now");
@@ -265,7 +266,7 @@ void dispatch_due_post(db::transaction& tx, const publish_context& ctx, const ba
     }
     for (const auto& channel_id :
         db::column<base::uuid>(tx.exec(update_placements_forbidden, post_id), "channel_id"))
-        notify_delivery_problem(tx, *p, "refused", channel_id, now);
+        notify_delivery_problem(tx, *p, placement_state::refused, channel_id, now);
     auto not_after = current->starts_at > now ? current->starts_at : std::nullopt;
     if (p->late_policy != "send")
         not_after = std::min(late_at, not_after.value_or(late_at));
@@ -299,7 +300,8 @@ void sync_outdated_placements(db::transaction& tx, const publish_context& ctx, c
         auto event = build_post_event(ctx, *p, l, is_past ? last : current);
         // An edit never sends a post. If the post is not published yet, the bot reports it as missed, and dispatch_due_post()
         // evaluates it again with the new facts.
-        if (l.state != "requested" || !current || !changed_material_facts(last, *current).empty())
+        if (l.state != placement_state::requested || !current ||
+            !changed_material_facts(last, *current).empty())
             event.not_after = now;
         const bool has_news = !is_past || db::get<bool>(row, "is_stale");
         if (has_news && db::get<bool>(row, "is_channel_gone") && !event.is_withdrawn)
