@@ -837,7 +837,7 @@ components:
         refund_id: {type: string, format: uuid}
         payment_id: {type: string, format: uuid}
         amount: {$ref: '#/components/schemas/Money'}
-        state: {type: string, enum: [decided, sent, returned, stuck], description: A stuck refund must be sent manually.}
+        state: {type: string, enum: [pending, requested, succeeded, failed], description: '`requested`: the provider has been called. A failed refund must be retried or sent manually.'}
         reason: {type: string}
         decided_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
         returned_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}

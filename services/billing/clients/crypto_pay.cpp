@@ -31,11 +31,11 @@ payment_response parse_invoice(const nlohmann::json& i)
 {
     payment_response out;
     const auto status = fields::json_text(i, "status");
-    if (status == "paid")
+    if (status == "paid") // provider's word
         out.transition = payment_trigger::succeeded;
-    else if (status == "expired")
+    else if (status == "expired") // provider's word
         out.transition = payment_trigger::cancelled;
-    else if (status == "active")
+    else if (status == "active") // provider's word
         out.transition = payment_trigger::accepted;
     else {
         out.is_known = false;

@@ -10,6 +10,7 @@
 
 #include "coursegate/async/task.hpp"
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/secret.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/http/message.hpp"
@@ -44,6 +45,7 @@ enum class receipt_status
     canceled,      // the cash register has rejected it
     not_requested, // the account has no cash register
 };
+BOOST_DESCRIBE_ENUM(receipt_status, fine, pending, canceled, not_requested)
 
 // A seller's account at a provider.
 struct provider_account

@@ -257,7 +257,7 @@ async::task<payment_response> stripe::fetch_payment(const provider_account& a, c
     auto path = "/checkout/sessions/" + base::percent_encode(p.provider_object_id) +
                 "?expand%5B0%5D=payment_intent.latest_charge.balance_transaction";
     const auto got = co_await get(a, std::move(path));
-    if (p.should_close && got.is_ok() && fields::json_text(got.body, "status") == "open") {
+    if (p.should_close && got.is_ok() && fields::json_text(got.body, "status") == "open") { // provider's word
         // Stripe refuses if the buyer has paid meanwhile. Then, or after a crash, the next poll gets the result.
         auto expire = "/checkout/sessions/" + base::percent_encode(p.provider_object_id) + "/expire";
         const auto closed = co_await post(a, std::move(expire), std::string(), base::new_uuid());

@@ -66,9 +66,10 @@ std::string payment_description(const payment_request& p)
 // Statuses that begin with "warning_" are the bank's inquiries, which may become disputes.
 dispute_state parse_dispute_status(const std::string& status)
 {
-    if (status == "lost")
+    if (status == "lost") // provider's word
         return dispute_state::lost;
-    const bool is_over = status == "won" || status == "warning_closed" || status == "prevented";
+    const bool is_over =
+        status == "won" || status == "warning_closed" || status == "prevented"; // provider's word
     return is_over ? dispute_state::won : dispute_state::opened;
 }
 
@@ -131,13 +132,15 @@ payment_response parse_renewal_intent(const nlohmann::json& intent)
     out.is_test = fields::json_member(intent, "livemode") == false;
     out.amount = parse_cents(intent, "amount");
     out.reference = fields::json_text(fields::json_member(intent, "metadata"), "reference");
-    if (status == "succeeded") {
+    if (status == "succeeded") { // provider's word
         out.transition = payment_trigger::succeeded;
         out.fee = parse_fee(intent, out.amount);
     }
-    else if (status == "processing")
+    else if (status == "processing") // provider's word
         out.transition = payment_trigger::accepted;
-    else if (status == "requires_payment_method" || status == "requires_action" || status == "canceled") {
+    else if (status == "requires_payment_method" || status == "requires_action" || // provider's word
+             status == "canceled")                                                 // provider's word
+    {
         out.transition = payment_trigger::cancelled;
         const auto& error = fields::json_member(intent, "last_payment_error");
         for (const auto* name : {"code", "decline_code"})
@@ -168,7 +171,7 @@ payment_response parse_checkout_session(const nlohmann::json& session)
     out.is_test = fields::json_member(session, "livemode") == false;
     out.amount = parse_cents(session, "amount_total");
     out.reference = fields::json_text(session, "client_reference_id");
-    if (fields::json_text(session, "payment_status") == "paid") {
+    if (fields::json_text(session, "payment_status") == "paid") { // provider's word
         out.transition = payment_trigger::succeeded;
         out.provider_object_id = payment_intent_id(session);
         out.is_known = !out.provider_object_id.empty();
@@ -183,18 +186,18 @@ payment_response parse_checkout_session(const nlohmann::json& session)
         out.saved_method_label =
             card_label(fields::json_text(card, "brand"), fields::json_text(card, "last4"));
     }
-    else if (status == "expired") {
+    else if (status == "expired") { // provider's word
         out.transition = payment_trigger::cancelled;
         out.detail = "expired";
     }
-    else if (status == "complete" &&
-             (intent_status == "requires_payment_method" || intent_status == "canceled"))
+    else if (status == "complete" &&                                                      // provider's word
+             (intent_status == "requires_payment_method" || intent_status == "canceled")) // provider's word
     {
         out.transition =
             payment_trigger::cancelled; // a bank debit that failed after the buyer had left the page
         out.detail = fields::json_text(fields::json_member(intent, "last_payment_error"), "decline_code");
     }
-    else if (status == "open" || status == "complete")
+    else if (status == "open" || status == "complete") // provider's word
         out.transition = payment_trigger::accepted;
     else
         out.is_known = false;
@@ -207,12 +210,12 @@ refund_response parse_stripe_refund(const nlohmann::json& refund)
     const auto status = fields::json_text(refund, "status");
     out.provider_object_id = fields::json_text(refund, "id");
     out.detail = fields::json_text(refund, "failure_reason");
-    if (status == "succeeded")
+    if (status == "succeeded") // provider's word
         out.transition = refund_trigger::returned;
-    else if (status == "failed" || status == "canceled")
+    else if (status == "failed" || status == "canceled") // provider's word
         out.transition = refund_trigger::refused;
     else
-        out.is_known = status == "pending" || status == "requires_action";
+        out.is_known = status == "pending" || status == "requires_action"; // provider's word
     return out;
 }
 
@@ -223,16 +226,17 @@ void add_to_transaction_page(transaction_page& page, const nlohmann::json& objec
     const auto status = fields::json_text(object, "status");
     // Only a renewal has our reference on its PaymentIntent; any other payment is listed with its session.
     const auto reference = fields::json_text(fields::json_member(object, "metadata"), "reference");
-    if (kind == "payment_intent" && status == "succeeded" && !reference.empty())
+    if (kind == "payment_intent" && status == "succeeded" && !reference.empty()) // provider's word
         page.payments.push_back({id, reference, payment_state::succeeded, parse_cents(object, "amount"),
             parse_created_at(object)});
     const auto intent = payment_intent_id(object);
     if (intent.empty()) // the seller's other business, such as an invoice
         return;
-    if (kind == "checkout.session" && fields::json_text(object, "payment_status") == "paid")
+    if (kind == "checkout.session" &&
+        fields::json_text(object, "payment_status") == "paid") // provider's word
         page.payments.push_back({intent, fields::json_text(object, "client_reference_id"),
             payment_state::succeeded, parse_cents(object, "amount_total"), parse_created_at(object), id});
-    else if (kind == "refund" && status == "succeeded") {
+    else if (kind == "refund" && status == "succeeded") { // provider's word
         const auto ours =
             base::parse_uuid(fields::json_text(fields::json_member(object, "metadata"), "refund"));
         page.refunds.push_back({id, intent, parse_cents(object, "amount"), parse_created_at(object),

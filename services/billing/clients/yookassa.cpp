@@ -66,11 +66,11 @@ payment_response parse_payment(const provider_account& a, const nlohmann::json& 
 {
     payment_response out;
     const auto status = fields::json_text(p, "status");
-    if (status == "succeeded")
+    if (status == "succeeded") // provider's word
         out.transition = payment_trigger::succeeded;
-    else if (status == "canceled")
+    else if (status == "canceled") // provider's word
         out.transition = payment_trigger::cancelled;
-    else if (status == "pending" || status == "waiting_for_capture")
+    else if (status == "pending" || status == "waiting_for_capture") // provider's word
         out.transition = payment_trigger::accepted;
     else {
         out.is_known = false;
@@ -108,12 +108,12 @@ refund_response parse_refund(const provider_account& a, const nlohmann::json& r)
     out.provider_object_id = fields::json_text(r, "id");
     out.detail = cancellation_reason(r);
     out.receipt = receipt_status_of(a, r);
-    if (status == "succeeded")
+    if (status == "succeeded") // provider's word
         out.transition = refund_trigger::returned;
-    else if (status == "canceled")
+    else if (status == "canceled") // provider's word
         out.transition = refund_trigger::refused;
     else
-        out.is_known = status == "pending";
+        out.is_known = status == "pending"; // provider's word
     return out;
 }
 
@@ -210,8 +210,8 @@ receipt_response parse_final_receipt(const nlohmann::json& r)
     receipt_response out;
     const auto status = fields::json_text(r, "status");
     out.provider_object_id = fields::json_text(r, "id");
-    out.is_issued = status == "succeeded";
-    out.is_known = out.is_issued || status == "canceled";
+    out.is_issued = status == "succeeded";                // provider's word
+    out.is_known = out.is_issued || status == "canceled"; // provider's word
     out.detail = out.is_issued ? "" : status;
     return out;
 }
@@ -319,7 +319,7 @@ async::task<account_mode> yookassa::verify_account(const provider_account& a)
         throw validation_error("secret", say("YooKassa does not recognize this shop ID and secret key."));
     if (!me.is_ok())
         throw base::dependency_down("YooKassa did not respond: " + me.problem);
-    if (fields::json_text(me.body, "status") == "disabled")
+    if (fields::json_text(me.body, "status") == "disabled") // provider's word
         throw validation_error("shop_id", say("YooKassa has disabled this shop."));
     co_return parse_account_mode(a, me.body);
 }
@@ -528,7 +528,7 @@ async::task<transaction_page> yookassa::list_reversals(const provider_account& a
         if (!got.is_ok())
             throw base::dependency_down("could not fetch refunds from YooKassa: " + got.problem);
         for (const auto& one : fields::json_member(got.body, "items"))
-            if (fields::json_text(one, "status") == "succeeded")
+            if (fields::json_text(one, "status") == "succeeded") // provider's word
                 out.refunds.push_back(parse_provider_refund(one));
         cursor = fields::json_text(got.body, "next_cursor");
     } while (!cursor.empty());

@@ -1,16 +1,9 @@
 #include "domain/period_usability.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 #include <algorithm>
 
 namespace coursegate::billing {
 namespace {
-
-constexpr base::enum_names<hold_reason, 6> hold_reasons{
-    {{{hold_reason::covered, "covered"}, {hold_reason::blocked, "blocked"},
-        {hold_reason::unavailable, "unavailable"}, {hold_reason::course_ending, "course_ending"},
-        {hold_reason::archived, "archived"}, {hold_reason::payment_setup, "payment_setup"}}}};
 
 std::optional<hold_reason> hold_of_part(const period_part& p)
 {
@@ -28,16 +21,6 @@ std::optional<hold_reason> hold_of_part(const period_part& p)
 }
 
 } // namespace
-
-std::string_view to_string(hold_reason r)
-{
-    return hold_reasons.name_of(r);
-}
-
-hold_reason parse_hold_reason(std::string_view word)
-{
-    return hold_reasons.find(word).value();
-}
 
 period_usability judge_period(const std::vector<period_part>& parts)
 {

@@ -2,14 +2,15 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 
 #include <optional>
-#include <string_view>
 #include <vector>
 
 namespace coursegate::billing {
 
 // Why a charge is postponed. Of the reasons of a bundle's parts, the first in this order is named.
+// Column: billing.subscriptions.hold_reason.
 enum class hold_reason
 {
     covered,       // the buyer has the same from another source for now
@@ -19,8 +20,7 @@ enum class hold_reason
     archived,      // the only reason that ends the subscription: the seller has confirmed that
     payment_setup, // the seller's keys are for another mode
 };
-std::string_view to_string(hold_reason r);
-hold_reason parse_hold_reason(std::string_view word); // throws std::bad_optional_access
+BOOST_DESCRIBE_ENUM(hold_reason, covered, blocked, unavailable, course_ending, archived, payment_setup)
 
 // A course, module, lesson or item.
 struct period_part

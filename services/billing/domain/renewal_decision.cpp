@@ -2,8 +2,6 @@
 
 #include "domain/payment_limits.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 #include <algorithm>
 #include <array>
 
@@ -15,12 +13,6 @@ constexpr std::chrono::minutes access_margin{30};
 constexpr std::chrono::minutes recheck_interval{15};
 constexpr std::chrono::hours hold_recheck_interval{1};
 constexpr std::chrono::days grace{grace_days};
-
-constexpr base::enum_names<cancel_reason, 9> cancel_reasons{{{{cancel_reason::buyer, "buyer"},
-    {cancel_reason::seller, "seller"}, {cancel_reason::refund, "refund"}, {cancel_reason::dispute, "dispute"},
-    {cancel_reason::erasure, "erasure"}, {cancel_reason::goods_ended, "goods_ended"},
-    {cancel_reason::replaced, "replaced"}, {cancel_reason::payment_failed, "payment_failed"},
-    {cancel_reason::method_revoked, "method_revoked"}}}};
 
 // Card networks fine merchants who repeat other declines, so an unknown reason is not retried. The sources are
 // docs.stripe.com/declines/codes and yookassa.ru/developers/payments/declined-payments. "unknown_method" is ours: it never
@@ -140,16 +132,6 @@ bool can_renew(
         return term == "month" && first_price == regular_price &&
                regular_price.parts <= max_star_subscription_price;
     return term == "month" || term == "year";
-}
-
-std::string_view to_string(cancel_reason r)
-{
-    return cancel_reasons.name_of(r);
-}
-
-cancel_reason parse_cancel_reason(std::string_view word)
-{
-    return cancel_reasons.find(word).value();
 }
 
 charge_status classify_decline(std::string_view detail)

@@ -5,6 +5,7 @@
 #include "domain/period_usability.hpp"
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 
 #include <chrono>
 #include <optional>
@@ -28,6 +29,7 @@ bool provider_can_renew(std::string_view provider); // "yookassa", "stripe", "st
 bool can_renew(
     std::string_view provider, std::string_view term, const money& regular_price, const money& first_price);
 
+// Column: billing.subscriptions.cancel_reason.
 enum class cancel_reason
 {
     buyer,
@@ -40,8 +42,8 @@ enum class cancel_reason
     payment_failed, // the grace period has passed
     method_revoked, // the payer no longer lets us charge the saved method
 };
-std::string_view to_string(cancel_reason r);
-cancel_reason parse_cancel_reason(std::string_view word); // throws std::bad_optional_access
+BOOST_DESCRIBE_ENUM(cancel_reason, buyer, seller, refund, dispute, erasure, goods_ended, replaced,
+    payment_failed, method_revoked)
 
 // The latest attempt to pay the next period.
 enum class charge_status

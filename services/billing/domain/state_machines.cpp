@@ -1,41 +1,16 @@
 #include "domain/state_machines.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
-#include <stdexcept>
-#include <string>
-
 namespace coursegate::billing {
 namespace {
 
-constexpr base::enum_names<order_state, 5> order_states{
-    {{{order_state::open, "open"}, {order_state::paid, "paid"}, {order_state::expired, "expired"},
-        {order_state::cancelled, "cancelled"}, {order_state::refunded, "refunded"}}}};
-constexpr base::enum_names<payment_state, 6> payment_states{
-    {{{payment_state::pending, "pending"}, {payment_state::requested, "requested"},
-        {payment_state::open, "open"}, {payment_state::succeeded, "succeeded"},
-        {payment_state::cancelled, "cancelled"}, {payment_state::failed, "failed"}}}};
-constexpr base::enum_names<refund_state, 4> refund_states{{{{refund_state::decided, "decided"},
-    {refund_state::sent, "sent"}, {refund_state::returned, "returned"}, {refund_state::stuck, "stuck"}}}};
-constexpr base::enum_names<dispute_state, 3> dispute_states{
-    {{{dispute_state::opened, "opened"}, {dispute_state::won, "won"}, {dispute_state::lost, "lost"}}}};
-
-template <class Words>
-auto parse_state(const Words& names, std::string_view word)
-{
-    if (const auto state = names.find(word))
-        return *state;
-    throw std::logic_error("billing: '" + std::string(word) + "' is not a valid state");
-}
-
-template <class Words, class News>
-state_transition build_transition(const Words& names, News n)
+template <class State, class Trigger>
+state_transition build_transition(Trigger trigger)
 {
     state_transition out;
-    for (const auto& [state, word] : names.all)
-        if (const auto next = next_state(state, n)) {
+    for (const auto& [state, word] : base::enumerators<State>)
+        if (const auto next = next_state(state, trigger)) {
             out.from.emplace_back(word);
-            out.to = names.name_of(*next);
+            out.to = base::name_of(*next);
         }
     return out;
 }
@@ -132,52 +107,19 @@ std::optional<dispute_state> next_state(dispute_state s, dispute_outcome n)
 
 state_transition transition_for(order_trigger n)
 {
-    return build_transition(order_states, n);
+    return build_transition<order_state>(n);
 }
 state_transition transition_for(payment_trigger n)
 {
-    return build_transition(payment_states, n);
+    return build_transition<payment_state>(n);
 }
 state_transition transition_for(refund_trigger n)
 {
-    return build_transition(refund_states, n);
+    return build_transition<refund_state>(n);
 }
 state_transition transition_for(dispute_outcome n)
 {
-    return build_transition(dispute_states, n);
-}
-
-std::string_view to_string(order_state s)
-{
-    return order_states.name_of(s);
-}
-std::string_view to_string(payment_state s)
-{
-    return payment_states.name_of(s);
-}
-std::string_view to_string(refund_state s)
-{
-    return refund_states.name_of(s);
-}
-std::string_view to_string(dispute_state s)
-{
-    return dispute_states.name_of(s);
-}
-order_state parse_order_state(std::string_view word)
-{
-    return parse_state(order_states, word);
-}
-payment_state parse_payment_state(std::string_view word)
-{
-    return parse_state(payment_states, word);
-}
-refund_state parse_refund_state(std::string_view word)
-{
-    return parse_state(refund_states, word);
-}
-dispute_state parse_dispute_state(std::string_view word)
-{
-    return parse_state(dispute_states, word);
+    return build_transition<dispute_state>(n);
 }
 
 } // namespace coursegate::billing

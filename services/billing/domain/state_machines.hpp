@@ -2,6 +2,8 @@
 // the trigger changes nothing because it came twice, too late or out of order.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
+
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,6 +11,7 @@
 
 namespace coursegate::billing {
 
+// Column: billing.orders.state. API: OrderState.
 enum class order_state
 {
     open, // waits for money
@@ -17,6 +20,7 @@ enum class order_state
     cancelled, // by the buyer or the seller, before it was paid
     refunded,  // was paid; the buyer has lost access
 };
+BOOST_DESCRIBE_ENUM(order_state, open, paid, expired, cancelled, refunded)
 enum class order_trigger
 {
     fully_paid, // the full amount has arrived, in time or late
@@ -27,6 +31,7 @@ enum class order_trigger
 };
 std::optional<order_state> next_state(order_state s, order_trigger n);
 
+// Column: billing.payments.state. API: Payment.state.
 enum class payment_state
 {
     pending,   // the row exists; we have not called the provider yet
@@ -36,6 +41,7 @@ enum class payment_state
     cancelled, // the provider accepts no more money for this payment
     failed,    // the provider never created the payment
 };
+BOOST_DESCRIBE_ENUM(payment_state, pending, requested, open, succeeded, cancelled, failed)
 enum class payment_trigger
 {
     requesting,
@@ -47,6 +53,7 @@ enum class payment_trigger
 // A cancelled payment may still succeed: the provider's latest response overrides its earlier responses.
 std::optional<payment_state> next_state(payment_state s, payment_trigger n);
 
+// Column: billing.refunds.state. API: Refund.state.
 enum class refund_state
 {
     decided, // we owe the buyer the money, and have not called the provider yet
@@ -54,6 +61,24 @@ enum class refund_state
     returned,
     stuck, // the provider will not refund automatically: staff must act
 };
+BOOST_DESCRIBE_ENUM(refund_state, decided, sent, returned, stuck)
+
+// The API names a refund's states like those of a payment.
+constexpr std::string_view api_name(refund_state state)
+{
+    switch (state) {
+    case refund_state::decided:
+        return "pending";
+    case refund_state::sent:
+        return "requested";
+    case refund_state::returned:
+        return "succeeded";
+    case refund_state::stuck:
+        break;
+    }
+    return "failed";
+}
+
 enum class refund_trigger
 {
     requesting,
@@ -63,12 +88,14 @@ enum class refund_trigger
 };
 std::optional<refund_state> next_state(refund_state s, refund_trigger n);
 
+// Column: billing.disputes.state.
 enum class dispute_state
 {
     opened,
     won,
     lost, // the money is gone
 };
+BOOST_DESCRIBE_ENUM(dispute_state, opened, won, lost)
 enum class dispute_outcome
 {
     won,
@@ -87,15 +114,5 @@ state_transition transition_for(order_trigger n);
 state_transition transition_for(payment_trigger n);
 state_transition transition_for(refund_trigger n);
 state_transition transition_for(dispute_outcome n);
-
-// As the database and the API have them: "open", "succeeded".
-std::string_view to_string(order_state s);
-std::string_view to_string(payment_state s);
-std::string_view to_string(refund_state s);
-std::string_view to_string(dispute_state s);
-order_state parse_order_state(std::string_view word); // all four throw std::logic_error for an unknown word
-payment_state parse_payment_state(std::string_view word);
-refund_state parse_refund_state(std::string_view word);
-dispute_state parse_dispute_state(std::string_view word);
 
 } // namespace coursegate::billing

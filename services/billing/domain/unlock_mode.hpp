@@ -2,14 +2,15 @@
 // and on the seller's order page.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/texts/localizer.hpp"
 
-#include <optional>
 #include <string>
 #include <string_view>
 
 namespace coursegate::billing {
 
+// Column: billing.orders.unlock_mode. API: UnlockMode.
 enum class unlock_mode
 {
     no_videos, // only other daemons' goods
@@ -17,8 +18,8 @@ enum class unlock_mode
     on_progress, // each video by its lesson's rule; only in paywalled courses
     mixed,       // `on_progress` in its paywalled courses, `immediate` in the others
 };
-std::string_view to_string(unlock_mode o);
-std::optional<unlock_mode> parse_unlock_mode(std::string_view word);
+BOOST_DESCRIBE_ENUM(unlock_mode, no_videos, immediate, on_progress, mixed)
+
 // What a seller may choose: "immediate" or "on_progress". Throws `request_error` naming `field`.
 unlock_mode validate_unlock_mode(std::string_view word, const std::string& field);
 

@@ -8,7 +8,6 @@
 #include "storage/provider_refunds_and_disputes.hpp"
 #include "storage/refunds.hpp"
 
-#include "coursegate/base/enum_names.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/request_error.hpp"
@@ -20,14 +19,6 @@ namespace coursegate::billing {
 BOOST_DESCRIBE_STRUCT(discrepancy, (), (discrepancy_id, provider, provider_object_id, order_id, found_at))
 
 namespace {
-
-constexpr base::enum_names<discrepancy_kind, 5> discrepancy_kinds{
-    {{{discrepancy_kind::amount_mismatch, "amount_mismatch"},
-        {discrepancy_kind::order_mismatch, "order_mismatch"}, {discrepancy_kind::unknown, "unknown"},
-        {discrepancy_kind::not_paid, "not_paid"},
-        {discrepancy_kind::refunded_at_provider, "refunded_at_provider"}}}};
-constexpr base::enum_names<resolution, 3> resolution_names{
-    {{{resolution::credit, "credit"}, {resolution::refund, "refund"}, {resolution::fine, "fine"}}}};
 
 constexpr db::statement insert_discrepancy{"billing.insert_discrepancy", R"(
     insert into billing.discrepancies (discrepancy_id, kind, account_id, provider_object_id, payment_id, order_id,
@@ -68,7 +59,7 @@ std::vector<resolution> resolutions_for(discrepancy_kind k, bool can_be_booked)
 discrepancy read_discrepancy(const pqxx::row& r)
 {
     auto out = db::read<discrepancy>(r);
-    out.kind = discrepancy_kinds.find(db::get<std::string>(r, "kind")).value();
+    out.kind = db::get<discrepancy_kind>(r, "kind");
     out.order_number = db::get_optional<std::int64_t>(r, "number");
     out.ours = read_money(r, "our_amount", "our_currency");
     out.theirs = read_money(r, "provider_amount", "provider_currency");
@@ -126,21 +117,6 @@ void apply_resolution(
 
 } // namespace
 
-std::string_view to_string(discrepancy_kind k)
-{
-    return discrepancy_kinds.name_of(k);
-}
-
-std::string_view to_string(resolution r)
-{
-    return resolution_names.name_of(r);
-}
-
-std::optional<resolution> parse_resolution(std::string_view word)
-{
-    return resolution_names.find(word);
-}
-
 std::vector<discrepancy> list_discrepancies(db::transaction& tx, const base::uuid& seller_id)
 {
     std::vector<discrepancy> out;
@@ -159,12 +135,12 @@ void resolve_discrepancy(
     if (std::find(d.resolutions.begin(), d.resolutions.end(), how) == d.resolutions.end())
         throw site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "This resolution does not apply to this discrepancy.", "remedy");
-    tx.exec(update_settled, discrepancy_id, by.name(), to_string(how));
+    tx.exec(update_settled, discrepancy_id, by.name(), how);
     apply_resolution(tx, by, found[0], d, how);
     const auto what = d.order_number ? "order/" + std::to_string(*d.order_number) : "account/" + d.provider;
     site::write_audit(tx, service, by, "discrepancy.resolve",
         seller_audit_target(tx, db::get<base::uuid>(found[0], "seller_id"), what), nullptr,
-        {{"kind", to_string(d.kind)}, {"remedy", to_string(how)}, {"object", d.provider_object_id}});
+        {{"kind", base::name_of(d.kind)}, {"remedy", base::name_of(how)}, {"object", d.provider_object_id}});
 }
 
 void record_discrepancy(db::transaction& tx, const new_discrepancy& f)
@@ -175,8 +151,8 @@ void record_discrepancy(db::transaction& tx, const new_discrepancy& f)
     const auto code = [](const std::optional<money>& m) {
         return m ? db::param(to_string(m->currency)) : db::param(nullptr);
     };
-    tx.exec(insert_discrepancy, base::new_uuid(), to_string(f.kind), f.account_id, f.provider_object_id,
-        f.payment_id, f.order_id, parts(f.ours), code(f.ours), parts(f.theirs), code(f.theirs));
+    tx.exec(insert_discrepancy, base::new_uuid(), f.kind, f.account_id, f.provider_object_id, f.payment_id,
+        f.order_id, parts(f.ours), code(f.ours), parts(f.theirs), code(f.theirs));
 }
 
 } // namespace coursegate::billing

@@ -5,6 +5,7 @@
 
 #include "clients/payment_provider.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
@@ -12,11 +13,11 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace coursegate::billing {
 
+// Column: billing.discrepancies.kind.
 enum class discrepancy_kind
 {
     amount_mismatch,      // paid at the provider, with another amount or currency than ours
@@ -25,16 +26,17 @@ enum class discrepancy_kind
     not_paid,             // paid in our records, but not in the provider's
     refunded_at_provider, // refunded at the provider, with an amount that we can't book
 };
-std::string_view to_string(discrepancy_kind k);
+BOOST_DESCRIBE_ENUM(
+    discrepancy_kind, amount_mismatch, order_mismatch, unknown, not_paid, refunded_at_provider)
 
+// Column: billing.discrepancies.remedy.
 enum class resolution
 {
     credit, // accept the provider's record; also applies to refunded_at_provider
     refund, // refund the whole amount to the buyer
     fine,   // acknowledge the discrepancy, and change nothing
 };
-std::string_view to_string(resolution r);
-std::optional<resolution> parse_resolution(std::string_view word);
+BOOST_DESCRIBE_ENUM(resolution, credit, refund, fine)
 
 struct discrepancy
 {

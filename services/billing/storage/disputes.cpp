@@ -62,7 +62,7 @@ dispute read_dispute(const pqxx::row& r)
 {
     auto out = db::read<dispute>(r);
     out.amount = read_money(r, "amount", "currency").value();
-    out.state = parse_dispute_state(db::get<std::string>(r, "state"));
+    out.state = db::get<dispute_state>(r, "state");
     out.is_reported = !r["provider_object_id"].is_null();
     return out;
 }
@@ -143,9 +143,8 @@ void close_dispute(
 void record_provider_dispute(
     db::transaction& tx, const base::uuid& account_id, const provider_dispute& listed)
 {
-    const auto state = to_string(listed.state);
-    const auto found =
-        tx.exec(select_reported, account_id, listed.payment_object_id, listed.provider_object_id, state);
+    const auto found = tx.exec(
+        select_reported, account_id, listed.payment_object_id, listed.provider_object_id, listed.state);
     if (found.empty())
         return;
     const auto payment_id = db::get<base::uuid>(found[0], "payment_id");
@@ -155,7 +154,7 @@ void record_provider_dispute(
         return record_discrepancy(
             tx, {discrepancy_kind::refunded_at_provider, account_id, listed.provider_object_id, payment_id,
                     o.order_id, o.total, listed.amount});
-    tx.exec(adopt_dispute, payment_id, listed.provider_object_id, listed.amount->parts, state);
+    tx.exec(adopt_dispute, payment_id, listed.provider_object_id, listed.amount->parts, listed.state);
     const auto noted =
         tx.exec(upsert_reported, payment_id, listed.provider_object_id, listed.amount->parts, listed.reason);
     if (listed.state != dispute_state::opened)

@@ -2,13 +2,8 @@
 
 #include "storage/provider_account_rows.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 namespace coursegate::billing {
 namespace {
-
-constexpr base::enum_names<receipt_status, 3> receipt_statuses{{{{receipt_status::pending, "pending"},
-    {receipt_status::canceled, "canceled"}, {receipt_status::not_requested, "not_requested"}}}};
 
 constexpr db::statement insert_missing_receipt{"billing.insert_missing_receipt", R"(
     insert into billing.missing_receipts (receipt_id, payment_id, provider_object_id, amount, status)
@@ -38,7 +33,7 @@ fiscal_receipt read_fiscal_receipt(const pqxx::row& r)
 {
     return {db::get<base::uuid>(r, "receipt_id"), db::get<base::uuid>(r, "payment_id"),
         db::get<std::string>(r, "provider_object_id"), read_money(r, "amount", "currency").value(),
-        receipt_statuses.find(db::get<std::string>(r, "status")).value()};
+        db::get<receipt_status>(r, "status")};
 }
 
 } // namespace
@@ -50,7 +45,7 @@ void track_missing_receipt(db::transaction& tx, const fiscal_receipt& r)
 {
     if (r.status != receipt_status::fine && !r.provider_object_id.empty())
         tx.exec(insert_missing_receipt, r.receipt_id, r.payment_id, r.provider_object_id, r.amount.parts,
-            receipt_statuses.name_of(r.status));
+            r.status);
 }
 
 std::vector<receipt_check> claim_receipt_checks(db::transaction& tx, const base::keyring& keys, int max_count)

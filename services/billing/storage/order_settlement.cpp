@@ -259,7 +259,7 @@ void notify_partial_payment(
 
 void close_order(db::transaction& tx, const base::uuid& order_id, order_state s)
 {
-    tx.exec(update_state, order_id, to_string(s));
+    tx.exec(update_state, order_id, s);
     release_promo_uses(tx, {order_id});
     schedule_closing_payments(tx, {order_id});
 }
@@ -339,7 +339,7 @@ void cancel_order(db::transaction& tx, const site::actor& by, const base::uuid& 
     close_order(tx, order_id, *next);
     site::write_audit(tx, service, by, "order.cancel",
         seller_audit_target(tx, o.seller_id, "order/" + std::to_string(o.number)),
-        {{"state", std::string(to_string(o.state))}}, {{"state", std::string(to_string(*next))}});
+        {{"state", base::name_of(o.state)}}, {{"state", base::name_of(*next)}});
     settle_order(tx, order_id, site::cause_of(by));
 }
 

@@ -95,8 +95,8 @@ order read_order(const pqxx::row& r)
     out.code = db::get_optional<std::string>(r, "code").value_or("");
     out.full_price = {db::get<std::int64_t>(r, "full_price"), in};
     out.total = {db::get<std::int64_t>(r, "total"), in};
-    out.opens = parse_unlock_mode(db::get<std::string>(r, "unlock_mode")).value();
-    out.state = parse_order_state(db::get<std::string>(r, "state"));
+    out.opens = db::get<unlock_mode>(r, "unlock_mode");
+    out.state = db::get<order_state>(r, "state");
     return out;
 }
 
@@ -181,12 +181,9 @@ std::vector<order> list_buyer_orders(db::transaction& tx, const base::uuid& user
 
 std::vector<order> search_orders(db::transaction& tx, const order_search& s)
 {
-    std::optional<std::string> state;
-    if (s.state)
-        state = to_string(*s.state);
     const auto wanted = input::parse_search_query(s.text);
-    return read_orders(tx.exec(search_sold, s.seller_id, wanted.words, state, s.below, s.limit, wanted.number,
-        wanted.ids, wanted.codes, s.product_id));
+    return read_orders(tx.exec(search_sold, s.seller_id, wanted.words, s.state, s.below, s.limit,
+        wanted.number, wanted.ids, wanted.codes, s.product_id));
 }
 
 money amount_due(db::transaction& tx, const order& o)

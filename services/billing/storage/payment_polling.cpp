@@ -223,18 +223,17 @@ void record_provider_response(db::transaction& tx, const due_payment& p, const p
         tx.wake_after_commit(std::string(payments_topic));
     }
     const auto& asked = p.request;
-    const auto before =
-        parse_payment_state(db::get<std::string>(tx.exec(lock_payment, asked.payment_id).at(0), "state"));
+    const auto before = db::get<payment_state>(tx.exec(lock_payment, asked.payment_id).at(0), "state");
     const auto now = a.transition ? next_state(before, *a.transition).value_or(before) : before;
     if (!a.is_known)
         tx.exec(update_unknown_outcome, asked.payment_id, next_poll_time(p, a));
     else if (before != payment_state::succeeded && !record_and_check_test_mode(tx, p, a))
-        tx.exec(update_from_response, asked.payment_id, nullptr, to_string(payment_state::failed),
-            a.provider_object_id, "", "", "test_mode");
+        tx.exec(update_from_response, asked.payment_id, nullptr, payment_state::failed, a.provider_object_id,
+            "", "", "test_mode");
     else if (now != payment_state::succeeded) {
         const bool is_over = now == payment_state::cancelled || now == payment_state::failed;
-        tx.exec(update_from_response, asked.payment_id, is_over ? std::nullopt : next_poll_time(p, a),
-            to_string(now), a.provider_object_id, a.pay_url, a.payment_instructions, a.detail);
+        tx.exec(update_from_response, asked.payment_id, is_over ? std::nullopt : next_poll_time(p, a), now,
+            a.provider_object_id, a.pay_url, a.payment_instructions, a.detail);
         if (is_over && !asked.saved_method.empty())
             wake_subscription_of(tx, asked.order_id);
     }

@@ -103,7 +103,7 @@ payment read_payment(const pqxx::row& r)
     auto out = db::read<payment>(r);
     out.amount = read_money(r, "amount", "currency").value();
     out.is_automatic = !r["charged_method_token"].is_null();
-    out.state = parse_payment_state(db::get<std::string>(r, "state"));
+    out.state = db::get<payment_state>(r, "state");
     return out;
 }
 

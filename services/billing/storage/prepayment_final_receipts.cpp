@@ -84,7 +84,9 @@ void record_provider_response(db::transaction& tx, const due_receipt& r, const r
     std::optional<base::time_point> next;
     if (!a.is_known)
         next = a.next_poll_at.value_or(base::now() + next_poll_delay(r.poll_count, false));
-    const std::string state = !a.is_known ? "due" : a.is_issued ? "issued" : "manual";
+    const auto state = !a.is_known   ? final_receipt_state::due
+                       : a.is_issued ? final_receipt_state::issued
+                                     : final_receipt_state::manual;
     tx.exec(update_final_receipt, r.payment.payment_id, state, next, a.provider_object_id, a.detail);
 }
 
@@ -92,7 +94,7 @@ std::vector<final_receipt> final_receipts_of(db::transaction& tx, const base::uu
 {
     std::vector<final_receipt> out;
     for (const auto& r : tx.exec(select_final_receipts, order_id))
-        out.push_back({db::get<std::string>(r, "state"), db::get<bool>(r, "is_automatic"),
+        out.push_back({db::get<final_receipt_state>(r, "state"), db::get<bool>(r, "is_automatic"),
             read_money(r, "amount", "currency").value(),
             db::get_optional<base::time_point>(r, "event_starts_at")});
     return out;

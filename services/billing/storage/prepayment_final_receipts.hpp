@@ -6,6 +6,7 @@
 
 #include "clients/payment_provider.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -25,10 +26,21 @@ struct due_receipt
 std::vector<due_receipt> claim_due_receipts(db::transaction& tx, const base::keyring& keys, int limit);
 void record_provider_response(db::transaction& tx, const due_receipt& r, const receipt_response& a);
 
+// Column: billing.final_receipts.state.
+enum class final_receipt_state
+{
+    waiting, // for the day of the event
+    due,
+    issued,
+    manual,     // the provider has not issued it, so the seller must
+    not_needed, // nothing is left of the payment
+};
+BOOST_DESCRIBE_ENUM(final_receipt_state, waiting, due, issued, manual, not_needed)
+
 // What the seller has to know or to do about a prepayment.
 struct final_receipt
 {
-    std::string state;        // "waiting", "due", "issued", "by_hand"
+    final_receipt_state state = final_receipt_state::waiting;
     bool is_automatic = true; // the provider makes the receipts
     money amount;             // of the payment while it waits, then of the final receipt
     std::optional<base::time_point> event_starts_at{}; // nothing: the event was cancelled

@@ -7,7 +7,6 @@
 #include "storage/seller_terms.hpp"
 #include "storage/shop_quotas.hpp"
 
-#include "coursegate/base/enum_names.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/item_ids.hpp"
@@ -100,9 +99,6 @@ constexpr db::statement select_covered{"billing.select_covered", R"(
     select distinct s.course_id, s.lesson_id from learning.v_structure s
     join unnest($1::bigint[], $2::bigint[]) as x (c, m) on s.course_id = c and s.module_id = m)"};
 
-constexpr base::enum_names<term, 5> term_names{{{{term::forever, "forever"}, {term::days, "days"},
-    {term::until, "until"}, {term::month, "month"}, {term::year, "year"}}}};
-
 currency parse_stored_currency(const std::string& word)
 {
     const auto c = parse_currency(word);
@@ -114,8 +110,8 @@ currency parse_stored_currency(const std::string& word)
 product read_product(const pqxx::row& r)
 {
     auto out = db::read<product>(r);
-    out.term = parse_term(db::get<std::string>(r, "term")).value();
-    out.opens = parse_unlock_mode(db::get<std::string>(r, "unlock_mode")).value();
+    out.term = db::get<term>(r, "term");
+    out.opens = db::get<unlock_mode>(r, "unlock_mode");
     out.is_sold_per_unit = db::get<bool>(r, "is_by_piece");
     out.is_paused = db::get<bool>(r, "is_paused");
     out.listing_path = db::get<std::string>(r, "listing_path");
@@ -204,7 +200,7 @@ product validate_product(db::transaction& tx, product p)
         throw validation_error("days", say("Enter an access duration from 1 to 3650 days."));
     if (p.term == term::until && !p.until)
         throw validation_error("until", say("Enter the last day of access."));
-    if (p.term == term::until && p.state == "on_sale" && *p.until <= base::now())
+    if (p.term == term::until && p.state == product_state::on_sale && *p.until <= base::now())
         throw validation_error("until", say("The last day of access cannot be in the past."));
     if (p.term != term::days)
         p.days = 0;
@@ -227,20 +223,21 @@ product validate_product(db::transaction& tx, product p)
     if (p.is_free() && std::ranges::any_of(p.prices, [](const money& m) { return m.parts != 0; }))
         throw validation_error("prices",
             say("A price of 0 makes the product free for everyone. Leave the other currencies blank."));
-    if (p.state == "on_sale" && p.contents.empty())
+    if (p.state == product_state::on_sale && p.contents.empty())
         throw validation_error(
             "contents", say("Select what is included: the whole course, or specific modules or lessons."));
-    if (p.state == "on_sale" && p.prices.empty())
+    if (p.state == product_state::on_sale && p.prices.empty())
         throw validation_error("prices", say("Enter at least one price to put the product on sale."));
-    if (p.state == "on_sale" && !p.is_free() && needs_seller_terms(tx, p.seller_id))
+    if (p.state == product_state::on_sale && !p.is_free() && needs_seller_terms(tx, p.seller_id))
         throw validation_error("state", say("First complete “Seller details and terms” under “Sales”."));
     return p;
 }
 
 nlohmann::json product_audit_json(const product& p)
 {
-    nlohmann::json out{{"title", p.title}, {"state", p.state}, {"term", to_string(p.term)}};
-    out["unlock_mode"] = std::string(to_string(p.opens));
+    nlohmann::json out{
+        {"title", p.title}, {"state", base::name_of(p.state)}, {"term", base::name_of(p.term)}};
+    out["unlock_mode"] = base::name_of(p.opens);
     if (p.days != 0)
         out["days"] = p.days;
     if (p.capacity)
@@ -272,16 +269,6 @@ unlock_mode save_unlock_mode(db::transaction& tx, const product& p)
 }
 
 } // namespace
-
-std::string_view to_string(term t)
-{
-    return term_names.name_of(t);
-}
-
-std::optional<term> parse_term(std::string_view word)
-{
-    return term_names.find(word);
-}
 
 bool product::is_free() const
 {
@@ -324,7 +311,7 @@ void save_product(db::transaction& tx, const site::actor& by, const product& par
         check_product_quota(tx, params.seller_id);
     }
     auto p = validate_product(tx, params);
-    tx.exec(upsert_product, p.product_id, p.seller_id, p.title, p.description, to_string(p.term),
+    tx.exec(upsert_product, p.product_id, p.seller_id, p.title, p.description, p.term,
         p.days == 0 ? std::nullopt : std::optional(p.days), p.until, p.state);
     const content_columns contents(p.contents);
     tx.exec(delete_contents, p.product_id);

@@ -5,6 +5,7 @@
 #include "domain/unlock_mode.hpp"
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
@@ -20,6 +21,7 @@
 
 namespace coursegate::billing {
 
+// Column: billing.products.term. API: Term.
 enum class term
 {
     forever,
@@ -28,8 +30,10 @@ enum class term
     month, // these two can renew automatically
     year,
 };
-std::string_view to_string(term t);
-std::optional<term> parse_term(std::string_view word);
+BOOST_DESCRIBE_ENUM(term, forever, days, until, month, year)
+
+// Column: billing.products.state. API: ProductState.
+BOOST_DEFINE_ENUM_CLASS(product_state, draft, on_sale, withdrawn)
 
 struct content
 {
@@ -52,9 +56,9 @@ struct product
     billing::term term = billing::term::forever;
     int days = 0;                            // of the term `days`
     std::optional<base::time_point> until{}; // of the term `until`
-    std::string state = "draft";             // on_sale, withdrawn
-    std::vector<content> contents{};         // sorted by their ids; no content includes another
-    std::vector<money> prices{};             // one for each currency, in the order of `currency`
+    product_state state = product_state::draft;
+    std::vector<content> contents{}; // sorted by their ids; no content includes another
+    std::vector<money> prices{};     // one for each currency, in the order of `currency`
     // To save_product(), `no_videos` means "as before"; a new product then unlocks by passing in paywalled courses.
     unlock_mode opens = unlock_mode::no_videos;
     std::optional<int> capacity{};                    // nothing: unlimited
@@ -72,7 +76,7 @@ struct product
     bool is_restricted = false;
     bool allows_custom_amount = false; // the buyer names the amount, and `prices` is empty
 
-    bool is_purchasable() const { return state == "on_sale" && !is_paused; }
+    bool is_purchasable() const { return state == product_state::on_sale && !is_paused; }
     bool is_free() const;
     bool unlocks_lessons() const; // false: the product has only other daemons' goods
 };

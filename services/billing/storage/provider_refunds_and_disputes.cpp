@@ -180,7 +180,7 @@ bool record_external_refund(
     const auto before = read();
     if (before.empty() || db::get<bool>(before[0], "is_known")) // empty: the seller's other business
         return true;
-    if (db::get<std::string>(before[0], "state") != "succeeded")
+    if (db::get<payment_state>(before[0], "state") != payment_state::succeeded)
         return false;
     external_refund found;
     found.of = load_order_for_update(tx, db::get<base::uuid>(before[0], "order_id"));

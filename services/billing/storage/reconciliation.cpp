@@ -79,8 +79,8 @@ std::map<std::string, known_payment> load_known_payments(
     std::map<std::string, known_payment> out;
     for (const auto& r : tx.exec(select_known, account_id, objects, ids)) {
         const known_payment one{db::get<base::uuid>(r, "payment_id"), db::get<base::uuid>(r, "order_id"),
-            db::get<std::string>(r, "provider_object_id"),
-            parse_payment_state(db::get<std::string>(r, "state")), read_money(r, "amount", "currency")};
+            db::get<std::string>(r, "provider_object_id"), db::get<payment_state>(r, "state"),
+            read_money(r, "amount", "currency")};
         out.emplace(base::to_string(one.payment_id), one);
         out.emplace(one.provider_object_id, one);
     }

@@ -83,7 +83,7 @@ void record_provider_response(db::transaction& tx, const due_refund& r, const re
 {
     const auto& id = r.request.refund_id;
     record_credentials_error(tx, r.account.account_id, a.last_error);
-    const auto before = parse_refund_state(db::get<std::string>(tx.exec(lock_state, id)[0], "state"));
+    const auto before = db::get<refund_state>(tx.exec(lock_state, id)[0], "state");
     const auto now = a.is_known && a.transition ? next_state(before, *a.transition).value_or(before) : before;
     if (before == refund_state::returned || before == refund_state::stuck)
         return; // staff resolved the refund first
@@ -93,7 +93,7 @@ void record_provider_response(db::transaction& tx, const due_refund& r, const re
         if (next == base::time_point::max())
             next.reset();
     }
-    tx.exec(update_refund, id, next, to_string(now), a.provider_object_id, a.detail);
+    tx.exec(update_refund, id, next, now, a.provider_object_id, a.detail);
     // The provider may have refused because of a refund in its dashboard, of which we have not heard.
     if (now == refund_state::stuck || (now == refund_state::returned && a.provider_object_id.empty()))
         schedule_reversals_poll(tx, r.account.account_id, r.request.payment.provider_object_id);

@@ -93,10 +93,11 @@ refund_request_status load_refund_request(db::transaction& tx, const order& o)
             prorate_amount(o.total, o.quantity - o.returned, o.quantity).parts * (100 - *percent) / 100;
         out.due = money{std::max<std::int64_t>(0, out.left.parts - kept), o.total.currency};
         // A refund by any means settles the request once it covers what is due.
-        if (out.state == "requested" && has_refund_since && *percent > 0 && out.due->parts == 0)
-            out.state = "granted";
+        if (out.state == refund_request_state::requested && has_refund_since && *percent > 0 &&
+            out.due->parts == 0)
+            out.state = refund_request_state::granted;
     }
-    out.is_pending = out.state == "requested";
+    out.is_pending = out.state == refund_request_state::requested;
     return out;
 }
 
@@ -104,7 +105,7 @@ void request_refund(db::transaction& tx, const base::uuid& order_id, const std::
 {
     const auto o = load_order_for_update(tx, order_id);
     const auto status = load_refund_request(tx, o);
-    if (!status.state.empty())
+    if (status.state)
         return;
     if (!status.can_request)
         throw validation_error("reason", say("This order has no refundable amount. Contact the seller."));
@@ -137,7 +138,7 @@ void approve_refund(db::transaction& tx, const site::actor& by, const base::uuid
     if (amount.parts != offered.parts)
         throw validation_error(
             "grant", say("The amount has changed since you opened this page. Review it and try again."));
-    tx.exec(update_request, order_id, std::string("granted"), std::string());
+    tx.exec(update_request, order_id, refund_request_state::granted, std::string());
     issue_refund(tx, by, {order_id, amount, true, reason});
 }
 
@@ -150,7 +151,7 @@ void decline_refund(
     const auto why = validate_form_line(answer, "answer", 500);
     if (why.empty())
         throw validation_error("answer", say("Enter a short reason for the buyer."));
-    tx.exec(update_request, order_id, std::string("declined"), why);
+    tx.exec(update_request, order_id, refund_request_state::declined, why);
     const auto id = base::to_string(order_id);
     events::notification_requested n(events::sender::reply(), o.user_id, "order/" + id + "/refund-declined",
         say("The seller declined the refund request"), say("“{title}”, order {number}"),

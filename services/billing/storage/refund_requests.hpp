@@ -6,16 +6,21 @@
 
 #include "storage/orders.hpp"
 
+#include "coursegate/base/enums.hpp"
+
 #include <optional>
 #include <string>
 #include <vector>
 
 namespace coursegate::billing {
 
+// Column: billing.refund_requests.state.
+BOOST_DEFINE_ENUM_CLASS(refund_request_state, requested, granted, declined)
+
 // The status of an order's refund request.
 struct refund_request_status
 {
-    std::string state; // asked, granted, declined; empty: nobody has asked
+    std::optional<refund_request_state> state{}; // nothing: no refund has been requested
     std::string reason;
     std::string answer; // why the seller declined
     bool can_request = false;

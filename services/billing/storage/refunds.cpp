@@ -72,7 +72,7 @@ refund read_refund(const pqxx::row& r)
 {
     auto out = db::read<refund>(r);
     out.amount = read_money(r, "amount", "currency").value();
-    out.state = parse_refund_state(db::get<std::string>(r, "state"));
+    out.state = db::get<refund_state>(r, "state");
     out.is_automatic = db::get<std::string>(r, "decided_by") == service;
     out.is_external = db::get<std::string>(r, "decided_by") == decided_by_provider;
     return out;

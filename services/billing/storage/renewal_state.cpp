@@ -1,5 +1,6 @@
 #include "storage/renewal_state.hpp"
 
+#include "domain/state_machines.hpp"
 #include "storage/payment_method_change.hpp"
 
 #include "coursegate/db/rows.hpp"
@@ -67,12 +68,10 @@ renewal_state load_renewal_state(db::transaction& tx, const base::uuid& subscrip
     auto out = db::read<renewal_state>(r);
     out.is_buyer_paying = is_method_change_under_way(tx, subscription_id);
     out.period = judge_next_period(tx, subscription_id);
-    if (const auto why = db::get_optional<std::string>(r, "hold_reason"))
-        out.hold = parse_hold_reason(*why);
-    if (const auto why = db::get_optional<std::string>(r, "pending_cancel_reason"))
-        out.lost_cancellation = parse_cancel_reason(*why);
-    const auto charge = db::get_optional<std::string>(r, "charge_state");
-    if (charge == "cancelled" || charge == "failed")
+    out.hold = db::get_optional<hold_reason>(r, "hold_reason");
+    out.lost_cancellation = db::get_optional<cancel_reason>(r, "pending_cancel_reason");
+    const auto charge = db::get_optional<payment_state>(r, "charge_state");
+    if (charge == payment_state::cancelled || charge == payment_state::failed)
         out.charge = classify_decline(db::get<std::string>(r, "charge_detail"));
     else if (charge)
         out.charge = charge_status::pending;

@@ -156,7 +156,7 @@ void follow_term_end(db::transaction& tx, const base::uuid& id)
 
 void hold_renewal(db::transaction& tx, const base::uuid& id, hold_reason why)
 {
-    tx.exec(update_hold, id, to_string(why));
+    tx.exec(update_hold, id, why);
     close_unpaid_period(tx, id, order_trigger::timed_out);
     if (why == hold_reason::blocked) // the timer may not have noticed it yet
         track_blocked_subscribers(tx);

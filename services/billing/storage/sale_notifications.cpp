@@ -7,6 +7,7 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -82,12 +83,11 @@ std::string load_notification_frequency(
 void set_notification_frequency(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id, const std::string& how)
 {
+    site::validate_one_of(how, "notifications", {"each", "daily", "none"});
     if (how == "none")
         tx.exec(delete_frequency, seller_id, user_id);
-    else if (how == "each" || how == "daily")
-        tx.exec(upsert_frequency, seller_id, user_id, how);
     else
-        throw site::invalid("notifications", "The notification frequency must be one of each, daily, none.");
+        tx.exec(upsert_frequency, seller_id, user_id, how);
 }
 
 std::vector<base::uuid> list_staff_to_notify(

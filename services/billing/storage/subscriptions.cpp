@@ -104,10 +104,8 @@ std::vector<subscription> read_subscriptions(const pqxx::result& rows)
     for (const auto& r : rows) {
         auto& one = out.emplace_back(db::read<subscription>(r));
         one.amount = read_money(r, "amount", "currency").value();
-        if (const auto why = db::get_optional<std::string>(r, "cancel_reason"))
-            one.reason = parse_cancel_reason(*why);
-        if (const auto why = db::get_optional<std::string>(r, "hold_reason"))
-            one.hold = parse_hold_reason(*why);
+        one.reason = db::get_optional<cancel_reason>(r, "cancel_reason");
+        one.hold = db::get_optional<hold_reason>(r, "hold_reason");
     }
     return out;
 }
@@ -174,7 +172,7 @@ bool cancel_subscription(
 {
     if (load_subscription_for_update(tx, subscription_id).is_cancelled())
         return false;
-    const auto cancelled = tx.exec(update_cancelled, subscription_id, to_string(why));
+    const auto cancelled = tx.exec(update_cancelled, subscription_id, why);
     schedule_method_release(tx, db::get<base::uuid>(cancelled[0], "payment_id"));
     set_extended_access(tx, subscription_id, std::nullopt, because);
     // An expired order still accepts late money, such as a transfer that the buyer sent on the last day of grace.
@@ -227,7 +225,7 @@ void set_extended_access(db::transaction& tx, const base::uuid& subscription_id,
 
 std::vector<subscription> search_subscriptions(db::transaction& tx, const subscription_search& s)
 {
-    return read_subscriptions(tx.exec(select_seller_subscriptions, s.seller_id, s.state, s.skip, s.limit));
+    return read_subscriptions(tx.exec(select_seller_subscriptions, s.seller_id, s.group, s.skip, s.limit));
 }
 
 subscription_totals load_subscription_totals(db::transaction& tx, const base::uuid& seller_id)

@@ -9,6 +9,7 @@
 #include "storage/orders.hpp"
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/events/envelope.hpp"
@@ -19,6 +20,9 @@
 #include <vector>
 
 namespace coursegate::billing {
+
+// Column: billing.subscriptions.state.
+BOOST_DEFINE_ENUM_CLASS(subscription_state, active, past_due, cancelled)
 
 // A row of billing.v_subscriptions.
 struct subscription
@@ -34,7 +38,7 @@ struct subscription
     money amount;     // of each renewal
     std::string provider;
     bool is_test = false;
-    std::string state; // "active", "past_due", "cancelled"
+    subscription_state state = subscription_state::active;
     base::time_point created_at{};
     base::time_point renews_at{};
     std::optional<base::time_point> paid_until{};
@@ -46,7 +50,7 @@ struct subscription
     std::optional<base::time_point> held_at{}; // the start of the latest hold in this period
     bool is_blocked = false;                   // by a ban or a manual lock, so no text may promise access
 
-    bool is_cancelled() const { return state == "cancelled"; }
+    bool is_cancelled() const { return state == subscription_state::cancelled; }
 };
 
 std::optional<subscription> find_subscription(db::transaction& tx, const base::uuid& subscription_id);
@@ -85,10 +89,13 @@ void set_extended_access(db::transaction& tx, const base::uuid& subscription_id,
 
 // ---- The seller's view ----
 
+// The seller's lists: one for each state, except that a subscription whose charge is postponed is listed apart.
+BOOST_DEFINE_ENUM_CLASS(subscription_group, active, past_due, postponed, cancelled)
+
 struct subscription_search
 {
     base::uuid seller_id{};
-    std::string state; // or "postponed"
+    subscription_group group = subscription_group::active;
     int skip = 0;
     int limit = 50;
 };

@@ -216,7 +216,8 @@ void authorize_and_save_product(
     save_product(tx, by, p);
     const auto now = find_product(tx, p.product_id).value(); // with contents and term as they are stored
     const bool is_more = !before || expands_access(now, *before);
-    const bool is_back = before && before->state != "on_sale" && now.state == "on_sale";
+    const bool is_back =
+        before && before->state != product_state::on_sale && now.state == product_state::on_sale;
     if (before)
         authorize_removed_items(tx, who, *before);
     const bool may_discount = has_shop_permission(who, shop, right::large_codes);

@@ -17,8 +17,8 @@ void check_transitions(std::initializer_list<State> states, std::initializer_lis
         std::vector<std::string> from;
         for (const auto s : states)
             if (const auto next = next_state(s, n)) {
-                from.emplace_back(to_string(s));
-                CHECK(to_string(*next) == change.to);
+                from.emplace_back(coursegate::base::name_of(s));
+                CHECK(coursegate::base::name_of(*next) == change.to);
             }
         CHECK(change.from == from);
         CHECK_FALSE(from.empty());

@@ -14,9 +14,6 @@
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/validation.hpp"
 
-#include <algorithm>
-#include <array>
-
 namespace coursegate::billing {
 
 nlohmann::json json_of(const payment& p)
@@ -68,13 +65,7 @@ async::task<http::response> list_orders_route(const context& ctx, http::request&
     const auto asked = query.text("seller_id");
     order_search s;
     s.text = query.text("q").value_or("");
-    if (const auto state = query.text("state")) {
-        constexpr std::array state_names{"open", "paid", "expired", "cancelled", "refunded"};
-        if (std::find(state_names.begin(), state_names.end(), *state) == state_names.end())
-            throw site::invalid(
-                "state", "The state must be one of open, paid, expired, cancelled, refunded.");
-        s.state = parse_order_state(*state);
-    }
+    s.state = query.choice<order_state>("state");
     s.below = query.number("cursor").value_or(0);
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();

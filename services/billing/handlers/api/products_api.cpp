@@ -27,19 +27,14 @@ product parse_product_body(site::body_reader& body)
     product out;
     out.title = body.text("title");
     out.description = body.optional_text("description").value_or("");
-    const auto t = parse_term(body.optional_text("term").value_or("forever"));
-    if (!t)
-        throw site::invalid("term", "The term must be one of forever, days, until, month, year.");
-    out.term = *t;
+    out.term = body.optional_choice<term>("term").value_or(term::forever);
     out.days = body.optional_integer("days", 0, 3650).value_or(0);
     out.until = body.optional_text("until", site::validate_time);
     if (const auto opens = body.optional_text("unlock_mode"))
         out.opens = validate_unlock_mode(*opens, "unlock_mode");
     out.capacity = body.optional_integer("capacity", 0, max_product_capacity);
     out.shares_capacity_with = body.optional_text("shares_capacity_with", site::validate_uuid);
-    out.state = body.optional_text("state").value_or("draft");
-    if (out.state != "draft" && out.state != "on_sale" && out.state != "withdrawn")
-        throw site::invalid("state", "The state must be one of draft, on_sale, withdrawn.");
+    out.state = body.optional_choice<product_state>("state").value_or(product_state::draft);
     for (auto& one : body.objects("contents", max_contents)) {
         content c;
         c.course_id = one.integer("course_id");

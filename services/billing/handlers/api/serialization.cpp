@@ -1,5 +1,7 @@
 #include "handlers/api/serialization.hpp"
 
+#include "domain/input_checks.hpp"
+
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/validation.hpp"
 
@@ -9,7 +11,7 @@ nlohmann::json json_of(const product& p)
 {
     auto out = site::json_of(p);
     out.update({{"term", json_of(p.term)}, {"days", json_or_null(p.days)}, {"prices", json_of(p.prices)}});
-    out["unlock_mode"] = std::string(to_string(p.opens));
+    out["unlock_mode"] = json_of(p.opens);
     out["contents"] = nlohmann::json::array();
     for (const auto& c : p.contents)
         out["contents"].push_back({{"course_id", c.course_id}, {"module_id", json_or_null(c.module_id)},
@@ -31,17 +33,14 @@ nlohmann::json json_of(const order& o)
         {"title", o.title}, {"total", json_of(o.total)}, {"code", json_or_null(o.code)},
         {"state", json_of(o.state)}, {"is_complimentary", o.is_complimentary}, {"is_test", o.is_test},
         {"created_at", json_of(o.created_at)}, {"paid_at", json_of(o.paid_at)},
-        {"ends_at", json_of(o.ends_at)}, {"unlock_mode", std::string(to_string(o.opens))},
-        {"quantity", o.quantity}, {"returned", o.returned}, {"tracking_tag", json_or_null(o.tracking_tag)}};
+        {"ends_at", json_of(o.ends_at)}, {"unlock_mode", json_of(o.opens)}, {"quantity", o.quantity},
+        {"returned", o.returned}, {"tracking_tag", json_or_null(o.tracking_tag)}};
 }
 
 money parse_money_body(site::body_reader& body)
 {
-    const auto in = parse_currency(body.text("currency"));
-    if (!in)
-        throw site::invalid(
-            body.field_path("currency"), "The currency must be one of RUB, UAH, USD, EUR, USDT, TON, XTR.");
-    const auto out = parse_money(body.text("amount"), *in);
+    const auto in = validate_currency(body.text("currency"), body.field_path("currency"));
+    const auto out = parse_money(body.text("amount"), in);
     if (!out)
         throw site::invalid(body.field_path("amount"), "Enter an amount such as 1500 or 1500.50.");
     return *out;

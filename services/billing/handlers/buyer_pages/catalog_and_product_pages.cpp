@@ -133,7 +133,7 @@ nlohmann::json product_list_json(const site::page_translator& tr, const product_
         const auto* price = preferred_price(p.prices, who);
         if (price &&
             shelf.subscription_prices.contains({p.product_id, std::string(to_string(price->currency))}))
-            card.update({{"price", format_recurring_price(tr, *price, to_string(p.term))},
+            card.update({{"price", format_recurring_price(tr, *price, base::name_of(p.term))},
                 {"term", tr.text(say("Subscription"))}});
         if (shelf.reserved.contains(p.product_id))
             card["seats_left"] = tr.text(say("Seat reserved"));

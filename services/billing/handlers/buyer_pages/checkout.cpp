@@ -223,7 +223,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
             placed = place_order(tx, params);
             if (placed.refusal)
                 return;
-            if (opens && *opens != to_string(placed.order.opens)) // the rollback takes the order back
+            if (opens && *opens != base::name_of(placed.order.opens)) // the rollback takes the order back
                 throw validation_error("unlock_mode",
                     texts::say(
                         "The seller has changed how videos unlock. Review the new terms before you buy."));
@@ -298,19 +298,15 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
     params.network = buyer_network(ctx, request);
     params.product_id = site::validate_uuid(body.text("product_id"), "product_id");
     const auto method = body.optional_text("payment_method").value_or("");
-    const auto in = parse_currency(body.text("currency"));
-    if (!in)
-        throw site::invalid("currency", "The currency must be one of RUB, UAH, USD, EUR, USDT, TON, XTR.");
-    params.expected = parse_money(body.text("amount"), *in);
+    const auto in = validate_currency(body.text("currency"), "currency");
+    params.expected = parse_money(body.text("amount"), in);
     if (!params.expected)
         throw site::invalid("amount", "Enter an amount such as 1500 or 1500.50.");
     if (method.empty() && params.expected->parts > 0)
         throw site::invalid("payment_method", "A payment method is required unless the price is 0.");
     params.quantity = body.optional_integer("quantity", 1, max_order_quantity).value_or(1);
     params.tracking_tag = site::normalize_source_tag(body.optional_text("from").value_or(""));
-    const auto opens = body.optional_text("unlock_mode");
-    if (opens && !parse_unlock_mode(*opens))
-        throw site::invalid("unlock_mode", "Must be one of no_videos, immediate, on_progress, mixed.");
+    const auto opens = body.optional_choice<unlock_mode>("unlock_mode");
     const bool renews = body.optional_flag("renews").value_or(false);
     const auto period = body.optional_text("term");
     if (renews ? period != "month" && period != "year" : period.has_value())
@@ -328,14 +324,13 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
                            : base::new_uuid();
     params.user_id = who.user_id;
     params.email = who.email;
-    params.currency = *in;
+    params.currency = in;
 
     bool is_renewable = false;
     const auto placed = co_await ctx.db.transact([&](db::transaction& tx) {
         auto out = place_order(tx, params);
         is_renewable = !out.refusal && (renews || can_order_renew(tx, out.order, method));
-        if (!out.refusal && opens &&
-            *opens != to_string(out.order.opens)) // the rollback takes the order back
+        if (!out.refusal && opens && *opens != out.order.opens) // the rollback takes the order back
             throw site::request_error(site::error_kind::conflict, "unlock_mode_changed",
                 "The seller has changed how videos unlock.", "unlock_mode");
         return out;
@@ -353,7 +348,7 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
         co_await ctx.db.read_once([&](db::transaction& tx) { return list_order_payments(tx, order_id); });
     const nlohmann::json out{{"order_id", base::to_string(order_id)}, {"number", placed.order.number},
         {"title", placed.order.title}, {"path", path_of_purchase(order_id)},
-        {"state", std::string(to_string(placed.order.state))}, {"quantity", placed.order.quantity},
+        {"state", base::api_name_of(placed.order.state)}, {"quantity", placed.order.quantity},
         {"can_renew", is_renewable},
         {"unlock_description", unlock_mode_text(site::page_translator(ctx.pages, who), placed.order.opens)},
         {"held_until", placed.order.holds_seats && placed.order.state == order_state::open

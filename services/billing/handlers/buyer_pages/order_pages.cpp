@@ -74,8 +74,8 @@ struct purchase_view
     // The buyer has opened the next period's order to change the payment method.
     bool is_method_change() const
     {
-        return order.state == order_state::open && subscribed && subscribed->state == "active" &&
-               subscribed->renews_at > base::now();
+        return order.state == order_state::open && subscribed &&
+               subscribed->state == subscription_state::active && subscribed->renews_at > base::now();
     }
     // The order of a renewal stays open for its whole period, unless the subscription ends.
     base::time_point due_by() const

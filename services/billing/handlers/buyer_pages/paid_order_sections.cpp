@@ -34,13 +34,13 @@ void add_paid_order_data(nlohmann::json& data, const site::page_translator& tr, 
         data["law"] = legal_details_json(tr, *a.sold_by, a.terms);
     const auto& r = a.refund;
     if (a.video)
-        data["first_video"] = {{"lesson_title", a.video->title}, {"starts", a.is_fresh && r.state.empty()},
+        data["first_video"] = {{"lesson_title", a.video->title}, {"starts", a.is_fresh && !r.state},
             {"lesson_path", "/lessons/" + std::to_string(a.video->lesson_id) +
                                 "?course=" + std::to_string(a.video->course_id)}};
     const bool is_due = r.due && r.due->parts > 0;
     data["money_back_request"] = {{"may_ask", r.can_request}, {"is_asked", r.is_pending},
-        {"declined", r.state == "declined" ? r.answer : std::string()}, {"is_late", r.due && !is_due},
-        {"due", is_due ? format_money(*r.due, tr.language()) : std::string()}};
+        {"declined", r.state == refund_request_state::declined ? r.answer : std::string()},
+        {"is_late", r.due && !is_due}, {"due", is_due ? format_money(*r.due, tr.language()) : std::string()}};
     for (const auto& text : r.consequences)
         data["consequences"].push_back(tr.text(text));
 }

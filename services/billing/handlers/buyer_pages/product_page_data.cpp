@@ -90,7 +90,7 @@ std::optional<money> renewal_price(const product_view& v, const payment_option& 
 {
     const auto regular = std::ranges::find(v.what.prices, w.price.currency, &money::currency);
     if (std::ranges::count(v.renewing_providers, w.provider) == 0 || regular == v.what.prices.end() ||
-        !can_renew(w.provider, to_string(v.what.term), *regular, w.price))
+        !can_renew(w.provider, base::name_of(v.what.term), *regular, w.price))
         return std::nullopt;
     return *regular;
 }
@@ -123,7 +123,7 @@ nlohmann::json payment_option_json(
     if (entered.plan != "subscription")
         return out;
     const auto regular = renewal_price(v, w).value();
-    const auto recurring = format_recurring_price(tr, regular, to_string(v.what.term));
+    const auto recurring = format_recurring_price(tr, regular, base::name_of(v.what.term));
     const base::time_point next_charge = w.price.currency == currency::stars
                                              ? tr.now() + star_period
                                              : v.first_term_end.value() - charge_lead_time;
@@ -149,7 +149,7 @@ void add_payment_options(
         const auto regular = renewal_price(v, w);
         if (regular)
             renewal_terms +=
-                (renewal_terms.empty() ? "" : ",") + renewal_terms_key(to_string(v.what.term), *regular);
+                (renewal_terms.empty() ? "" : ",") + renewal_terms_key(base::name_of(v.what.term), *regular);
         entered.plan = subscribes && regular ? "subscription" : has_plans ? "once" : "";
         auto option = payment_option_json(tr, v, w, entered);
         option["is_other_plan"] = subscribes && !regular;
@@ -286,7 +286,7 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
         {"once", base::to_string(base::new_uuid())}, {"in_app", is_in_mini_app(who)}};
     if (v.what.unlocks_lessons())
         data["to_videos"] = path_to_videos(v.what);
-    data["unlock_mode"] = to_string(v.what.opens);
+    data["unlock_mode"] = base::name_of(v.what.opens);
     data["unlock_description"] = unlock_mode_text(tr, v.what.opens);
     data["adds_nothing"] = v.gain.adds_nothing;
     if (!v.renewal_start || v.gain.adds_nothing) // a renewal says until when it lasts

@@ -74,7 +74,7 @@ async::task<http::response> subscription_page(const context& ctx, http::request&
     const site::page_translator tr(ctx.pages, who);
     auto data = subscription_json(tr, s);
     data["method"] = saved_method.empty() ? payment_method_label(tr, s.provider) : saved_method;
-    if (s.state == "active")
+    if (s.state == subscription_state::active)
         data["change"] = method_change_json(tr, s, change);
     if (is_in_mini_app(who)) // Telegram allows only Stars there
         data["on_site"] = ctx.site_url + path_of_subscription(order_id);

@@ -193,10 +193,16 @@ struct order_presenter : shop_translator
     {
         const texts::values values{{"total", money_text(r.amount)},
             {"day", r.event_starts_at ? format_day(*r.event_starts_at) : ""}};
-        if (r.state == "issued")
+        switch (r.state) {
+        case final_receipt_state::issued:
             return text(say("YooKassa issued the final receipt for {total}."), values);
-        if (r.state == "manual")
+        case final_receipt_state::manual:
             return text(say("Issue the final receipt for the prepayment of {total}."), values);
+        case final_receipt_state::waiting:
+        case final_receipt_state::due:
+        case final_receipt_state::not_needed:
+            break;
+        }
         if (!r.event_starts_at)
             return text(
                 say("{total} was prepaid for an event that was cancelled. Refund the payment."), values);
@@ -350,7 +356,7 @@ async::task<http::response> render_order_page(
     data["is_used"] = w.request.is_used;
     for (const auto& text : w.request.consequences)
         data["consequences"].push_back(presenter.text(text));
-    if (w.request.state == "declined")
+    if (w.request.state == refund_request_state::declined)
         data["declined"] = w.request.answer;
     data["timeline"] = presenter.timeline_json(w);
     data["awaited"] = presenter.pending_transfers_json(w);

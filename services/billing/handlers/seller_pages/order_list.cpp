@@ -28,29 +28,35 @@ using texts::say;
 
 constexpr int orders_per_page = 50;
 
-constexpr auto order_filters = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"", say("All")},
-    {"paid", say("Paid orders")},
-    {"open", say("Awaiting payment")},
-    {"refunded", say("Refunds")},
-    {"expired", say("Expired orders")},
+using order_filter = std::pair<std::optional<order_state>, std::string_view>;
+constexpr auto order_filters = std::to_array<order_filter>({
+    {std::nullopt, say("All")},
+    {order_state::paid, say("Paid orders")},
+    {order_state::open, say("Awaiting payment")},
+    {order_state::refunded, say("Refunds")},
+    {order_state::expired, say("Expired orders")},
 });
 
 struct orders_query
 {
     std::optional<std::string> seller{};
     std::optional<base::uuid> product_id{};
-    std::string state{};
+    std::optional<order_state> state{};
     std::int64_t below = 0;
     std::string given_to{}, given{}; // entered into the form
     site::form_error form_error{};
 };
 
+std::string state_parameter(std::optional<order_state> state)
+{
+    return state ? "&state=" + std::string(base::name_of(*state)) : std::string();
+}
+
 async::task<http::response> render_order_list(const context& ctx, const visitor& who, orders_query params)
 {
     managed_shops shops;
     std::vector<product> products;
-    const bool are_unpaid = params.state == "open" || params.state == "expired";
+    const bool are_unpaid = params.state == order_state::open || params.state == order_state::expired;
     nlohmann::json actions;
     site::contact_links links;
     auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
@@ -58,14 +64,13 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
         if (shops.empty())
             return std::vector<order>();
         products = list_seller_products(tx, shops.current().seller_id);
-        if (params.state != "refunded" && !params.product_id)
+        if (params.state != order_state::refunded && !params.product_id)
             actions = site::audience_actions(
                 tx, who, (are_unpaid ? "unpaid:" : "buyers:") + base::to_string(shops.current().seller_id));
         order_search s;
         s.seller_id = shops.current().seller_id;
         s.product_id = params.product_id;
-        if (!params.state.empty())
-            s.state = parse_order_state(params.state);
+        s.state = params.state;
         s.below = params.below;
         s.limit = orders_per_page + 1;
         auto out = search_orders(tx, s);
@@ -81,7 +86,7 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
         {{"none", found.empty()}, {"given_to", params.given_to}, {"once", base::to_string(base::new_uuid())}},
         tr, shops, "/orders");
     add_form_error(data, params.form_error, {"email", "product"});
-    data["is_search"] = params.product_id || !params.state.empty();
+    data["is_search"] = params.product_id || params.state;
     const auto seller = "?seller=" + data["seller"].get<std::string>();
     const auto product_filter =
         params.product_id ? "&product=" + base::to_string(*params.product_id) : std::string();
@@ -90,8 +95,7 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
             data["only_product"] = p.title;
     for (const auto& [key, name] : order_filters)
         data["chips"].push_back({{"name", tr.text(name)}, {"chosen", key == params.state},
-            {"path", std::string(sales_path) + "/orders" + seller + product_filter +
-                         (key.empty() ? "" : "&state=" + std::string(key))}});
+            {"path", std::string(sales_path) + "/orders" + seller + product_filter + state_parameter(key)}});
     data["audience_actions"] = actions;
     data["are_unpaid"] = are_unpaid;
     for (const auto& o : found) {
@@ -105,8 +109,7 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
     }
     if (more)
         data["older"] = std::string(sales_path) + "/orders" + seller + product_filter +
-                        (params.state.empty() ? "" : "&state=" + params.state) +
-                        "&before=" + std::to_string(found.back().number);
+                        state_parameter(params.state) + "&before=" + std::to_string(found.back().number);
     for (const auto& p : products)
         if (!p.contents.empty() && can_grant_free_access(who, p))
             data["products"].push_back({{"value", base::to_string(p.product_id)}, {"text", p.title},
@@ -123,12 +126,11 @@ async::task<http::response> orders_page(const context& ctx, http::request& reque
     orders_query params;
     params.seller = query.text("seller");
     params.product_id = query.text("product", site::validate_uuid);
-    params.state = query.text("state").value_or("");
+    params.state = base::find_enum<order_state>(query.text("state").value_or(""));
     params.below = query.id("before").value_or(0);
     query.reject_unread_fields();
-    if (std::ranges::find(order_filters, params.state,
-            &std::pair<std::string_view, std::string_view>::first) == order_filters.end())
-        params.state.clear();
+    if (std::ranges::find(order_filters, params.state, &order_filter::first) == order_filters.end())
+        params.state.reset();
     co_return co_await render_order_list(ctx, who, params);
 }
 

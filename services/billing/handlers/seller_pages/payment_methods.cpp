@@ -118,8 +118,7 @@ async::task<http::response> payment_methods_page(
             one["order_path"] = path_of_order(*x.order_id);
         one["remedies"] = nlohmann::json::array();
         for (const auto r : x.resolutions)
-            one["remedies"].push_back(
-                {{"how", std::string(to_string(r))}, {"words", tr.text(resolution_label(r))}});
+            one["remedies"].push_back({{"how", base::name_of(r)}, {"words", tr.text(resolution_label(r))}});
         data["differences"].push_back(std::move(one));
     }
     co_return render_sales_page(ctx, who, "sales_payment_methods", data);
@@ -132,16 +131,14 @@ async::task<http::response> handle_resolve_discrepancy(
     const auto id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request);
     const auto seller = f.text("seller");
-    const auto how = parse_resolution(f.text("how"));
+    const auto how = f.choice<resolution>("how");
     f.reject_unread_fields();
-    if (!how)
-        throw site::invalid("how", "The resolution must be one of credit, refund, fine.");
     const auto by = who.as_actor(request);
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);
         const auto all = list_discrepancies(tx, shops.current().seller_id);
         if (std::ranges::find(all, id, &discrepancy::discrepancy_id) != all.end())
-            resolve_discrepancy(tx, by, id, *how);
+            resolve_discrepancy(tx, by, id, how);
         return shops.shop_page_path("/payment-methods");
     });
     co_return http::response::redirect(path + "#differences");

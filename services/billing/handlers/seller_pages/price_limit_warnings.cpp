@@ -20,7 +20,8 @@ std::vector<std::string> price_limit_warnings(const shop_translator& tr,
     const std::vector<seller_account>& accounts, const product& p, const promo_code* code)
 {
     std::vector<std::string> out;
-    if (code && (p.state == "withdrawn" || code->product_id.value_or(p.product_id) != p.product_id))
+    if (code &&
+        (p.state == product_state::withdrawn || code->product_id.value_or(p.product_id) != p.product_id))
         return out;
     for (const auto& full : p.prices) {
         const auto price = code ? discounted_price(full, *code) : full;

@@ -9,6 +9,7 @@
 #include "storage/sellable_content.hpp"
 #include "storage/seller_terms.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/form_fields.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/money_input.hpp"
@@ -88,7 +89,7 @@ product_fields to_form_fields(const product& p, const site::reader& seen_by)
     product_fields out;
     out.title = p.title;
     out.description = p.description;
-    out.term = to_string(p.term);
+    out.term = base::name_of(p.term);
     out.opening = requires_passed_lessons(p.opens) ? "on_progress" : "immediate";
     out.days = p.days == 0 ? "" : std::to_string(p.days);
     if (p.until)
@@ -116,10 +117,7 @@ product parse_product_fields(product p, const product_fields& entered, const sit
 {
     p.title = entered.title;
     p.description = entered.description;
-    const auto t = parse_term(entered.term);
-    if (!t)
-        throw site::invalid("term", "The term must be one of forever, days, until, month, year.");
-    p.term = *t;
+    p.term = site::validate_choice<term>(entered.term, "term");
     p.days = 0;
     if (p.term == term::days && !entered.days.empty())
         p.days = static_cast<int>(site::validate_number(entered.days, "days", 0, 100'000));
@@ -134,7 +132,7 @@ product parse_product_fields(product p, const product_fields& entered, const sit
     for (const auto& [c, text] : entered.prices) {
         const auto m = site::parse_money_input(text, c, "prices");
         // A draft shows its prices before it is put on sale. What is on sale would sell at once.
-        if (m.is_guessed && p.state == "on_sale")
+        if (m.is_guessed && p.state == product_state::on_sale)
             throw validation_error("prices", say("Did you mean {amount} by “{typed}”? If so, enter {plain}."),
                 {{"typed", text}, {"amount", format_money(m.amount, seen_by.language)},
                     {"plain", shop_translator::format_plain_amount(m.amount)}});
@@ -352,7 +350,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
     data["can_pass"] = std::ranges::any_of(f.shops.current().courses,
         [](const sold_course& c) { return c.purchase_required_since.has_value(); });
     for (const auto o : {unlock_mode::immediate, unlock_mode::on_progress})
-        data["openings"].push_back({{"value", std::string(to_string(o))}, {"text", unlock_mode_text(tr, o)},
+        data["openings"].push_back({{"value", base::name_of(o)}, {"text", unlock_mode_text(tr, o)},
             {"chosen", (entered.opening == "on_progress") == requires_passed_lessons(o)}});
     data["heading"] = f.saved ? f.saved->title : tr.text(say("New product"));
     if (f.saved) {
@@ -361,7 +359,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
             f.has_terms || !f.shops.is_owner() ? std::string() : f.shops.shop_page_path("/terms");
         data["saved"] = product_card_json(tr, *f.saved, f.parts, who);
         data["saved"]["product_id"] = base::to_string(product_id);
-        data["saved"]["is_on_sale"] = f.saved->state == "on_sale";
+        data["saved"]["is_on_sale"] = f.saved->state == product_state::on_sale;
         data["saved"]["may_renew"] = f.saved->term == term::month || f.saved->term == term::year;
         data["saved"]["unlock_description"] = unlock_mode_text(tr, f.saved->opens);
         for (const auto& m : f.saved->prices)
@@ -369,13 +367,13 @@ async::task<http::response> render_product_form(const context& ctx, const visito
         data["warnings"] = price_limit_warnings(tr, f.accounts, *f.saved);
     }
     for (const auto& [t, name] : term_labels)
-        data["terms"].push_back({{"value", std::string(to_string(t))}, {"text", tr.text(name)},
-            {"chosen", entered.term == to_string(t)}});
+        data["terms"].push_back({{"value", base::name_of(t)}, {"text", tr.text(name)},
+            {"chosen", entered.term == base::name_of(t)}});
     add_price_fields(data, tr, entered);
     add_capacity_fields(data, tr, f, entered);
     data["courses"] = content_checkboxes_json(f, entered);
     const bool is_sold_per_unit = has_only_per_unit_items(f, entered);
-    data["has_no_term"] = is_sold_per_unit && entered.term == to_string(term::forever);
+    data["has_no_term"] = is_sold_per_unit && entered.term == base::name_of(term::forever);
     data["sells_at_once"] = is_sold_per_unit && !f.saved && !f.needs_seller_terms;
     data["is_paused"] = f.saved && f.saved->is_paused;
     co_return render_sales_page(ctx, who, "sales_product", data);
@@ -446,7 +444,7 @@ async::task<http::response> save_product_form(const context& ctx, http::request&
             const auto shops = load_managed_shops(tx, who, seller);
             p.seller_id = shops.current().seller_id;
             if (sells_at_once)
-                p.state = "on_sale";
+                p.state = product_state::on_sale;
             p = parse_product_fields(std::move(p), entered, seen_by);
             add_courses_to_shop(tx, by, who, shops, p);
             authorize_and_save_product(tx, by, who, p);
@@ -462,10 +460,9 @@ async::task<http::response> handle_set_product_state(
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request);
-    const auto state = f.text("state");
+    const auto state = site::validate_choice_among<product_state>(
+        f.text("state"), "state", {product_state::on_sale, product_state::withdrawn});
     f.reject_unread_fields();
-    if (state != "on_sale" && state != "withdrawn")
-        throw site::invalid("state", "The state must be one of on_sale, withdrawn.");
     const auto by = who.as_actor(request);
     const auto error =
         co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {

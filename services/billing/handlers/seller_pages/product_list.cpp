@@ -80,7 +80,8 @@ async::task<http::response> products_page(const context& ctx, http::request& req
         if (shops.empty())
             return std::vector<product>();
         auto out = list_seller_products(tx, shops.current().seller_id);
-        std::erase_if(out, [](const product& p) { return !p.staff_path.empty() && p.state != "on_sale"; });
+        std::erase_if(
+            out, [](const product& p) { return !p.staff_path.empty() && p.state != product_state::on_sale; });
         std::vector<base::uuid> ids;
         for (const auto& p : out)
             ids.push_back(p.product_id);
@@ -106,14 +107,14 @@ async::task<http::response> products_page(const context& ctx, http::request& req
         for (const auto& part : parts)
             if (part.product_id == p.product_id)
                 own.push_back(part);
-        data[p.state == "withdrawn" ? "withdrawn" : "products"].push_back(
+        data[p.state == product_state::withdrawn ? "withdrawn" : "products"].push_back(
             {{"path", path_of_product_editor(p.product_id)}, {"title", p.title},
                 {"prices", format_prices(tr, p)}, {"term", format_access_term(tr, p)},
                 {"level", format_stock_level(tr, levels[p.product_id])},
                 {"size", own.empty() ? std::string() : format_content_summary(tr, own, p.title)},
                 {"is_awaited", std::ranges::count(awaited, p.product_id) > 0},
                 {"waiting_path", path_of_product_editor(p.product_id) + "/waitlist"},
-                {"is_on_sale", p.state == "on_sale"}});
+                {"is_on_sale", p.state == product_state::on_sale}});
     }
     data["any_withdrawn"] = !data["withdrawn"].empty();
     data["any_for_everybody"] = !std::ranges::all_of(

@@ -139,7 +139,8 @@ async::task<http::response> render_promo_codes(const context& ctx, const visitor
         data["units"].push_back({{"value", std::string(to_string(c))}, {"text", tr.currency_name(c)},
             {"chosen", entered.in == to_string(c)}});
     for (const auto& p : products)
-        if (const auto id = base::to_string(p.product_id); p.state != "withdrawn" || id == entered.product)
+        if (const auto id = base::to_string(p.product_id);
+            p.state != product_state::withdrawn || id == entered.product)
             data["products"].push_back({{"value", id}, {"text", p.title}, {"chosen", id == entered.product}});
     for (const auto& c : found) {
         const auto id = base::to_string(c.code_id);

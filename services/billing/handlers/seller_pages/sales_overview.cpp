@@ -89,7 +89,7 @@ std::vector<setup_step> setup_steps(const overview& o)
     const bool has_sold = o.recent.has_sold;
     const bool is_priced =
         has_sold || std::ranges::any_of(o.products, [](const product& p) { return !p.prices.empty(); });
-    const bool is_on_sale = has_sold || std::ranges::find(o.products, std::string("on_sale"),
+    const bool is_on_sale = has_sold || std::ranges::find(o.products, product_state::on_sale,
                                             &product::state) != o.products.end();
     const bool is_paid = has_sold || std::ranges::any_of(o.accounts, &seller_account::is_enabled);
     const auto offer = o.products.empty() ? o.shops.shop_page_path("/new-product")

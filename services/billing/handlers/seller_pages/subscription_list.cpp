@@ -17,7 +17,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <array>
 #include <stdexcept>
 
 namespace coursegate::billing {
@@ -30,14 +29,23 @@ constexpr std::int64_t max_subscription_page = 100'000;
 
 struct subscription_filter
 {
-    std::string_view state, label, audience;
+    std::string_view label, audience;
 };
-constexpr auto subscription_filters = std::to_array<subscription_filter>({
-    {"active", say("Active subscriptions"), "subscribers"},
-    {"past_due", say("Past due"), "past_due_subscribers"},
-    {"postponed", say("Renewals on hold"), ""},
-    {"cancelled", say("Cancellations"), "former_subscribers"},
-});
+
+subscription_filter filter_of(subscription_group group)
+{
+    switch (group) {
+    case subscription_group::active:
+        return {say("Active subscriptions"), "subscribers"};
+    case subscription_group::past_due:
+        return {say("Past due"), "past_due_subscribers"};
+    case subscription_group::postponed:
+        return {say("Renewals on hold"), ""};
+    case subscription_group::cancelled:
+        break;
+    }
+    return {say("Cancellations"), "former_subscribers"};
+}
 
 std::string_view cancel_reason_label(cancel_reason why)
 {
@@ -99,12 +107,9 @@ nlohmann::json subscription_metrics_json(
 }
 
 async::task<http::response> render_subscriptions(const context& ctx, const visitor& who,
-    std::optional<std::string> seller, std::string state, int page, std::string error)
+    std::optional<std::string> seller, subscription_group group, int page, std::string error)
 {
-    const auto* const filter = std::ranges::find(subscription_filters, state, &subscription_filter::state);
-    if (filter == subscription_filters.end())
-        throw site::invalid("state", "The state must be one of active, past_due, postponed, cancelled.");
-
+    const auto audience = filter_of(group).audience;
     managed_shops shops;
     subscription_totals totals;
     std::vector<subscribed_product> endable;
@@ -121,10 +126,9 @@ async::task<http::response> render_subscriptions(const context& ctx, const visit
             endable = list_subscribed_products(tx, id);
         is_offered = !list_renewing_providers(tx, id).empty();
         auto out = search_subscriptions(
-            tx, {id, state, (page - 1) * subscriptions_per_page, subscriptions_per_page + 1});
-        if (!out.empty() && !filter->audience.empty())
-            actions =
-                site::audience_actions(tx, who, std::string(filter->audience) + ":" + base::to_string(id));
+            tx, {id, group, (page - 1) * subscriptions_per_page, subscriptions_per_page + 1});
+        if (!out.empty() && !audience.empty())
+            actions = site::audience_actions(tx, who, std::string(audience) + ":" + base::to_string(id));
         links = {tx, who, out, &subscription::user_id, right::sales};
         return out;
     });
@@ -139,13 +143,13 @@ async::task<http::response> render_subscriptions(const context& ctx, const visit
     const auto path =
         std::string(sales_path) + "/subscriptions?seller=" + data["seller"].get<std::string>() + "&state=";
     data["metrics"] = subscription_metrics_json(tr, totals, path);
-    data["lists_active"] = state == "active";
-    data["lists_cancelled"] = state == "cancelled";
+    data["lists_active"] = group == subscription_group::active;
+    data["lists_cancelled"] = group == subscription_group::cancelled;
     if (!is_offered && shops.is_owner())
         data["settings_path"] = shops.shop_page_path("/payment-methods");
-    for (const auto& f : subscription_filters)
-        data["chips"].push_back({{"name", tr.text(f.label)}, {"chosen", f.state == state},
-            {"path", path + std::string(f.state)}});
+    for (const auto& [listed, word] : base::enumerators<subscription_group>)
+        data["chips"].push_back({{"name", tr.text(filter_of(listed).label)}, {"chosen", listed == group},
+            {"path", path + std::string(word)}});
     for (const auto& s : found) {
         data["subscriptions"].push_back({{"path", path_of_order(s.subscription_id)}, {"title", s.title},
             {"price", with_test_suffix(tr, format_recurring_price(tr, s.amount, s.term), s.is_test)},
@@ -159,7 +163,7 @@ async::task<http::response> render_subscriptions(const context& ctx, const visit
                 {"label", tr.plural(say("Cancel {n} subscription"), say("Cancel {n} subscriptions"),
                               p.subscriptions)}});
     if (has_more)
-        data["older"] = path + state + "&page=" + std::to_string(page + 1);
+        data["older"] = path + std::string(base::name_of(group)) + "&page=" + std::to_string(page + 1);
     co_return render_sales_page(ctx, who, "sales_subscriptions", data);
 }
 
@@ -183,11 +187,11 @@ async::task<http::response> subscriptions_page(const context& ctx, http::request
 {
     site::query_reader query(request);
     const auto seller = query.text("seller");
-    const auto state = query.text("state").value_or("active");
+    const auto group = query.choice<subscription_group>("state").value_or(subscription_group::active);
     const auto page = static_cast<int>(std::min(query.id("page").value_or(1), max_subscription_page));
     query.reject_unread_fields();
     const std::string no_error;
-    co_return co_await render_subscriptions(ctx, who, seller, state, page, no_error);
+    co_return co_await render_subscriptions(ctx, who, seller, group, page, no_error);
 }
 
 // A resent form finds nothing left to end.
@@ -209,9 +213,9 @@ async::task<http::response> handle_end_subscriptions(
             seller = base::to_string(load_authorized_shop(tx, who, p->seller_id).seller_id);
             end_product_subscriptions(tx, by, *p, confirmed);
         }));
-    const std::string state = "active";
     if (!error.empty())
-        co_return co_await render_subscriptions(ctx, who, seller, state, 1, error.sentence);
+        co_return co_await render_subscriptions(
+            ctx, who, seller, subscription_group::active, 1, error.sentence);
     co_return http::response::redirect(
         std::string(sales_path) + "/subscriptions?state=cancelled&seller=" + seller);
 }
