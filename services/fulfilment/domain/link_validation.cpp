@@ -5,6 +5,7 @@
 #include "coursegate/base/url.hpp"
 #include "coursegate/input/safe_link.hpp"
 #include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -240,6 +241,14 @@ std::string_view to_string(link_type k)
 std::optional<link_type> parse_link_type(std::string_view word)
 {
     return link_type_names.find(word);
+}
+
+link_type validate_link_type(std::string_view word, const std::string& field)
+{
+    std::vector<std::string_view> accepted;
+    for (const auto& known : link_type_names.all)
+        accepted.push_back(known.second);
+    return parse_link_type(site::validate_one_of(word, field, accepted)).value();
 }
 
 const std::vector<link_type>& all_link_types()

@@ -1,17 +1,9 @@
 #include "domain/task_state_machine.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 #include <algorithm>
-#include <stdexcept>
-#include <string>
 
 namespace coursegate::fulfilment {
 namespace {
-
-constexpr base::enum_names<task_state, 5> task_states{
-    {{{task_state::waiting, "waiting"}, {task_state::leased, "leased"}, {task_state::done, "done"},
-        {task_state::failed, "failed"}, {task_state::cancelled, "cancelled"}}}};
 
 constexpr std::chrono::seconds max_retry_delay = std::chrono::hours(24);
 
@@ -55,23 +47,6 @@ std::optional<task_state> next_state(task_state s, task_trigger n)
         break;
     }
     return std::nullopt;
-}
-
-std::string_view to_string(task_state s)
-{
-    return task_states.name_of(s);
-}
-
-std::optional<task_state> find_task_state(std::string_view word)
-{
-    return task_states.find(word);
-}
-
-task_state parse_task_state(std::string_view word)
-{
-    if (const auto state = task_states.find(word))
-        return *state;
-    throw std::logic_error("fulfilment: '" + std::string(word) + "' is not a valid task state");
 }
 
 std::chrono::seconds retry_delay_after(int failed_attempt_count, std::chrono::seconds first)

@@ -10,12 +10,14 @@
 //   cancelled       waiting, leased, failed  cancelled
 #pragma once
 
+#include "coursegate/base/enums.hpp"
+
 #include <chrono>
 #include <optional>
-#include <string_view>
 
 namespace coursegate::fulfilment {
 
+// Column: fulfilment.tasks.state. API: TaskState.
 enum class task_state
 {
     waiting,
@@ -24,6 +26,7 @@ enum class task_state
     failed, // a dead letter: not retried until staff requeue it
     cancelled,
 };
+BOOST_DESCRIBE_ENUM(task_state, waiting, leased, done, failed, cancelled)
 
 enum class task_trigger
 {
@@ -42,13 +45,17 @@ std::optional<task_state> next_state(task_state s, task_trigger n);
 
 inline bool has_ended(task_state s)
 {
-    return s != task_state::waiting && s != task_state::leased;
+    switch (s) {
+    case task_state::waiting:
+    case task_state::leased:
+        return false;
+    case task_state::done:
+    case task_state::failed:
+    case task_state::cancelled:
+        break;
+    }
+    return true;
 }
-
-// "waiting", as the database and the API have it.
-std::string_view to_string(task_state s);
-std::optional<task_state> find_task_state(std::string_view word);
-task_state parse_task_state(std::string_view word); // throws std::logic_error for an unknown word
 
 // The retry delay after `failed_attempt_count` failed attempts: `first`, doubled with each further attempt, at most a day.
 std::chrono::seconds retry_delay_after(int failed_attempt_count, std::chrono::seconds first);

@@ -104,7 +104,7 @@ std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task
         return std::nullopt;
     const auto r = found[0];
     auto t = db::read<locked_task>(r);
-    t.state = parse_task_state(db::get<std::string>(r, "state"));
+    t.state = db::get<task_state>(r, "state");
     return t;
 }
 
@@ -128,7 +128,7 @@ void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e)
     const auto rest =
         rests_first ? retry_delay_after(failed_attempt_count, std::chrono::seconds(t.retry_seconds)).count()
                     : 0;
-    tx.exec(write_end, t.task_id, to_string(now), failed_attempt_count, rest, e.outcome, e.message,
+    tx.exec(write_end, t.task_id, now, failed_attempt_count, rest, e.outcome, e.message,
         t.state == task_state::leased);
     if (now == task_state::cancelled)
         tx.exec(delete_cancelled_file, t.task_id);
@@ -145,7 +145,7 @@ bool try_cancel_task(
         return false;
     end_lease(tx, *t, {task_trigger::cancelled, "cancelled", reason, by});
     site::write_audit(tx, service, by, "task.cancel", task_audit_target(t->course_id, t->number),
-        {{"state", to_string(t->state)}}, {{"state", "cancelled"}});
+        {{"state", base::name_of(t->state)}}, {{"state", base::name_of(task_state::cancelled)}});
     return true;
 }
 

@@ -113,7 +113,7 @@ report_outcome handle_late_report(db::transaction& tx, const lease_report& r, co
             .empty())
         return report_outcome::repeated;
     site::write_audit(tx, service, r.by, "task.reject_result", task_audit_target(t.course_id, t.number),
-        {{"state", to_string(t.state)}, {"token", t.token}},
+        {{"state", base::name_of(t.state)}, {"token", t.token}},
         {{"result", lease_outcome_name(r.kind)}, {"token", r.token}});
     return has_ended(t.state) ? report_outcome::ended : report_outcome::lost;
 }

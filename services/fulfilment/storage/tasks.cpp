@@ -118,7 +118,7 @@ task read_task(const pqxx::row& r)
     auto out = db::read<task>(r);
     if (const auto fields = db::get<std::string>(r, "fields"); fields != "{}")
         out.fields = nlohmann::json::parse(fields).get<std::map<std::string, std::string>>();
-    out.state = parse_task_state(db::get<std::string>(r, "state"));
+    out.state = db::get<task_state>(r, "state");
     out.result = db::get<std::string>(r, "result");
     return out;
 }
@@ -155,8 +155,7 @@ void cancel_own_task(
 std::vector<task> list_tasks(
     db::transaction& tx, const site::staff_rights& may, const task_filter& f, int limit)
 {
-    const auto state = f.state ? std::optional(std::string(to_string(*f.state))) : std::nullopt;
-    return read_tasks(tx.exec(select_tasks, may.viewable_courses(), f.package_id, f.course_id, state,
+    return read_tasks(tx.exec(select_tasks, may.viewable_courses(), f.package_id, f.course_id, f.state,
         f.worker_id, f.user_id, f.only_late, f.before, limit));
 }
 
@@ -185,7 +184,7 @@ void requeue_task(
     tx.exec(clear_early_reasons, task_id);
     wake_workers(tx);
     site::write_audit(tx, service, by, "task.requeue", task_audit_target(t.course_id, t.number),
-        {{"state", to_string(t.state)}}, {{"state", "waiting"}});
+        {{"state", base::name_of(t.state)}}, {{"state", base::name_of(task_state::waiting)}});
 }
 
 void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_rights& may,

@@ -29,7 +29,7 @@ TEST_CASE("a task changes state only as the table in task_state_machine.hpp says
                  task_trigger::attempt_failed, task_trigger::abandoned, task_trigger::cancelled,
                  task_trigger::requeued, task_trigger::resumed})
         {
-            INFO(to_string(s) << ", news " << static_cast<int>(n));
+            INFO(coursegate::base::name_of(s) << ", news " << static_cast<int>(n));
             const auto expected = legal.find({s, n});
             CHECK(next_state(s, n) ==
                   (expected == legal.end() ? std::nullopt : std::optional(expected->second)));

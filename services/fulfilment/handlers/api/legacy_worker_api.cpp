@@ -10,6 +10,7 @@
 #include "handlers/context.hpp"
 #include "storage/legacy_worker_api_queries.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/validation.hpp"
 
@@ -89,9 +90,11 @@ void flatten_json(const std::string& name, const ordered_json& value, std::strin
     }
 }
 
+BOOST_DEFINE_ENUM_CLASS(legacy_status, created, sent, processing, completed, failed, cancelled)
+
 struct legacy_report
 {
-    std::string status;
+    legacy_status status = legacy_status::created;
     std::string external_id; // empty: not sent
     std::string message;     // response_data, as the buyer reads it
 };
@@ -99,7 +102,8 @@ struct legacy_report
 legacy_report parse_legacy_report(const http::request& request)
 {
     legacy_report out;
-    out.status = site::body_reader(request).text("status"); // rejects bad JSON and deep nesting
+    out.status =
+        site::body_reader(request).choice<legacy_status>("status"); // rejects bad JSON and deep nesting
     auto body = ordered_json::parse(request.body);
     if (const auto& id = body["external_task_id"]; !id.is_null())
         out.external_id = truncate_text(to_single_line(id), max_external_id_length);
@@ -114,17 +118,20 @@ legacy_report parse_legacy_report(const http::request& request)
 }
 
 // Nothing for "cancelled". The first three statuses all say that the worker has the task.
-std::optional<report_kind> report_kind_of(const std::string& status)
+std::optional<report_kind> report_kind_of(legacy_status status)
 {
-    if (status == "created" || status == "sent" || status == "processing")
+    switch (status) {
+    case legacy_status::created:
+    case legacy_status::sent:
+    case legacy_status::processing:
         return report_kind::extended;
-    if (status == "completed")
+    case legacy_status::completed:
         return report_kind::done;
-    if (status == "failed")
+    case legacy_status::failed:
         return report_kind::failed;
-    if (status != "cancelled")
-        throw site::invalid(
-            "status", "status must be one of created, sent, processing, completed, failed, cancelled.");
+    case legacy_status::cancelled:
+        break;
+    }
     return std::nullopt;
 }
 
@@ -152,7 +159,8 @@ legacy_result update_task_status_route(const context& ctx, http::request& reques
         return out;
     });
     require_report_accepted(result); // after COMMIT, which keeps the audit row of a rejected result
-    const ordered_json out{{"success", true}, {"task_id", base::to_string(id)}, {"status", sent.status}};
+    const ordered_json out{
+        {"success", true}, {"task_id", base::to_string(id)}, {"status", base::api_name_of(sent.status)}};
     co_return legacy_response(out);
 }
 

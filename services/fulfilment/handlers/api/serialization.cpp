@@ -59,13 +59,8 @@ package parse_package_body(site::body_reader& body)
         body.optional_integer("submissions_per_day", 0, many).value_or(out.submissions_per_day);
     out.features = body.optional_texts("features").value_or(std::vector<std::string>());
     out.size_limits = body.optional_texts("size_limits").value_or(std::vector<std::string>());
-    for (const auto& word : body.optional_texts("link_types").value_or(std::vector<std::string>())) {
-        const auto kind = parse_link_type(word);
-        if (!kind)
-            throw site::invalid(
-                "link_types", "Each value must be one of t.me, youtube, instagram, tiktok, github, any.");
-        out.link_types.push_back(*kind);
-    }
+    for (const auto& word : body.optional_texts("link_types").value_or(std::vector<std::string>()))
+        out.link_types.push_back(validate_link_type(word, "link_types"));
     out.accepts_file = body.optional_flag("accepts_file").value_or(false);
     for (const auto& name : body.optional_texts("required_fields").value_or(std::vector<std::string>()))
         out.fields.push_back({name, true});
@@ -115,7 +110,8 @@ void require_report_accepted(const report_result& a)
             "This lease has expired. The task has been or will be reassigned.", "token");
     case report_outcome::ended:
         throw site::request_error(error_kind::conflict, slug::task_state,
-            "The task has already ended with the state " + std::string(to_string(a.state)) + ".", "task_id");
+            "The task has already ended with the state " + std::string(base::api_name_of(a.state)) + ".",
+            "task_id");
     case report_outcome::unknown:
         break;
     }

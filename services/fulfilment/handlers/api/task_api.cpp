@@ -85,8 +85,7 @@ api_result list_tasks_route(const context& ctx, http::request& request, const vi
 {
     site::query_reader query(request);
     task_filter f;
-    if (const auto word = query.text("state"); word && !(f.state = find_task_state(*word)))
-        throw site::invalid("state", "The state must be one of waiting, leased, done, failed, cancelled.");
+    f.state = query.choice<task_state>("state");
     f.package_id = query.text("package_id", site::validate_uuid);
     f.course_id = query.id("course_id");
     f.only_late = query.text("late") == "true";

@@ -141,7 +141,7 @@ page_response task_list_page(const context& ctx, http::request& request, const v
             return out;
         }
         task_filter f;
-        f.state = find_task_state(word);
+        f.state = base::find_enum<task_state>(word);
         f.before = before;
         task_section all{shown->name, list_tasks(tx, may, f, tasks_per_page + 1)};
         if (site::drop_extra_row(all.tasks, tasks_per_page))
