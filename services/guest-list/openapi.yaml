@@ -263,7 +263,7 @@ components:
         use_count: {type: integer, description: Includes guests who were removed or declined.}
         expires_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
         until: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
-        state: {type: string, enum: [open, used_up, expired, closed]}
+        state: {type: string, enum: [open, used_up, expired, disabled]}
         created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
         guests:
           type: array
@@ -275,5 +275,5 @@ components:
               guest_id: {type: string, format: uuid}
               name: {type: string}
               email: {type: string, nullable: true}
-              state: {type: string, enum: [in, declined, removed]}
+              state: {type: string, enum: [joined, declined, removed]}
               arrived_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}

@@ -60,7 +60,7 @@ async::task<http::response> render_guests_page(
     for (const auto& l : made)
         data["links"].push_back({{"link_id", base::to_string(l.link_id)}, {"link_name", l.name},
             {"course_title", site::find_course_title(known, l.course_id)}, {"use_count", l.use_count},
-            {"usage_limit", l.usage_limit}, {"link_is_" + l.state, true}});
+            {"usage_limit", l.usage_limit}, {"link_is_" + std::string(base::name_of(l.state)), true}});
     for (const auto& c : active)
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},
             {"chosen", entered.course == std::to_string(c.course_id)}});

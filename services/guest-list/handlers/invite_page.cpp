@@ -46,7 +46,7 @@ async::task<http::response> show_invitation(
     nlohmann::json data{{"headline", invitation_headline(tr, *card)},
         {"until", format_end_date(tr, card->until)},
         {"cover", card->cover_id ? "/covers/" + base::to_string(*card->cover_id) : std::string()},
-        {"path", path}, {"is_" + card->state, true},
+        {"path", path}, {"is_" + std::string(base::name_of(card->state)), true},
         {"sign_in", who.user_id.is_nil() ? "/login?next=" + base::percent_encode(path) : std::string()}};
     co_return to_response(ctx.pages.render_content("invite", data, reader_of(who)));
 }
@@ -63,7 +63,7 @@ async::task<http::response> accept_invitation_form(
     const bool is_in = co_await ctx.db.transact([&](db::transaction& tx) {
         (to->is_personal ? accept_by_link : redeem_link)(tx, by, who.user_id, to->id);
         const auto card = load_invitation_card(tx, *to, who.user_id);
-        return card && card->state == "in";
+        return card && card->state == invitation_state::in;
     });
     // The invitation page explains why access was denied.
     co_return http::response::redirect(is_in ? "/dashboard" : ctx.urls.path_of(*to));

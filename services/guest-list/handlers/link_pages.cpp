@@ -109,7 +109,7 @@ nlohmann::json guest_row_json(
 {
     const auto email = g.email.value_or("");
     nlohmann::json out{{"guest_id", base::to_string(g.guest_id)}, {"day", tr.format_day(g.arrived_at)},
-        {"is_" + g.state, true},
+        {"is_" + std::string(base::name_of(g.state)), true},
         {"who", !g.name.empty()  ? g.name
                 : !email.empty() ? email
                                  : tr.text(say("Unnamed guest"))},
@@ -136,10 +136,10 @@ async::task<http::response> link_page(const link_context& ctx, http::request& re
     const bool changes = permissions.can_edit(l.course_id);
     nlohmann::json data{{"link_name", l.name}, {"course_title", card.course}, {"use_count", l.use_count},
         {"usage_limit", l.usage_limit}, {"expires", format_end_date(tr, l.expires_at)},
-        {"until", format_end_date(tr, l.until)}, {"link_is_" + l.state, true},
+        {"until", format_end_date(tr, l.until)}, {"link_is_" + std::string(base::name_of(l.state)), true},
         {"path", link_page_path(base::to_string(to.id))}, {"changes", changes},
-        {"may_close", changes && l.state == "open"}, {"none", session.empty()}};
-    if (changes && l.state == "open")
+        {"may_close", changes && l.state == link_state::open}, {"none", session.empty()}};
+    if (changes && l.state == link_state::open)
         data["to_send"] = share_message_json(ctx, tr, to, card);
     for (const auto& g : session)
         data["guests"].push_back(guest_row_json(tr, g, contacts));
@@ -155,24 +155,24 @@ async::task<http::response> email_invitation_page(
     guest g;
     std::string holder;
     site::contact_links contacts;
-    std::string email_status;
+    auto status = email_status::unasked;
     const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
         g = require_visible_guest(tx, permissions, to.id);
         holder = guest_account_label(tx, to.id);
         contacts = {tx, who, std::vector{g}, &guest::user_id, site::right::free_access};
-        email_status = invitation_email_status(tx, to.id);
+        status = invitation_email_status(tx, to.id);
         return load_invitation_card(tx, to, {}).value();
     });
 
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"email", g.email}, {"course_title", card.course},
-        {"until", format_end_date(tr, g.until)}, {"is_" + card.state, true}};
+        {"until", format_end_date(tr, g.until)}, {"is_" + std::string(base::name_of(card.state)), true}};
     contacts.add_to(data, g.user_id, holder);
-    if (card.state == "open" && permissions.can_edit(g.course_id)) {
+    if (card.state == invitation_state::open && permissions.can_edit(g.course_id)) {
         data["to_send"] = share_message_json(ctx, tr, to, card);
         if (ctx.can_send_email)
             data["letter"] = {
-                {email_status, true}, {"action", "/admin/guest-emails/" + base::to_string(to.id)}};
+                {base::name_of(status), true}, {"action", "/admin/guest-emails/" + base::to_string(to.id)}};
     }
     co_return render_staff_page(ctx, who, "email_invitation", data);
 }

@@ -236,9 +236,10 @@ std::string guest_account_label(db::transaction& tx, const base::uuid& guest_id)
     return db::get_first<std::string>(tx.exec(select_holder, guest_id), "holder").value_or("");
 }
 
-std::string invitation_email_status(db::transaction& tx, const base::uuid& guest_id)
+email_status invitation_email_status(db::transaction& tx, const base::uuid& guest_id)
 {
-    return db::get_first<std::string>(tx.exec(select_email_status, guest_id), "state").value_or("unasked");
+    return db::get_first<email_status>(tx.exec(select_email_status, guest_id), "state")
+        .value_or(email_status::unasked);
 }
 
 guest invite_guest(db::transaction& tx, const site::actor& by, const invitation& i)

@@ -9,6 +9,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
@@ -45,8 +46,9 @@ guest require_visible_guest(
 // "Anna Ivanova, anna@example.org": the account for which the invitation has taken effect. Empty while it waits.
 std::string guest_account_label(db::transaction& tx, const base::uuid& guest_id);
 
-// The status of the invitation email in web-gateway: "unasked", "waits" or "sent".
-std::string invitation_email_status(db::transaction& tx, const base::uuid& guest_id);
+// Of the invitation email in web-gateway.
+BOOST_DEFINE_ENUM_CLASS(email_status, unasked, waits, sent)
+email_status invitation_email_status(db::transaction& tx, const base::uuid& guest_id);
 
 struct invitation
 {

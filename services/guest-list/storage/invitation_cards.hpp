@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -19,14 +20,23 @@ struct invitation_ref
     base::uuid id{}; // a guest_id of guests.guests if personal, else a link_id
 };
 
+// For one reader.
+enum class invitation_state
+{
+    open,
+    in, // the reader is a guest by it now
+    used_up,
+    over, // it has expired or is closed, or the reader was removed
+};
+BOOST_DESCRIBE_ENUM(invitation_state, open, in, used_up, over)
+
 struct invitation_card
 {
     std::string course;                   // its title
     std::optional<base::uuid> cover_id{}; // of /covers/<id>
     std::string host;                     // the inviter's name; may be empty
     std::optional<base::time_point> until{};
-    // For this reader: open, in (a guest by it now), used_up, or over (expired, closed, or the reader was removed).
-    std::string state;
+    invitation_state state = invitation_state::open;
 };
 BOOST_DESCRIBE_STRUCT(invitation_card, (), (course, cover_id, host, until, state))
 

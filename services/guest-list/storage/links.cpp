@@ -169,8 +169,8 @@ void disable_link(db::transaction& tx, const site::actor& by, const site::staff_
     const auto l = require_visible_link(tx, permissions, link_id);
     site::require_can_edit(permissions, l.course_id);
     if (tx.exec(update_closed, link_id).affected_rows() > 0)
-        site::write_audit(tx, publisher, by, "guest.close_link", link_audit_target(l), {{"state", l.state}},
-            {{"state", "closed"}});
+        site::write_audit(tx, publisher, by, "guest.close_link", link_audit_target(l),
+            {{"state", base::name_of(l.state)}}, {{"state", base::name_of(link_state::closed)}});
 }
 
 void remove_link_guest(db::transaction& tx, const site::actor& by, const site::staff_rights& permissions,

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
@@ -16,6 +17,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace coursegate::guest_list {
@@ -23,6 +25,15 @@ namespace coursegate::guest_list {
 inline constexpr int max_uses = 1000;         // so that the list of a link's guests needs no pages
 inline constexpr int max_links_per_day = 200; // of one course, in 24 hours: links are never deleted
 inline constexpr int max_name_length = 100;   // characters
+
+// As guests.state_of() computes it.
+// API: GuestLink.state.
+BOOST_DEFINE_ENUM_CLASS(link_state, open, used_up, expired, closed)
+
+constexpr std::string_view api_name(link_state state)
+{
+    return state == link_state::closed ? "disabled" : base::name_of(state);
+}
 
 struct guest_link
 {
@@ -33,19 +44,27 @@ struct guest_link
     int use_count = 0;                            // includes guests who have left
     std::optional<base::time_point> expires_at{}; // when the link expires
     std::optional<base::time_point> until{};      // when its guests' access ends
-    std::string state;                            // open, used_up, expired, closed
+    link_state state = link_state::open;
     base::time_point created_at{};
 };
 // Its columns, and members of the API response.
 BOOST_DESCRIBE_STRUCT(
     guest_link, (), (link_id, course_id, name, usage_limit, use_count, expires_at, until, state, created_at))
 
+// Column: guests.link_guests.state.
+BOOST_DEFINE_ENUM_CLASS(link_guest_state, in, declined, removed)
+
+constexpr std::string_view api_name(link_guest_state state)
+{
+    return state == link_guest_state::in ? "joined" : base::name_of(state);
+}
+
 struct link_guest
 {
     base::uuid guest_id{};
     std::string name;                   // may be empty
     std::optional<std::string> email{}; // nullopt: the account has none
-    std::string state;                  // in, declined, removed
+    link_guest_state state = link_guest_state::in;
     base::time_point arrived_at{};
     base::uuid user_id{}; // not in the API
 };

@@ -579,7 +579,7 @@ TEST_CASE("API responses match openapi.yaml")
               .status == 204);
     CHECK(o.query_value("select count(*) from guests.v_entitlements") == "0");
     CHECK(o.gateway.call(o.clara, "DELETE", one).status == 204);
-    CHECK(ask("GET", all_links, all_links, 200).at("links").at(0).at("state") == "closed");
+    CHECK(ask("GET", all_links, all_links, 200).at("links").at(0).at("state") == "disabled");
 }
 
 TEST_CASE(
