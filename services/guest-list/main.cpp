@@ -14,15 +14,15 @@ try {
     using namespace coursegate;
     using namespace coursegate::guest_list;
 
-    site::inner_settings inner;
+    site::inner_settings inner_settings;
     std::string site_url;
-    bool site_mails = false;
+    bool can_send_email = false;
     runtime::slice_daemon daemon{argc, argv, "guest-list",
         "Gives invited guests access to all videos in a course without passing its lessons.",
         [&](runtime::environment& env) {
-            inner = site::read_inner_settings(env);
+            inner_settings = site::read_inner_settings(env);
             site_url = env.url("APP_URL", "public URL of the site");
-            site_mails = !env.text("MAIL_FROM", "sender address for outgoing email", "").empty();
+            can_send_email = !env.text("MAIL_FROM", "sender address for outgoing email", "").empty();
         }};
     auto& db = daemon.database();
     runtime::register_account_hooks(daemon, {.merge = transfer_invitations,
@@ -33,13 +33,16 @@ try {
         [&db]() -> async::task<void> { co_await db.transact(match_invitations_to_accounts); });
 
     const site::pages pages;
-    const link_context linking{db, pages, {daemon.keys(), site_url}, site_mails};
+    const guest_list::link_context link_context{.db = db,
+        .pages = pages,
+        .urls = {.keys = daemon.keys(), .site_url = site_url},
+        .can_send_email = can_send_email};
     auto routes = guest_pages(db, pages);
-    for (const auto& more : {invitation_pages(db, pages), guests_api(db, linking.urls),
-             invite_page_routes(linking), link_pages(linking), links_api(linking)})
+    for (const auto& more : {invitation_pages(db, pages), guests_api(db, link_context.urls),
+             invite_page_routes(link_context), link_pages(link_context), links_api(link_context)})
         routes.insert(routes.end(), more.begin(), more.end());
-    site::inner_server server{daemon, inner, pages, std::move(routes)};
-    return daemon.run({}, {server});
+    site::inner_server inner_server{daemon, inner_settings, pages, std::move(routes)};
+    return daemon.run({}, {inner_server});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);
