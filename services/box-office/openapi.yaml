@@ -934,7 +934,7 @@ components:
         ends_at: {type: string, format: date-time}
         venue: {type: string, description: Empty for an online event.}
         kind: {type: string}
-        status: {type: string, enum: [valid, returned, transferred, cancelled, over]}
+        status: {type: string, enum: [valid, returned, transferred, cancelled, ended]}
         attendee_name: {type: string, nullable: true, description: 'The attendee, if not the holder.'}
         is_used: {type: boolean, description: The ticket was checked in or used to watch the stream.}
         can_transfer: {type: boolean}
@@ -1158,7 +1158,7 @@ components:
         shows_attendee_names: {type: boolean, description: False if the link was shown to someone who lacks the `students` permission now.}
         opens_at: {type: string, format: date-time, description: 24 hours before the event.}
         closes_at: {type: string, format: date-time, description: 6 hours after its end.}
-        state: {type: string, enum: [early, open, over, ended], description: A closed entrance accepts late scans for a week.}
+        state: {type: string, enum: [scheduled, open, closed, inactive], description: A closed entrance accepts late scans for a week. The link of an inactive one no longer works.}
         url: {type: string, nullable: true, description: 'Null once the entrance has closed, and for a caller who could not create this entrance.'}
     InvalidCheckIn:
       type: object

@@ -24,7 +24,7 @@ TEST_CASE("a ticket that has changed hands before its confirmation promises no e
     const texts::localizer tr(all, {});
     ticket_delivery delivery{"tickets/1", "made", base::new_uuid()};
     auto& only = delivery.tickets.emplace_back();
-    only.state = "valid";
+    only.state = ticket_state::valid;
     only.has_entrance = true;
     only.holder_id = delivery.recipient_id;
     CHECK_THAT(delivery_notification(delivery, {}, tr).text, Catch::Contains("Show the QR code"));

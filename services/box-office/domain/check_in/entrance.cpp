@@ -13,7 +13,8 @@ using texts::say;
 std::string validate_new_entrance(std::string_view title, const std::vector<entrance>& others)
 {
     auto name = site::validate_line(title, "title", 60, 1);
-    if (std::ranges::any_of(others, [&](const entrance& o) { return o.title == name && o.state != "ended"; }))
+    if (std::ranges::any_of(
+            others, [&](const entrance& o) { return o.title == name && o.state != entrance_state::ended; }))
         throw site::invalid("title",
             input::error_message{
                 std::string(say(

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 
 #include <string>
@@ -12,6 +13,32 @@ namespace coursegate::box_office {
 
 inline constexpr int max_entrances = 50; // per show, including revoked ones
 
+// As the view `entrance_facts` computes it.
+// API: Entrance.state.
+enum class entrance_state
+{
+    early, // check-in has not opened yet
+    open,
+    over,  // check-in has closed, and late scans are still accepted
+    ended, // its link no longer works: it was revoked, or the show was cancelled or is long past
+};
+BOOST_DESCRIBE_ENUM(entrance_state, early, open, over, ended)
+
+constexpr std::string_view api_name(entrance_state state)
+{
+    switch (state) {
+    case entrance_state::early:
+        return "scheduled";
+    case entrance_state::open:
+        return "open";
+    case entrance_state::over:
+        return "closed";
+    case entrance_state::ended:
+        break;
+    }
+    return "inactive";
+}
+
 struct entrance
 {
     base::uuid entrance_id{};
@@ -20,7 +47,7 @@ struct entrance
     bool shows_attendee_names = false;
     base::time_point opens_at{};
     base::time_point closes_at{};
-    std::string state; // early, open, over, ended
+    entrance_state state = entrance_state::early;
 };
 
 // Returns the cleaned title. Throws request_error if the title is invalid or in use, or if the show's `others` have

@@ -9,7 +9,7 @@ using texts::say;
 
 void require_admission_to_venue(const ticket& t)
 {
-    if (t.state != "valid")
+    if (t.state != ticket_state::valid)
         throw site::validation_error("ticket_id", say("This ticket has been returned."));
     if (!t.has_entrance)
         throw site::validation_error("ticket_id", say("Ticket is for the live stream only"));

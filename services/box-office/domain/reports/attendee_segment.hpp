@@ -1,6 +1,7 @@
 // The filters of the attendee list. Each combination is also an audience, which staff can message and export.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 
 #include <string>
@@ -17,10 +18,12 @@ struct participant
     bool has_bought = false;
 };
 
+BOOST_DEFINE_ENUM_CLASS(attendee_status, registered, attended, no_show, waitlist)
+
 struct attendee_segment
 {
-    std::string status = "registered"; // or attended, no_show, waitlist
-    std::string bought{};              // yes, no; empty: either
+    attendee_status status = attendee_status::registered;
+    std::string bought{}; // yes, no; empty: either
 
     bool contains(const participant& p) const;
     // "attended:<show_id>,-event_buyers:<show_id>"
@@ -28,8 +31,5 @@ struct attendee_segment
     // "?status=attended&bought=no"
     std::string query() const;
 };
-
-// Throws request_error naming "status" or "bought".
-void validate_segment(const attendee_segment& segment);
 
 } // namespace coursegate::box_office

@@ -2,6 +2,7 @@
 
 #include "domain/required_text.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/money_input.hpp"
 #include "coursegate/site/text_validation.hpp"
@@ -14,10 +15,8 @@ using texts::say;
 void normalize_season(season_pass& s)
 {
     s.title = validate_required_text(s.title, "title", 100);
-    if (s.term != "month" && s.term != "year")
-        throw site::invalid("term", "Must be month or year.");
-    if (s.covers != "course" && s.covers != "seller")
-        throw site::invalid("covers", "Must be course or seller.");
+    site::validate_one_of(s.term, "term", {"month", "year"});
+    site::validate_one_of(s.covers, "covers", {"course", "seller"});
     if (s.amount <= 0)
         throw site::validation_error("amount", say("The price of a season pass must be greater than 0."));
     if (s.currency == "XTR")

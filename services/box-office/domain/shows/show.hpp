@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/texts/localizer.hpp"
 
@@ -10,6 +11,9 @@
 #include <string>
 
 namespace coursegate::box_office {
+
+// Column: tickets.shows.state. API: ShowDetails.state.
+BOOST_DEFINE_ENUM_CLASS(show_state, draft, announced, cancelled)
 
 // A row of `shows`. `join_url` is for attendees only, so a public response must not be json_of() this.
 struct show
@@ -27,9 +31,9 @@ struct show
     std::string join_url;             // of an online show that is not streamed here; may still be empty
     std::optional<int> capacity{};    // capacity, excluding stream-only tickets; nullopt: unlimited
     std::string audience = "tickets"; // "tickets", or "course": the course's students, without tickets
-    std::string state = "draft";      // "draft", "announced", "cancelled"
-    int sequence = 0;                 // increments with each change that people are notified of
-    int version = 0;                  // increments with each change
+    show_state state = show_state::draft;
+    int sequence = 0; // increments with each change that people are notified of
+    int version = 0;  // increments with each change
     base::time_point updated_at{};
     std::optional<base::uuid> poster_id{};
     bool is_live = false;   // streamed here, by stage
@@ -39,8 +43,8 @@ struct show
     texts::event_zone zone() const { return {time_zone, !is_online}; }
     bool has_venue_and_stream() const { return is_live && !is_online; }
     bool has_studio() const { return is_live && !is_draft(); } // stage knows no draft
-    bool is_draft() const { return state == "draft"; }
-    bool is_cancelled() const { return state == "cancelled"; }
+    bool is_draft() const { return state == show_state::draft; }
+    bool is_cancelled() const { return state == show_state::cancelled; }
     bool is_for_course() const { return audience == "course"; }
     bool is_over(base::time_point now) const { return ends_at <= now; }
 

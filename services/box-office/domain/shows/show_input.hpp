@@ -10,12 +10,15 @@
 
 namespace coursegate::box_office {
 
+// Cancelling a show is an action of its own.
+inline const std::vector editable_show_states{show_state::draft, show_state::announced};
+
 inline constexpr std::size_t max_ticket_types = 8; // on sale in one show
 inline constexpr int max_recording_days = 3650;
 
 struct show_input
 {
-    // `state` is "draft" or "announced". number, sequence, version, updated_at and poster_id are not read.
+    // `state` is one of editable_show_states. number, sequence, version, updated_at and poster_id are not read.
     show details;
     // Those on sale; the show's other ticket types are no longer sold. A nil ticket_type_id means the show's ticket type with
     // the same title, else a new ticket type.

@@ -3,7 +3,9 @@
 #include "domain/required_text.hpp"
 #include "domain/shows/change_notification.hpp"
 #include "domain/shows/show_errors.hpp"
+#include "domain/shows/show_input.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/markdown.hpp"
 #include "coursegate/site/text_validation.hpp"
@@ -41,10 +43,8 @@ void normalize_show(show& s, bool is_stage_enabled, base::time_point now)
     require_stage_if_live(s, is_stage_enabled);
     if (!site::is_time_zone(s.time_zone))
         throw site::invalid("time_zone", "Must be an IANA time zone, such as Europe/Moscow.");
-    if (s.audience != "tickets" && s.audience != "course")
-        throw site::invalid("audience", "Must be tickets or course.");
-    if (s.state != "draft" && s.state != "announced")
-        throw site::invalid("state", "Must be draft or announced.");
+    site::validate_one_of(s.audience, "audience", {"tickets", "course"});
+    site::validate_choice_among(base::api_name_of(s.state), "state", editable_show_states);
     // The form has whole minutes. Seconds would make its next save a change of time.
     s.starts_at = std::chrono::floor<std::chrono::minutes>(s.starts_at);
     s.ends_at = std::chrono::floor<std::chrono::minutes>(s.ends_at);

@@ -2,6 +2,7 @@
 
 #include "domain/required_text.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/money_input.hpp"
 #include "coursegate/site/text_validation.hpp"
@@ -41,8 +42,8 @@ void normalize_ticket_types(show_input& desired)
         if (!titles.insert(k.title).second)
             throw site::validation_error(
                 ticket_type_field_name(i, "title"), say("Two ticket types have this name."));
-        if (k.admits_to != "entrance" && k.admits_to != "stream" && k.admits_to != "both")
-            throw site::invalid(ticket_type_field_name(i, "admits_to"), "Must be entrance, stream or both.");
+        site::validate_one_of(
+            k.admits_to, ticket_type_field_name(i, "admits_to"), {"entrance", "stream", "both"});
         if (!desired.details.has_venue_and_stream())
             k.admits_to = "both";
         if (!recording_days_of(desired.details, k))

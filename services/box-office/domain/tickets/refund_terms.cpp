@@ -12,7 +12,7 @@ using texts::say;
 
 std::string_view return_denial_reason(const ticket& t, base::time_point now)
 {
-    if (t.state != "valid" || t.is_used())
+    if (t.state != ticket_state::valid || t.is_used())
         return transfer_denial_reason(t, now);
     if (t.request == "requested")
         return say("You requested a refund. We will notify you when the seller responds. The ticket stays "

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 
 #include <cstdint>
@@ -9,6 +10,9 @@
 #include <string>
 
 namespace coursegate::box_office {
+
+// Column: tickets.tickets.state. API: ChangedTicket.state.
+BOOST_DEFINE_ENUM_CLASS(ticket_state, valid, returned)
 
 // A row of the view `ticket_facts`.
 struct ticket
@@ -30,12 +34,12 @@ struct ticket
     std::optional<base::uuid> holder_id{};
     std::string holder_name; // of a companion; empty: the holder comes in person
     int issue = 0;
-    std::string state; // valid, returned
+    ticket_state state = ticket_state::valid;
     base::time_point created_at{};
     std::optional<base::time_point> scanned_at{}; // when an entrance first admitted the ticket
     bool is_cancelled = false;                    // the show
     bool has_pending_transfer = false;            // a transfer link is active
-    std::string request;                          // refund request: asked, declined; empty: none
+    std::string request;                          // refund request: requested, declined; empty: none
     bool can_transfer = false;                    // and name a companion
     bool can_return = false;
     bool has_entrance = false;                    // admits to a venue, so it has a QR code

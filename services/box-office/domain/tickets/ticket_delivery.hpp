@@ -35,7 +35,7 @@ struct ticket_delivery
     // A ticket may have been transferred or returned since it was queued.
     bool admits_recipient(const ticket& t) const
     {
-        return t.holder_id == recipient_id && t.state == "valid" && !t.is_cancelled;
+        return t.holder_id == recipient_id && t.state == ticket_state::valid && !t.is_cancelled;
     }
 };
 

@@ -18,7 +18,7 @@ std::string_view transfer_denial_reason(const ticket& t, base::time_point now)
 {
     if (t.can_transfer)
         return {};
-    if (t.state != "valid")
+    if (t.state != ticket_state::valid)
         return say("This ticket has been returned.");
     if (t.scanned_at)
         return say("This ticket has already been checked in.");

@@ -33,7 +33,7 @@ nlohmann::json entrance_json(
     db::transaction& tx, const context& ctx, const visitor& who, const show& s, const entrance& one)
 {
     auto out = site::json_of(one);
-    const bool has_link = (one.state == "early" || one.state == "open") &&
+    const bool has_link = (one.state == entrance_state::early || one.state == entrance_state::open) &&
                           rights_of(who).can_edit(s.course_id) &&
                           (!one.shows_attendee_names || can_view_attendees(who, s));
     out["url"] = has_link ? nlohmann::json(ctx.site_url + scanner_link_path(ctx.keys, one.entrance_id))
@@ -91,10 +91,10 @@ nlohmann::json check_in_page_data(db::transaction& tx, const context& ctx, const
         {"has_invalid", !report.invalid.empty()}};
     data["arrivals"] = arrivals_chart_data(tr, report);
     for (const auto& one : list_entrances(tx, s.show_id)) {
-        if (one.state == "ended")
+        if (one.state == entrance_state::ended)
             continue;
         auto row = entrance_json(tx, ctx, who, s, one);
-        row.update({{"window", {{one.state, true}}}, {"opens", tr.format_time(one.opens_at)},
+        row.update({{"window", {{base::name_of(one.state), true}}}, {"opens", tr.format_time(one.opens_at)},
             {"closes", tr.format_time(one.closes_at)}});
         if (row["url"].is_string()) {
             const auto qr = images::make_qr_code(row["url"].get<std::string>());

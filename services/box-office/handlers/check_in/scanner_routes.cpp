@@ -36,7 +36,7 @@ entrance load_entrance_by_link(db::transaction& tx, const http::request& request
 
 bool accepts_scans(const entrance& at)
 {
-    return at.state == "open" || at.state == "over";
+    return at.state == entrance_state::open || at.state == entrance_state::over;
 }
 
 // What the page sends without JavaScript: a scan, a manual check-in, its undoing, or a name or number to look up.
@@ -76,9 +76,10 @@ async::task<http::response> scanner_page(const context& ctx, http::request& requ
         const auto s = find_show(tx, at.show_id).value();
         const texts::localizer tr(ctx.pages.translations(), {who.language, s.time_zone});
         nlohmann::json out{{"entrance", at.title}, {"shows_attendee_names", at.shows_attendee_names},
-            {"event", s.title}, {"link", request.path}, {"state", {{at.state, true}}}, {"in", 0}, {"all", 0},
-            {"opens", tr.format_event_time(at.opens_at)}, {"once", base::to_string(base::new_uuid())}};
-        if (at.state != "open")
+            {"event", s.title}, {"link", request.path}, {"state", {{base::name_of(at.state), true}}},
+            {"in", 0}, {"all", 0}, {"opens", tr.format_event_time(at.opens_at)},
+            {"once", base::to_string(base::new_uuid())}};
+        if (at.state != entrance_state::open)
             return out;
         if (!sent.search.empty()) {
             out["matches"] = site::json_of(search_tickets_at_door(tx, at, sent.search));
@@ -103,7 +104,8 @@ async::task<http::response> scanner_page(const context& ctx, http::request& requ
     part.is_unlisted = true;
     part.scripts = {ctx.pages.asset_path("scanner.js"), ctx.pages.asset_path("offline.js")};
     // A closed entrance's page keeps its script, which sends the rest of the queue and deletes the names.
-    const bool is_gone = data["state"].contains("ended") || data["state"].contains("over");
+    const bool is_gone = data["state"].contains(base::name_of(entrance_state::ended)) ||
+                         data["state"].contains(base::name_of(entrance_state::over));
     auto out = to_response(part, is_gone ? 410 : 200);
     out.headers.set("Cache-Control", "no-store");
     co_return out;
@@ -121,7 +123,7 @@ async::task<http::response> offline_ticket_list_route(
 {
     auto list = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto at = load_entrance_by_link(tx, request);
-        if (at.state != "open")
+        if (at.state != entrance_state::open)
             throw inactive_link_error();
         return offline_ticket_list_json(tx, at);
     });

@@ -7,6 +7,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/audience.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_part.hpp"
@@ -43,10 +44,12 @@ struct attendee_query
 attendee_query parse_attendee_query(const http::request& request)
 {
     site::query_reader query(request);
-    const attendee_query out{{query.text("status").value_or("registered"), query.text("bought").value_or("")},
+    const attendee_query out{{query.choice<attendee_status>("status").value_or(attendee_status::registered),
+                                 query.text("bought").value_or("")},
         site::validate_line(query.text("q").value_or(""), "q", 100), query.offset()};
     query.reject_unread_fields();
-    validate_segment(out.segment);
+    if (!out.segment.bought.empty())
+        site::validate_one_of(out.segment.bought, "bought", {"yes", "no"});
     return out;
 }
 
@@ -63,15 +66,16 @@ nlohmann::json filter_chips(const site::page_translator& tr, const show& s,
             {"is_chosen", is_chosen}, {"query", target.query()}};
     };
     nlohmann::json out;
-    const auto add_status = [&](std::string_view label, const std::string& status, bool applies) {
+    const auto add_status = [&](std::string_view label, attendee_status status, bool applies) {
         if (applies || chosen.status == status)
             out["statuses"].push_back(chip(label, {status, chosen.bought}, chosen.status == status));
     };
-    const bool has_begun = count({"attended"}) > 0 || (!s.is_cancelled() && s.starts_at <= tr.now());
-    add_status(say("Registered"), "registered", true);
-    add_status(say("Attended"), "attended", has_begun);
-    add_status(say("No-shows"), "no_show", has_begun);
-    add_status(say("Waitlist"), "waitlist", count({"waitlist"}) > 0);
+    const bool has_begun =
+        count({attendee_status::attended}) > 0 || (!s.is_cancelled() && s.starts_at <= tr.now());
+    add_status(say("Registered"), attendee_status::registered, true);
+    add_status(say("Attended"), attendee_status::attended, has_begun);
+    add_status(say("No-shows"), attendee_status::no_show, has_begun);
+    add_status(say("Waitlist"), attendee_status::waitlist, count({attendee_status::waitlist}) > 0);
     if (with_purchases)
         out["purchases"] = {
             {"chips", {chip(say("Bought other products"), {chosen.status, "yes"}, chosen.bought == "yes"),
@@ -108,7 +112,7 @@ void add_attendee_rows(nlohmann::json& data, db::transaction& tx, const texts::l
     for (const auto& p : people)
         if (asked.segment.contains(p))
             filter.people->push_back(p.user_id);
-    if (asked.segment.status == "registered" && asked.segment.bought.empty())
+    if (asked.segment.status == attendee_status::registered && asked.segment.bought.empty())
         filter.people->emplace_back(); // the ticket of a deleted account still admits
     auto rows = list_attendees(tx, who, s.show_id, filter);
     if (site::drop_extra_row(rows, attendees_per_page))
@@ -139,11 +143,11 @@ nlohmann::json attendees_page_data(
             "The sales permission is required.", "bought");
     const auto people = list_participants(tx, s.show_id, with_purchases);
     const bool is_check_in = is_check_in_open(tx, s);
-    const bool is_open = s.state == "announced" && !s.is_over(tr.now());
+    const bool is_open = s.state == show_state::announced && !s.is_over(tr.now());
     auto data = filter_chips(tr, s, people, asked.segment, with_purchases);
     data.update({{"wide", true}, {"title", s.title}, {"header", event_header_data(ctx, who, s, "attendees")},
         {"path", s.staff_path() + "/people"}, {"here_query", asked.at_offset(asked.offset)},
-        {"q", asked.text}, {"status", asked.segment.status}, {"bought", asked.segment.bought},
+        {"q", asked.text}, {"status", base::name_of(asked.segment.status)}, {"bought", asked.segment.bought},
         {"may_check_in", is_check_in && may_edit(site::right::sales)},
         {"awaits_check_in", is_open && !s.is_online && !is_check_in},
         {"may_add_guest", is_open && !s.is_for_course() && may_edit(site::right::free_access)},
@@ -154,8 +158,8 @@ nlohmann::json attendees_page_data(
     data["has_people"] = !people.empty() || data["any"] == true;
     if (asked.text.empty()) // the buttons would reach more people than a search shows
         data["audience_actions"] = site::audience_actions(tx, who, asked.segment.audience_terms(s.show_id));
-    data["has_no_arrivals"] =
-        asked.segment.status == "no_show" && std::ranges::none_of(people, &participant::has_attended);
+    data["has_no_arrivals"] = asked.segment.status == attendee_status::no_show &&
+                              std::ranges::none_of(people, &participant::has_attended);
     for (const auto& o : list_orders_without_ticket(tx, s.show_id))
         data["orders_without_ticket"].push_back({{"order_id", base::to_string(o.order_id)},
             {"email", o.email}, {"paid", tr.time_ago(o.paid_at)}});
@@ -215,8 +219,7 @@ async::task<http::response> list_attendees_route(
     attendee_filter filter;
     filter.text = site::validate_line(query.text("q").value_or(""), "q", 100);
     const auto absent = query.text("absent").value_or("false");
-    if (absent != "true" && absent != "false")
-        throw site::invalid("absent", "Must be true or false.");
+    site::validate_one_of(absent, "absent", {"true", "false"});
     filter.only_absent = absent == "true";
     filter.after = query.number("cursor").value_or(0);
     const auto limit = query.limit(attendees_per_page, 500);

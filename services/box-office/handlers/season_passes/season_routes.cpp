@@ -1,5 +1,6 @@
 #include "handlers/season_passes/routes.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/form_fields.hpp"
 #include "coursegate/site/idempotency.hpp"
@@ -26,10 +27,9 @@ BOOST_DESCRIBE_STRUCT(
 
 base::currency parse_season_currency(const std::string& word)
 {
-    const auto found = base::parse_currency(word);
-    if (!found)
-        throw site::invalid("currency", "The currency must be one of RUB, UAH, USD, EUR, USDT, TON.");
-    return *found;
+    if (word != "XTR") // a pass in Stars is rejected later, with the reason
+        site::validate_one_of(word, "currency", {"RUB", "UAH", "USD", "EUR", "USDT", "TON"});
+    return base::parse_currency(word).value();
 }
 
 // Of a season pass or an offer.

@@ -140,14 +140,14 @@ nlohmann::json event_page_data(const context& ctx, const site::page_translator& 
     public_show_view v, const order_params& asked)
 {
     const auto& s = v.details;
-    const bool is_open = s.state == "announced" && !s.is_over(tr.now());
+    const bool is_open = s.state == show_state::announced && !s.is_over(tr.now());
     auto data = show_summary_data(tr, v);
     data.update(
         {{"show_id", base::to_string(s.show_id)}, {"description", site::markdown_to_html(s.description, 2)},
             {"starts_at", base::to_iso8601(s.starts_at)}, {"ends_at", base::to_iso8601(s.ends_at)},
             {"stream_when", format_stream_start(tr, s)}, {"map_url", map_url(s)}, {"host", s.host},
             {"organizer", v.organizer}, {"is_draft", s.is_draft()}, {"is_cancelled", s.is_cancelled()},
-            {"is_over", s.state == "announced" && !is_open && !v.visitor_admission.recording_days},
+            {"is_over", s.state == show_state::announced && !is_open && !v.visitor_admission.recording_days},
             {"is_open", is_open}, {"is_for_course", s.is_for_course()}, {"address", ctx.site_url + s.path()},
             {"source", tracking_query(asked.from, '?')},
 

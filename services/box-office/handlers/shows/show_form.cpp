@@ -222,7 +222,7 @@ async::task<http::response> handle_save_show(const context& ctx, http::request& 
             if (!stored && !desired.poster && !entered.copy_of.empty())
                 if (const auto original = load_original(tx, who, entered.copy_of); original.poster_id)
                     desired.poster = find_poster(tx, original.show_id, *original.poster_id);
-            desired.details.state = is_draft ? "draft" : "announced";
+            desired.details.state = is_draft ? show_state::draft : show_state::announced;
             try {
                 const auto s = save_show(tx, who, by, desired);
                 streams_soon = s.has_studio() && s.is_online && !entered.opens_studio.empty() &&

@@ -6,6 +6,7 @@
 #include "storage/shows/sales_and_setup_status.hpp"
 #include "storage/tickets/tickets.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -59,12 +60,9 @@ ticket_type parse_ticket_type(site::body_reader& body)
     ticket_type out;
     out.ticket_type_id = body.optional_text("ticket_type_id", site::validate_uuid).value_or(base::uuid());
     out.title = body.text("title");
-    out.currency = body.text("currency");
-    const auto currency = base::parse_currency(out.currency);
-    if (!currency)
-        throw site::invalid(
-            body.field_path("currency"), "The currency must be one of RUB, UAH, USD, EUR, USDT, TON, XTR.");
-    const auto price = base::parse_money(body.text("amount"), *currency);
+    out.currency = site::validate_one_of(body.text("currency"), body.field_path("currency"),
+        {"RUB", "UAH", "USD", "EUR", "USDT", "TON", "XTR"});
+    const auto price = base::parse_money(body.text("amount"), base::parse_currency(out.currency).value());
     if (!price)
         throw site::invalid(body.field_path("amount"), "Enter an amount such as 1500 or 1500.50.");
     out.amount = price->parts;
@@ -98,7 +96,8 @@ show_input parse_show_input(const http::request& request, site::image_body sent)
     s.join_url = body.optional_text("join_url").value_or("");
     s.capacity = body.optional_integer("capacity", 1, max_capacity);
     s.audience = body.optional_text("audience").value_or("tickets");
-    s.state = body.optional_text("state").value_or("draft");
+    s.state = site::validate_choice_among(
+        body.optional_text("state").value_or("draft"), "state", editable_show_states);
     out.version = body.optional_integer("version", 0, 1'000'000'000);
     for (auto& one : body.objects("ticket_types", max_ticket_types))
         out.ticket_types.push_back(parse_ticket_type(one));

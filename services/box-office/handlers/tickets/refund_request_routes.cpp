@@ -4,6 +4,7 @@
 #include "storage/shows/show_queries.hpp"
 #include "storage/tickets/returns.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -68,8 +69,7 @@ async::task<http::response> handle_refund_decision(
     auto f = site::submitted_form(request);
     const auto answer = f.text("answer");
     f.reject_unread_fields();
-    if (answer != "grant" && answer != "decline")
-        throw site::invalid("answer", "Must be grant or decline.");
+    site::validate_one_of(answer, "answer", {"grant", "decline"});
     const auto error = co_await site::catch_form_error_text(ctx.pages, who,
         ctx.db.transact(
             [&](db::transaction& tx) { apply_refund_decision(tx, ctx, request, who, answer == "grant"); }));

@@ -19,7 +19,7 @@ site::stored_response ticket_response(const ticket& t)
 {
     return site::json_response(
         200, {{"ticket_id", site::json_of(t.ticket_id)}, {"show_id", site::json_of(t.show_id)},
-                 {"number", t.number}, {"name", t.holder_name}, {"state", t.state},
+                 {"number", t.number}, {"name", t.holder_name}, {"state", site::json_of(t.state)},
                  {"has_pending_transfer", t.has_pending_transfer}, {"request", t.request}});
 }
 

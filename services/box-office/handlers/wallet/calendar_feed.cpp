@@ -5,6 +5,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/url.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_error.hpp"
@@ -32,8 +33,7 @@ async::task<http::response> handle_calendar_link_form(
     auto f = site::submitted_form(request);
     const auto what = f.text("what");
     f.reject_unread_fields();
-    if (what != "renew" && what != "off")
-        throw site::invalid("what", "Must be renew or off.");
+    site::validate_one_of(what, "what", {"renew", "off"});
     const bool is_lent = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return what == "renew" && is_author_issued_session(tx, who.session_id); });
     if (is_lent) // the URL would outlive the session, and reveal other authors' shows to the author who issued it

@@ -47,14 +47,15 @@ nlohmann::json ticket_card_data(
 {
     const auto& t = own.details;
     nlohmann::json out{{"ticket_id", base::to_string(t.ticket_id)}, {"ticket_number", t.number},
-        {"ticket_type_title", t.ticket_type_title}, {"is", {{own.status, true}}}, {"code", own.code}};
-    if (own.status == "transferred")
+        {"ticket_type_title", t.ticket_type_title}, {"is", {{base::name_of(own.status), true}}},
+        {"code", own.code}};
+    if (own.status == own_ticket_status::transferred)
         return out;
     out.update({{"attendee_name", t.holder_name}, {"is_used", t.is_used()},
         {"gives", s.is_live ? describe_admission(tr, t.has_entrance, t.recording_days) : ""},
         {"has_pending_transfer", t.has_pending_transfer}, {"can_transfer", t.can_transfer},
         {"can_return", t.can_return}});
-    if (t.state == "valid")
+    if (t.state == ticket_state::valid)
         out["request"][t.request] = true;
     if (!own.code.empty() && t.has_entrance)
         out["qr"] = ticket_qr_data(ctx, own.code);
@@ -87,12 +88,12 @@ async::task<http::response> own_tickets_page(const context& ctx, http::request& 
     bool has_next = false;
     for (const auto& [s, channels, tickets] : found.shows) {
         auto one = ticket_show_data(ctx, s, who);
-        const auto valid = std::ranges::find(tickets, "valid", &own_ticket::status);
+        const auto valid = std::ranges::find(tickets, own_ticket_status::valid, &own_ticket::status);
         const bool is_valid = valid != tickets.end();
         for (const auto& t : tickets) {
             auto line = ticket_card_data(ctx, tr, t, s);
             line["is_open"] = is_valid && !has_next && t.details.has_entrance && &t == &*valid;
-            one[t.status == "valid" ? "valid" : "others"].push_back(std::move(line));
+            one[t.status == own_ticket_status::valid ? "valid" : "others"].push_back(std::move(line));
         }
         one["has_others"] = one.contains("others");
         const bool watches = std::ranges::any_of(tickets,
@@ -104,9 +105,9 @@ async::task<http::response> own_tickets_page(const context& ctx, http::request& 
                 {"channels", channels}, {"first_code", valid->code},
                 {"google", site::google_calendar_url(calendar_event_of(ctx, s, tr))}};
         has_next = has_next || is_valid;
-        const bool is_news =
-            s.is_cancelled() && !s.is_over(tr.now()) &&
-            std::ranges::any_of(tickets, [](const auto& t) { return t.status != "transferred"; });
+        const bool is_news = s.is_cancelled() && !s.is_over(tr.now()) &&
+                             std::ranges::any_of(tickets,
+                                 [](const auto& t) { return t.status != own_ticket_status::transferred; });
         if (is_valid || is_news || watches)
             data[is_valid ? "ahead" : watches ? "recorded" : "cancelled_tickets"].push_back(std::move(one));
         else
@@ -134,7 +135,7 @@ async::task<http::response> list_own_tickets(const context& ctx, http::request& 
     nlohmann::json out{{"tickets", nlohmann::json::array()}, {"pending_events", found.awaited}};
     for (const auto& [s, channels, tickets] : found.shows)
         for (const auto& [t, status, code] : tickets) {
-            const bool is_held = status != "transferred";
+            const bool is_held = status != own_ticket_status::transferred;
             const auto link = is_held && t.may_watch                    ? ctx.site_url + s.live_path()
                               : code.empty()                            ? ""
                               : s.join_url.empty() && !channels.empty() ? ctx.site_url + "/channels"
@@ -142,7 +143,7 @@ async::task<http::response> list_own_tickets(const context& ctx, http::request& 
             out["tickets"].push_back({{"ticket_id", site::json_of(t.ticket_id)}, {"number", t.number},
                 {"show_id", site::json_of(s.show_id)}, {"title", s.title},
                 {"starts_at", site::json_of(s.starts_at)}, {"ends_at", site::json_of(s.ends_at)},
-                {"venue", s.venue}, {"kind", t.ticket_type_title}, {"status", status},
+                {"venue", s.venue}, {"kind", t.ticket_type_title}, {"status", site::json_of(status)},
                 {"attendee_name", text_if(is_held && !t.holder_name.empty(), t.holder_name)},
                 {"is_used", is_held && t.is_used()}, {"can_transfer", is_held && t.can_transfer},
                 {"can_return", is_held && t.can_return},

@@ -63,7 +63,7 @@ async::task<public_ticket_view> load_ticket_by_code(
             return rejected_code_view(ctx, who, 410, say("This code is no longer valid"),
                 say("The ticket was transferred, and its new holder has a new code."));
         const auto& t = coded->found;
-        if (t.state != "valid")
+        if (t.state != ticket_state::valid)
             return rejected_code_view(ctx, who, 410, say("This ticket was returned"),
                 t.is_cancelled ? say("This event has been cancelled.")
                                : say("Its code is no longer valid for entry."));

@@ -40,7 +40,8 @@ ticket lock_ticket_for_check_in(db::transaction& tx, const show& s, const base::
 
 bool is_check_in_open(db::transaction& tx, const show& s)
 {
-    return !s.is_online && s.state == "announced" && !tx.exec(select_open_check_in, s.show_id).empty();
+    return !s.is_online && s.state == show_state::announced &&
+           !tx.exec(select_open_check_in, s.show_id).empty();
 }
 
 void check_in_ticket(db::transaction& tx, const site::actor& by, const show& s, const base::uuid& ticket_id,

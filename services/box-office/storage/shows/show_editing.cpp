@@ -206,9 +206,9 @@ show publish_show(
     // stage may have been disabled since the draft was saved.
     require_stage_if_live(before, slices::is_enabled("stage"));
     auto s = before;
-    s.state = "announced";
-    site::write_audit(tx, "box-office", by, "show.change", show_audit_target(s), {{"state", before.state}},
-        {{"state", s.state}});
+    s.state = show_state::announced;
+    site::write_audit(tx, "box-office", by, "show.change", show_audit_target(s),
+        {{"state", base::name_of(before.state)}}, {{"state", base::name_of(s.state)}});
     return store_show(tx, before, s);
 }
 
@@ -222,9 +222,9 @@ show cancel_show(
     if (before.is_draft())
         throw draft_not_cancellable_error();
     auto s = before;
-    s.state = "cancelled";
-    site::write_audit(tx, "box-office", by, "show.cancel", show_audit_target(s), {{"state", before.state}},
-        {{"state", s.state}, {"title", s.title}});
+    s.state = show_state::cancelled;
+    site::write_audit(tx, "box-office", by, "show.cancel", show_audit_target(s),
+        {{"state", base::name_of(before.state)}}, {{"state", base::name_of(s.state)}, {"title", s.title}});
     return store_show(tx, before, s);
 }
 

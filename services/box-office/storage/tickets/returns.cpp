@@ -116,7 +116,7 @@ ticket return_ticket(db::transaction& tx, const base::keyring& keys, const site:
     // Reconcile first: a unit that the seller has just refunded must not be counted as this one.
     reconcile_order(tx, keys, load_own_ticket(tx, ticket_id, holder_id).order_id);
     auto t = lock_own_ticket(tx, ticket_id, holder_id);
-    if (t.state == "returned" || (is_request && t.request == "requested"))
+    if (t.state == ticket_state::returned || (is_request && t.request == "requested"))
         return t;
     const auto terms = load_refund_terms(tx, t);
     validate_return(terms, amount, is_request);

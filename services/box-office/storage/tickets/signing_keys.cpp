@@ -91,7 +91,8 @@ std::map<std::string, std::string> ticket_qr_codes(
 {
     std::map<std::string, std::string> out;
     for (const auto& t : all) {
-        if (out.size() == 10 || t.state != "valid" || t.scanned_at || t.is_cancelled || !t.has_entrance)
+        if (out.size() == 10 || t.state != ticket_state::valid || t.scanned_at || t.is_cancelled ||
+            !t.has_entrance)
             continue;
         const auto caption = "#" + std::to_string(t.number) + " · " + t.show_title + " · " +
                              t.ticket_type_title + (t.holder_name.empty() ? "" : " · " + t.holder_name);

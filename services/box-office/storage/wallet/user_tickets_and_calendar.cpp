@@ -53,15 +53,15 @@ constexpr db::statement select_calendar_shows{"tickets.select_calendar_shows", R
         where b.user_id = $1 and $1 in (select user_id from tickets.season_holders(c)))
     order by s.starts_at desc limit 500)"};
 
-std::string ticket_status_for_user(const ticket& t, const base::uuid& user_id)
+own_ticket_status ticket_status_for_user(const ticket& t, const base::uuid& user_id)
 {
     if (t.holder_id != user_id)
-        return "transferred";
-    if (t.state != "valid")
-        return "returned";
+        return own_ticket_status::transferred;
+    if (t.state != ticket_state::valid)
+        return own_ticket_status::returned;
     if (t.is_cancelled)
-        return "cancelled";
-    return t.ends_at <= base::now() ? "over" : "valid";
+        return own_ticket_status::cancelled;
+    return t.ends_at <= base::now() ? own_ticket_status::over : own_ticket_status::valid;
 }
 
 } // namespace
@@ -74,9 +74,9 @@ wallet load_wallet(db::transaction& tx, const base::keyring& keys, const base::u
             std::ranges::find(out.shows, t.show_id, [](const own_show& s) { return s.details.show_id; });
         if (of == out.shows.end())
             of = out.shows.insert(of, {find_show(tx, t.show_id).value(), load_channel_titles(tx, t.show_id)});
-        auto status = ticket_status_for_user(t, user_id);
-        auto code = status == "valid" ? current_ticket_code(tx, keys, t) : std::string();
-        of->tickets.push_back({std::move(t), std::move(status), std::move(code)});
+        const auto status = ticket_status_for_user(t, user_id);
+        auto code = status == own_ticket_status::valid ? current_ticket_code(tx, keys, t) : std::string();
+        of->tickets.push_back({std::move(t), status, std::move(code)});
     }
     out.awaited = db::column<std::string>(tx.exec(select_awaited_tickets, user_id), "title");
     out.has_calendar_link = !tx.exec(select_calendar_link, user_id).empty();

@@ -4,21 +4,31 @@
 #include "domain/shows/show.hpp"
 #include "storage/tickets/tickets.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/site/actor.hpp"
 #include "coursegate/texts/localizer.hpp"
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace coursegate::box_office {
 
+// Whether a ticket admits this person, or else why not.
+// API: WalletTicket.status.
+BOOST_DEFINE_ENUM_CLASS(own_ticket_status, valid, returned, transferred, cancelled, over)
+
+constexpr std::string_view api_name(own_ticket_status status)
+{
+    return status == own_ticket_status::over ? "ended" : base::name_of(status);
+}
+
 struct own_ticket
 {
     ticket details;
-    // Why the ticket does not admit this person: "returned", "transferred", "cancelled", "over"; else "valid".
-    std::string status;
+    own_ticket_status status = own_ticket_status::valid;
     std::string code; // of a valid ticket; else empty
 };
 
