@@ -17,11 +17,11 @@ try {
     using namespace coursegate;
     using namespace coursegate::box_office;
 
-    site::inner_settings inner;
+    site::inner_settings inner_settings;
     std::string site_url;
     runtime::slice_daemon daemon{
         argc, argv, "box-office", "Events, tickets, check-in and reminders.", [&](runtime::environment& env) {
-            inner = site::read_inner_settings(env);
+            inner_settings = site::read_inner_settings(env);
             site_url = env.url("APP_URL", "public URL of the site");
         }};
     auto& db = daemon.database();
@@ -29,18 +29,18 @@ try {
     start_ticket_reconciliation(daemon);
 
     const site::pages pages;
-    const context ctx{db, daemon.keys(), pages, site_url};
-    daemon.run_periodically(
-        std::chrono::seconds(5), "reminders", [&ctx] { return send_reminders(ctx.db, ctx.keys); });
+    const box_office::context context{.db = db, .keys = daemon.keys(), .pages = pages, .site_url = site_url};
+    daemon.run_periodically(std::chrono::seconds(5), "reminders",
+        [&context] { return send_reminders(context.db, context.keys); });
     daemon.run_periodically(std::chrono::hours(1), "purge-reminders",
         [&db]() -> async::task<void> { co_await db.transact(purge_reminders); });
     daemon.run_periodically(std::chrono::hours(1), "purge-click-fingerprints",
         [&db] { return db.autocommit(purge_click_fingerprints); });
-    async::loop deliveries{
-        daemon.executor(), "ticket-deliveries", [&ctx] { return deliver_next_tickets(ctx); }};
-    db.on_commit(deliveries_topic, deliveries.waker());
-    site::inner_server server{daemon, inner, pages, routes(ctx)};
-    return daemon.run({deliveries}, {server});
+    async::loop delivery_loop{
+        daemon.executor(), "ticket-deliveries", [&context] { return deliver_next_tickets(context); }};
+    db.on_commit(deliveries_topic, delivery_loop.waker());
+    site::inner_server inner_server{daemon, inner_settings, pages, routes(context)};
+    return daemon.run({delivery_loop}, {inner_server});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);
