@@ -116,4 +116,4 @@ def test_checkouts_are_confirmed_while_the_bot_is_busy():
 
 def answered(world, checkout):
     now = world.control("GET", f"/telegram/checkouts/{checkout}")
-    return now if now["state"] != "asked" else None
+    return now if now["state"] != "pending" else None

@@ -101,7 +101,7 @@ async function pay(slug) {
   const invoice = await call('GET', `telegram/invoices/${slug}`);
   if (!await ask(`${invoice.title}. ${invoice.description}`, t('no'), t('pay')(invoice.stars))) return 'cancelled';
   let checkout = await call('POST', 'telegram/pay', { user: state.user, invoice: slug });
-  for (const end = Date.now() + 10_000; checkout.state === 'asked' && Date.now() < end;) {
+  for (const end = Date.now() + 10_000; checkout.state === 'pending' && Date.now() < end;) {
     await new Promise((later) => { setTimeout(later, 200); });
     checkout = await call('GET', `telegram/checkouts/${checkout.checkout}`);
   }

@@ -82,19 +82,6 @@ TEST_CASE("latencies add up beside the one fault that shows")
     CHECK_FALSE(plan.pick_fault(target::stepik, "/api/courses").fault.has_value());
 }
 
-TEST_CASE("every kind of fault has a name")
-{
-    for (const auto* word :
-        {"latency", "status_401", "status_403", "status_404", "status_429", "status_500", "bad_gateway_html",
-            "timeout_before", "timeout_after", "drop", "drop_after", "truncated", "failed_200", "empty_body"})
-    {
-        const auto kind = parse_fault_kind(word);
-        REQUIRE(kind.has_value());
-        CHECK(to_string(*kind) == word);
-    }
-    CHECK_FALSE(parse_fault_kind("meteor").has_value());
-}
-
 TEST_CASE("calls are counted by what they were, and the busiest second is known")
 {
     call_log book;

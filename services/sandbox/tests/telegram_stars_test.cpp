@@ -63,7 +63,7 @@ TEST_CASE("a person pays an invoice once the bot agrees, and gets the Stars back
     CHECK(query.at("from").at("id") == ann);
     CHECK(query.at("invoice_payload") == "order-1");
     CHECK(query.at("total_amount") == 250);
-    CHECK(s.fetch_checkout(id).at("state") == "asked");
+    CHECK(s.fetch_checkout(id).at("state") == "pending");
     CHECK(s.call_bot("answerPreCheckoutQuery", {{"pre_checkout_query_id", query.at("id")}, {"ok", true}})
               .value.at("result") == true);
     CHECK(s.fetch_checkout(id).at("state") == "paid");
@@ -103,7 +103,7 @@ TEST_CASE("nothing is paid when the bot declines, or does not answer within ten 
     s.clock.advance(10s);
     CHECK_THAT(s.error_of("answerPreCheckoutQuery", {{"pre_checkout_query_id", id}, {"ok", true}}),
         Catch::Contains("query is too old"));
-    CHECK(s.fetch_checkout(late).at("state") == "asked");
+    CHECK(s.fetch_checkout(late).at("state") == "pending");
     CHECK(s.call_bot("getMyStarBalance", json::object()).value.at("result").at("amount") == 0);
 }
 

@@ -92,7 +92,7 @@ invoice& crypto_pay_app::create_invoice(const app& a, invoice_params params)
 void crypto_pay_app::delete_invoice(const app& a, std::int64_t id)
 {
     const auto* const i = find_invoice(id);
-    if (i == nullptr || i->app != a.id || i->status != "active")
+    if (i == nullptr || i->app != a.id || i->status != invoice_status::active)
         throw api_error(400, "INVOICE_NOT_FOUND");
     invoices_.erase(invoices_.begin() + (std::ranges::find(invoices_, id, &invoice::id) - invoices_.begin()));
 }
@@ -125,9 +125,9 @@ const transfer& crypto_pay_app::create_transfer(app& from, transfer t)
 
 bool crypto_pay_app::pay_invoice(invoice& i, std::int64_t payer)
 {
-    if (i.status != "active")
+    if (i.status != invoice_status::active)
         return false;
-    i.status = "paid";
+    i.status = invoice_status::paid;
     i.paid_at = clock_.now();
     i.payer = payer;
     i.paid_asset = i.params.currency;
@@ -148,8 +148,8 @@ void crypto_pay_app::expire_overdue_invoices()
 {
     const auto now = clock_.now();
     for (auto& i : invoices_)
-        if (i.status == "active" && i.expires_at && *i.expires_at <= now)
-            i.status = "expired";
+        if (i.status == invoice_status::active && i.expires_at && *i.expires_at <= now)
+            i.status = invoice_status::expired;
 }
 
 } // namespace coursegate::sandbox::crypto_pay

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "domain/simulation_settings.hpp"
 
 #include <cstdint>
@@ -58,12 +59,14 @@ struct invoice_params
     std::string pay_page;        // URL prefix; the invoice's hash is appended
 };
 
+BOOST_DEFINE_ENUM_CLASS(invoice_status, active, paid, expired)
+
 struct invoice
 {
     std::int64_t id = 0, app = 0;
     std::string hash;
     invoice_params params;
-    std::string status = "active"; // paid, expired
+    invoice_status status = invoice_status::active;
     base::time_point created_at{};
     std::optional<base::time_point> expires_at, paid_at;
     std::string paid_asset;

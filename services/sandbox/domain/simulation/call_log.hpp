@@ -72,7 +72,7 @@ private:
     };
     std::map<key, call_count> counts_;
     std::deque<call> recent_;
-    std::array<meter, targets.size()> meters_{};
+    std::array<meter, base::enumerators<target>.size()> meters_{};
 };
 
 } // namespace coursegate::sandbox

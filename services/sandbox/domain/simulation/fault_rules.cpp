@@ -6,65 +6,6 @@
 
 namespace coursegate::sandbox {
 
-namespace {
-
-constexpr std::array<std::pair<fault_kind, std::string_view>, 21> kinds{{
-    {fault_kind::latency, "latency"},
-    {fault_kind::status_401, "status_401"},
-    {fault_kind::status_403, "status_403"},
-    {fault_kind::status_404, "status_404"},
-    {fault_kind::status_429, "status_429"},
-    {fault_kind::status_500, "status_500"},
-    {fault_kind::bad_gateway_html, "bad_gateway_html"},
-    {fault_kind::timeout_before, "timeout_before"},
-    {fault_kind::timeout_after, "timeout_after"},
-    {fault_kind::drop, "drop"},
-    {fault_kind::drop_after, "drop_after"},
-    {fault_kind::drop_late, "drop_late"},
-    {fault_kind::truncated, "truncated"},
-    {fault_kind::failed_200, "failed_200"},
-    {fault_kind::empty_body, "empty_body"},
-    {fault_kind::webhook_doubled, "webhook_doubled"},
-    {fault_kind::webhook_delayed, "webhook_delayed"},
-    {fault_kind::webhook_lost, "webhook_lost"},
-    {fault_kind::webhook_forged, "webhook_forged"},
-    {fault_kind::webhook_truncated, "webhook_truncated"},
-    {fault_kind::webhook_reordered, "webhook_reordered"},
-}};
-
-} // namespace
-
-std::string_view to_string(target t)
-{
-    static constexpr std::string_view names[]{
-        "stepik", "boomstream", "telegram", "yookassa", "crypto_pay", "stripe", "model"};
-    return names[static_cast<std::size_t>(t)];
-}
-
-std::optional<target> parse_target(std::string_view word)
-{
-    for (const auto t : targets)
-        if (to_string(t) == word)
-            return t;
-    return std::nullopt;
-}
-
-std::string_view to_string(fault_kind k)
-{
-    for (const auto& [kind, word] : kinds)
-        if (kind == k)
-            return word;
-    return "";
-}
-
-std::optional<fault_kind> parse_fault_kind(std::string_view word)
-{
-    for (const auto& [kind, known] : kinds)
-        if (known == word)
-            return kind;
-    return std::nullopt;
-}
-
 bool is_webhook_fault(fault_kind k)
 {
     return k >= fault_kind::webhook_doubled;

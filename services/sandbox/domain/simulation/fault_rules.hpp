@@ -4,7 +4,8 @@
 
 #include "domain/seeded_random.hpp"
 
-#include <array>
+#include "coursegate/base/enums.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -13,20 +14,7 @@
 
 namespace coursegate::sandbox {
 
-enum class target
-{
-    stepik,
-    boomstream,
-    telegram,
-    yookassa,
-    crypto_pay,
-    stripe,
-    model,
-};
-constexpr std::array targets{target::stepik, target::boomstream, target::telegram, target::yookassa,
-    target::crypto_pay, target::stripe, target::model};
-std::string_view to_string(target t);
-std::optional<target> parse_target(std::string_view word);
+BOOST_DEFINE_ENUM_CLASS(target, stepik, boomstream, telegram, yookassa, crypto_pay, stripe, model)
 
 enum class fault_kind
 {
@@ -53,8 +41,11 @@ enum class fault_kind
     webhook_truncated, // half of the body first; the whole body only if the half is rejected
     webhook_reordered, // sent after the next webhook
 };
-std::string_view to_string(fault_kind k);
-std::optional<fault_kind> parse_fault_kind(std::string_view word);
+BOOST_DESCRIBE_ENUM(fault_kind, latency, status_401, status_403, status_404, status_429, status_500,
+    bad_gateway_html, timeout_before, timeout_after, drop, drop_after, drop_late, truncated, failed_200,
+    empty_body, webhook_doubled, webhook_delayed, webhook_lost, webhook_forged, webhook_truncated,
+    webhook_reordered)
+
 bool is_webhook_fault(fault_kind k);
 bool applies_before_fault(fault_kind k); // does the call take effect before this fault shows?
 

@@ -75,10 +75,10 @@ void stripe_checkout::ensure_payment_intent(session& s)
 
 bool stripe_checkout::pay_session(session& s)
 {
-    if (s.status != "open")
+    if (s.status != session_status::open)
         return false;
     ensure_payment_intent(s);
-    s.status = "complete";
+    s.status = session_status::complete;
     s.decline_code.clear();
     s.paid_at = clock_.now();
     if (s.saves_card) {
@@ -113,7 +113,7 @@ session& stripe_checkout::charge_saved_card(session params)
         throw api_error(
             400, "", "The payment method is not attached to this customer, and may not be used again.");
     params.is_off_session = true;
-    params.status = "complete";
+    params.status = session_status::complete;
     params.created_at = std::chrono::floor<std::chrono::seconds>(clock_.now());
     params.decline_code = card.decline_code;
     if (card.decline_code.empty())
@@ -126,7 +126,7 @@ session& stripe_checkout::charge_saved_card(session params)
 
 bool stripe_checkout::decline_card(session& s, std::string code)
 {
-    if (s.status != "open")
+    if (s.status != session_status::open)
         return false;
     ensure_payment_intent(s);
     s.decline_code = std::move(code);
@@ -135,9 +135,9 @@ bool stripe_checkout::decline_card(session& s, std::string code)
 
 bool stripe_checkout::expire_session(session& s)
 {
-    if (s.status != "open")
+    if (s.status != session_status::open)
         return false;
-    s.status = "expired";
+    s.status = session_status::expired;
     emit_event("checkout.session.expired", s);
     return true;
 }
@@ -168,8 +168,8 @@ reversal& stripe_checkout::create_refund(
         throw api_error(400, "", "This PaymentIntent does not have a successful charge to refund.");
     if (s.refunded == s.amount)
         throw api_error(400, "charge_already_refunded", "The charge has already been refunded.");
-    if (std::ranges::any_of(
-            disputes_, [&](const reversal& d) { return d.session == s.id && d.status != "won"; }))
+    if (std::ranges::any_of(disputes_,
+            [&](const reversal& d) { return d.session == s.id && d.status != reversal_status::won; }))
         throw api_error(400, "charge_disputed", "The charge has been charged back; cannot issue a refund.");
     const auto cents = amount.value_or(s.amount - s.refunded);
     if (cents < 1 || cents > s.amount - s.refunded)
@@ -178,7 +178,8 @@ reversal& stripe_checkout::create_refund(
     auto& out = refunds_.emplace_back(reversal_of(s, "re_", cents));
     out.metadata = std::move(extra);
     out.made_by = std::move(by);
-    out.status = settings_.stripe_refunds == "succeeded" ? "succeeded" : "pending";
+    out.status =
+        settings_.stripe_refunds == "succeeded" ? reversal_status::succeeded : reversal_status::pending;
     s.refunded += cents;
     emit_event("refund.created", s, &out);
     if (settings_.stripe_refunds == "failed")
@@ -188,30 +189,30 @@ reversal& stripe_checkout::create_refund(
 
 void stripe_checkout::settle_refund(reversal& r, std::string failed_for)
 {
-    if (r.status != "pending")
+    if (r.status != reversal_status::pending)
         return;
     auto& s = *find_session(r.session);
-    r.status = failed_for.empty() ? "succeeded" : "failed";
+    r.status = failed_for.empty() ? reversal_status::succeeded : reversal_status::failed;
     r.reason = std::move(failed_for);
-    if (r.status == "failed")
+    if (r.status == reversal_status::failed)
         s.refunded -= r.amount;
-    emit_event(r.status == "failed" ? "refund.failed" : "refund.updated", s, &r);
+    emit_event(r.status == reversal_status::failed ? "refund.failed" : "refund.updated", s, &r);
 }
 
-reversal& stripe_checkout::open_or_close_dispute(session& s, const std::string& status)
+reversal& stripe_checkout::open_or_close_dispute(session& s, reversal_status status)
 {
     const auto known = std::ranges::find(disputes_, s.id, &reversal::session);
-    if (status == "needs_response" && s.paid_at && known == disputes_.end()) {
+    if (status == reversal_status::needs_response && s.paid_at && known == disputes_.end()) {
         auto& out = disputes_.emplace_back(reversal_of(s, "du_", s.amount));
         out.status = status;
         out.reason = "fraudulent";
         emit_event("charge.dispute.created", s, &out);
         return out;
     }
-    if ((status != "won" && status != "lost") || known == disputes_.end() ||
-        known->status != "needs_response")
+    if ((status != reversal_status::won && status != reversal_status::lost) || known == disputes_.end() ||
+        known->status != reversal_status::needs_response)
         throw api_error(
-            400, "", "A successful payment can have one dispute: first needs_response, then won or lost.");
+            400, "", "A successful payment can have one dispute, which is opened once and closed once.");
     known->status = status;
     emit_event("charge.dispute.closed", s, &*known);
     return *known;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "domain/simulation_settings.hpp"
 
 #include <cstdint>
@@ -45,6 +46,9 @@ inline bool is_live_key(std::string_view secret_key)
 
 using metadata = std::map<std::string, std::string>;
 
+// A complete session is always paid here.
+BOOST_DEFINE_ENUM_CLASS(session_status, open, complete, expired)
+
 // A Checkout Session, with the PaymentIntent that its first attempt to pay creates.
 struct session
 {
@@ -54,7 +58,7 @@ struct session
     std::string title, description, email, reference, success_url, cancel_url;
     std::string url; // of the hosted page
     stripe::metadata metadata;
-    std::string status = "open"; // complete (and paid), expired
+    session_status status = session_status::open;
     base::time_point created_at{}, expires_at{};
     std::string intent;       // "pi_…"; empty: nobody has tried to pay
     std::string decline_code; // of the last attempt
@@ -72,12 +76,15 @@ struct saved_card
     std::string decline_code; // empty: charges succeed
 };
 
+// The first three are of a refund, and the others of a dispute.
+BOOST_DEFINE_ENUM_CLASS(reversal_status, pending, succeeded, failed, needs_response, won, lost)
+
 // A refund or a dispute.
 struct reversal
 {
     std::string id, account, session;
     std::int64_t amount = 0;
-    std::string status;  // refund: pending, succeeded, failed; dispute: needs_response, won, lost
+    reversal_status status = reversal_status::pending;
     std::string reason;  // why a refund failed, or why the bank disputes
     std::string made_by; // of a refund: "api", "cabinet"
     stripe::metadata metadata;
@@ -123,8 +130,8 @@ public:
     bool expire_session(session& s);
     void expire_session();                                   // all sessions whose time is over
     void settle_refund(reversal& r, std::string failed_for); // a pending refund; empty `failed_for`: success
-    // Opens a dispute over the whole payment, or closes the open dispute with the status "won" or "lost".
-    reversal& open_or_close_dispute(session& s, const std::string& status);
+    // Opens a dispute over the whole payment, or closes the open dispute as won or lost.
+    reversal& open_or_close_dispute(session& s, reversal_status status);
 
     const cached_response* find_cached_response(
         const std::string& account, const std::string& key) const; // of 24 hours

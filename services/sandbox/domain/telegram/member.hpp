@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 
 #include <array>
 #include <cstdint>
@@ -17,17 +18,25 @@ namespace coursegate::sandbox::telegram {
 inline constexpr std::array<std::string_view, 8> all_rights{"change_info", "delete_messages", "invite_users",
     "restrict_members", "promote_members", "manage_video_chats", "post_messages", "edit_messages"};
 
+// `kicked` means banned. In a private chat, it means that the bot is blocked.
+BOOST_DEFINE_ENUM_CLASS(member_status, creator, administrator, member, left, kicked)
+
 struct member
 {
-    // "creator", "administrator", "member", "left", "kicked" (banned; in a private chat: the bot is blocked)
-    std::string status = "left";
+    member_status status = member_status::left;
     std::set<std::string, std::less<>> rights{}; // of an administrator
     std::optional<base::time_point> until{};     // the end of a ban
     std::string link{};                          // the invite link by which the member came
 
-    bool is_in_chat() const { return status != "left" && status != "kicked"; }
-    bool is_administrator() const { return status == "creator" || status == "administrator"; }
-    bool has_right(std::string_view right) const { return status == "creator" || rights.contains(right); }
+    bool is_in_chat() const { return status != member_status::left && status != member_status::kicked; }
+    bool is_administrator() const
+    {
+        return status == member_status::creator || status == member_status::administrator;
+    }
+    bool has_right(std::string_view right) const
+    {
+        return status == member_status::creator || rights.contains(right);
+    }
     bool operator==(const member&) const = default;
 };
 

@@ -126,7 +126,7 @@ chat& messenger::ensure_private_chat(const account& person, const bot& b)
     if (c.id == 0) {
         c.id = person.id;
         c.instance = new_id();
-        c.members[b.id] = {"member"};
+        c.members[b.id] = {member_status::member};
     }
     return c;
 }
@@ -182,7 +182,8 @@ const button_press& messenger::press_button(
 
 void messenger::set_blocked(chat& in, const account& person, bool is_blocked)
 {
-    set_member(in, in.members.begin()->first, {is_blocked ? "kicked" : "member"}, person.id);
+    set_member(in, in.members.begin()->first, {is_blocked ? member_status::kicked : member_status::member},
+        person.id);
 }
 
 void messenger::erase_message(chat& in, std::int32_t message_id)

@@ -51,7 +51,7 @@ struct star_subscription
     std::int64_t person = 0;
     std::string first_charge;
     base::time_point expires_at{};
-    std::string state = "active"; // "canceled" by the payer, "bot_canceled", "failed"
+    subscription_state state = subscription_state::active;
 };
 
 struct bot
@@ -131,21 +131,18 @@ struct button_press
     bool is_alert = false;
 };
 
+// A pending checkout is cancelled after ten seconds without an answer.
+BOOST_DEFINE_ENUM_CLASS(checkout_state, pending, paid, refused)
+
 // A person's attempt to pay an invoice; the bot must confirm it first.
 struct checkout
 {
-    enum class state
-    {
-        asked, // cancelled after ten seconds without an answer
-        paid,
-        refused,
-    };
     std::string id;
     std::int64_t person = 0;
     std::shared_ptr<const telegram::invoice> invoice;
     base::time_point at{};
     std::optional<base::time_point> answered_at;
-    state is = state::asked;
+    checkout_state state = checkout_state::pending;
     std::string error; // what the person reads
 };
 
@@ -179,7 +176,7 @@ public:
     chat* find_group(std::int64_t id);
     chat* find_group(const std::string& name);               // "@name", or the id
     chat* find_chat_by_link(const std::string& url);         // an invite link, or https://t.me/<name>
-    member member_of(const chat& c, std::int64_t who) const; // "left" for non-members and after a ban's end
+    member member_of(const chat& c, std::int64_t who) const; // `left` for non-members and after a ban's end
     const std::map<std::int64_t, chat>& groups() const { return groups_; }
 
     // --- User actions ---

@@ -44,7 +44,7 @@ void messenger::check_access(const bot& b, const chat& c, access a) const
             return;
         if (accounts_.at(c.id).is_deactivated)
             throw forbidden("user is deactivated");
-        if (is.status == "kicked")
+        if (is.status == member_status::kicked)
             throw forbidden("bot was blocked by the user");
         if (c.is_unstarted && !has_recent_join_request(c.id, b))
             throw forbidden("bot can't initiate conversation with a user");
@@ -58,9 +58,9 @@ void messenger::check_access(const bot& b, const chat& c, access a) const
         throw moved;
     }
     const auto kind = std::string(to_string(c.kind)) + " chat";
-    if (is.status == "kicked")
+    if (is.status == member_status::kicked)
         throw forbidden("bot was kicked from the " + kind);
-    if (is.status == "left" && (a == access::write || c.username.empty()))
+    if (is.status == member_status::left && (a == access::write || c.username.empty()))
         throw forbidden("bot is not a member of the " + kind);
 }
 

@@ -70,7 +70,7 @@ chat& messenger::add_chat(chat_kind kind, std::string title, std::int64_t owner,
     c.instance = new_id();
     c.owner = owner;
     if (owner != 0)
-        c.members[owner] = {"creator"};
+        c.members[owner] = {member_status::creator};
     notify_chat_changed(c);
     return c;
 }
@@ -81,7 +81,7 @@ void messenger::set_member(chat& in, std::int64_t who, member is, std::int64_t b
     if (was == is)
         return;
     in.members[who] = is;
-    if (is.status != "left")
+    if (is.status != member_status::left)
         in.requests.erase(who);
     for (auto& link : in.links) // an administrator's links end with the role
         link.is_revoked = link.is_revoked || (link.creator == who && !is.is_administrator());
@@ -143,11 +143,11 @@ std::string_view messenger::join_by_link(chat& c, const account& person, const s
     const auto is_used_up = link.member_limit > 0 &&
                             std::ranges::count(c.members, link.url,
                                 [](const auto& entry) { return entry.second.link; }) >= link.member_limit;
-    if (was.status == "kicked" || link.is_revoked || is_used_up ||
+    if (was.status == member_status::kicked || link.is_revoked || is_used_up ||
         (link.expires_at && *link.expires_at <= now()))
         return "expired";
     if (!link.creates_join_request) {
-        set_member(c, person.id, {.status = "member", .link = link.url}, person.id);
+        set_member(c, person.id, {.status = member_status::member, .link = link.url}, person.id);
         return "member";
     }
     const auto& request = c.requests[person.id] = {c.id, person.id, now(), link};
@@ -188,7 +188,7 @@ void messenger::resolve_join_request(chat& in, std::int64_t by, std::int64_t per
     if (request.empty())
         throw bad_request("HIDE_REQUESTER_MISSING");
     if (is_approved)
-        set_member(in, person, {.status = "member", .link = request.mapped().link.url}, by);
+        set_member(in, person, {.status = member_status::member, .link = request.mapped().link.url}, by);
     notify_chat_changed(in);
 }
 
@@ -235,7 +235,7 @@ void messenger::ban(bot& b, chat& from, std::int64_t person, base::time_point un
             throw bad_request("USER_NOT_PARTICIPANT");
         return set_member(from, person, {}, b.id);
     }
-    member banned{"kicked"};
+    member banned{member_status::kicked};
     if (until >= now() + min_ban_duration && until <= now() + max_ban_duration)
         banned.until = until;
     set_member(from, person, std::move(banned), b.id);
@@ -245,7 +245,7 @@ void messenger::unban(bot& b, chat& in, std::int64_t person, bool only_if_banned
 {
     if (in.kind == chat_kind::group)
         throw bad_request("method is available only in supergroup and channel chats");
-    if (only_if_banned && member_of(in, person).status != "kicked")
+    if (only_if_banned && member_of(in, person).status != member_status::kicked)
         return;
     check_removable(b, in, person);
     set_member(in, person, {}, b.id);

@@ -72,14 +72,14 @@ void messenger::answer_checkout(bot& b, const std::string& id, bool is_agreed, s
 {
     const auto at = checkouts_.find(id);
     if (at == checkouts_.end() || at->second.invoice->bot != b.id ||
-        at->second.is != checkout::state::asked || now() >= at->second.at + checkout_timeout)
+        at->second.state != checkout_state::pending || now() >= at->second.at + checkout_timeout)
         throw bad_request("query is too old and response timeout expired or query ID is invalid");
     if (!is_agreed && error.empty())
         throw bad_request("error message must be non-empty");
     auto& c = at->second;
     c.answered_at = now();
     c.error = is_agreed ? "" : std::move(error);
-    c.is = is_agreed ? checkout::state::paid : checkout::state::refused;
+    c.state = is_agreed ? checkout_state::paid : checkout_state::refused;
     if (!is_agreed)
         return;
     const telegram::receipt paid{c.invoice, new_charge_id(), false, false, now() + subscription_period};
@@ -96,15 +96,15 @@ void messenger::cancel_subscription(bot& b, std::int64_t person, const std::stri
         throw bad_request("CHARGE_ID_INVALID");
     if (s->person != person)
         throw bad_request("USER_ID_INVALID");
-    s->state = "bot_canceled";
+    s->state = subscription_state::bot_canceled;
 }
 
 void messenger::cancel_own_subscriptions(const account& person)
 {
     for (auto& [id, b] : bots_)
         for (auto& s : b.subscriptions)
-            if (s.person == person.id && s.state == "active") {
-                s.state = "canceled";
+            if (s.person == person.id && s.state == subscription_state::active) {
+                s.state = subscription_state::canceled;
                 enqueue_update(b, subscription_update{s.person, s.invoice->payload, s.state});
             }
 }
@@ -113,10 +113,10 @@ void messenger::renew_subscriptions(const std::vector<std::int64_t>& without_sta
 {
     for (auto& [id, b] : bots_)
         for (auto& s : b.subscriptions) {
-            if (s.state != "active" || s.expires_at > now())
+            if (s.state != subscription_state::active || s.expires_at > now())
                 continue;
             if (std::ranges::count(without_stars, s.person) > 0) {
-                s.state = "failed";
+                s.state = subscription_state::failed;
                 enqueue_update(b, subscription_update{s.person, s.invoice->payload, s.state});
                 continue;
             }

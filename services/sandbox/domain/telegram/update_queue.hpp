@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "domain/telegram/member.hpp"
 #include "domain/telegram/message.hpp"
 
@@ -41,12 +42,15 @@ struct pre_checkout_query
     std::shared_ptr<const telegram::invoice> invoice;
 };
 
+// `canceled` means by the payer.
+BOOST_DEFINE_ENUM_CLASS(subscription_state, active, canceled, bot_canceled, failed)
+
 // A payer has cancelled a subscription, or its renewal has failed.
 struct subscription_update
 {
     std::int64_t from = 0;
     std::string payload;
-    std::string state; // "canceled", "failed"
+    subscription_state state = subscription_state::canceled;
 };
 
 struct update

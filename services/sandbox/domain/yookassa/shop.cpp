@@ -20,12 +20,6 @@ std::string new_id()
 
 } // namespace
 
-std::string_view to_string(state s)
-{
-    static constexpr std::string_view names[]{"pending", "waiting_for_capture", "succeeded", "canceled"};
-    return names[static_cast<std::size_t>(s)];
-}
-
 void yookassa_shop::reset()
 {
     shops = {{first_shop, shop{first_shop, first_key, "", true}}};

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "domain/simulation_settings.hpp"
 
 #include <cstdint>
@@ -28,14 +29,7 @@ struct shop
     bool allows_recurring = true; // a live shop has to ask its manager
 };
 
-enum class state
-{
-    pending,
-    waiting_for_capture,
-    succeeded,
-    canceled,
-};
-std::string_view to_string(state s);
+BOOST_DEFINE_ENUM_CLASS(state, pending, waiting_for_capture, succeeded, canceled)
 
 struct receipt_item
 {

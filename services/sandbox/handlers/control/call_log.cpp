@@ -13,11 +13,11 @@ http::response show_counters(world& w, const http::request&)
 {
     auto calls = json::array();
     for (const auto& [key, tally] : w.calls.counts())
-        calls.push_back(json{{"target", to_string(key.target)}, {"path", key.path}, {"status", key.status},
-            {"fault", key.fault}, {"calls", tally.calls}, {"failed", tally.failed}});
+        calls.push_back(json{{"target", base::name_of(key.target)}, {"path", key.path},
+            {"status", key.status}, {"fault", key.fault}, {"calls", tally.calls}, {"failed", tally.failed}});
     json total, load;
-    for (const auto t : targets) {
-        const auto name = std::string(to_string(t));
+    for (const auto& [t, word] : base::enumerators<target>) {
+        const std::string name(word);
         const auto& l = w.calls.load_of(t);
         total[name] = w.calls.total_calls(t);
         load[name] = json{{"in_flight", l.in_flight}, {"most_in_flight", l.peak_in_flight},
@@ -39,7 +39,7 @@ http::response list_recent_calls(world& w, const http::request& r)
     for (const auto& c : w.calls.recent()) {
         if (out.size() >= limit)
             break;
-        out.push_back(json{{"at", base::to_iso8601(c.at)}, {"target", to_string(c.target)},
+        out.push_back(json{{"at", base::to_iso8601(c.at)}, {"target", base::name_of(c.target)},
             {"method", c.method}, {"path", c.path}, {"detail", c.detail}, {"status", c.status},
             {"failed", c.failed}, {"fault", c.fault}, {"ms", static_cast<double>(c.micros) / 1000}});
     }

@@ -13,8 +13,9 @@ namespace {
 
 json fault_json(const fault_rule& f)
 {
-    json out{{"id", f.id}, {"target", to_string(f.target)}, {"kind", to_string(f.kind)}, {"share", f.share},
-        {"left", f.count ? json(*f.count) : json(nullptr)}, {"path", f.path}, {"hits", f.hits}};
+    json out{{"id", f.id}, {"target", base::name_of(f.target)}, {"kind", base::name_of(f.kind)},
+        {"share", f.share}, {"left", f.count ? json(*f.count) : json(nullptr)}, {"path", f.path},
+        {"hits", f.hits}};
     if (!f.body_has.empty())
         out["body_has"] = f.body_has;
     if (f.millis)
@@ -36,15 +37,8 @@ http::response add_fault(world& w, const http::request& r)
 {
     fields f(r.body);
     fault_rule rule;
-    const auto to = parse_target(f.required_text("target"));
-    if (!to)
-        throw bad_field(
-            "target", "must be stepik, boomstream, telegram, yookassa, stripe, crypto_pay or model");
-    const auto kind = parse_fault_kind(f.required_text("kind"));
-    if (!kind)
-        throw bad_field("kind", "unknown fault type");
-    rule.target = *to;
-    rule.kind = *kind;
+    rule.target = f.required_choice<target>("target");
+    rule.kind = f.required_choice<fault_kind>("kind");
     const auto share = f.number("share", 0, 1);
     rule.count = f.integer("count", 1, 1'000'000'000);
     if (!share && !rule.count)

@@ -57,10 +57,8 @@ http::response put_gift(world& w, const http::request& r)
         g.total = g.remaining = *total;
     g.remaining = f.integer("remaining", 0, g.total).value_or(g.remaining);
     g.per_user_limit = f.integer("most_for_one", 0, max_gift_amount).value_or(g.per_user_limit);
-    g.hidden_as = f.text("hidden_as").value_or(g.hidden_as);
-    static constexpr std::string_view filters[]{"", "auction", "premium", "locked", "withdrawn"};
-    if (std::ranges::find(filters, g.hidden_as) == std::end(filters))
-        throw bad_field("hidden_as", "must be auction, premium, locked, withdrawn or an empty string");
+    g.hidden_as =
+        f.one_of("hidden_as", {"auction", "premium", "locked", "withdrawn", ""}).value_or(g.hidden_as);
     if (const auto encoded = f.text("animation")) {
         const auto bytes = base::from_base64(*encoded);
         if (!bytes)
@@ -95,7 +93,7 @@ http::response add_channel(world& w, const http::request& r)
     auto& c = w.messenger.add_chat(telegram::chat_kind::channel, username, 0);
     c.username = username;
     if (has_bot)
-        c.members[b.id] = {"administrator"};
+        c.members[b.id] = {telegram::member_status::administrator};
     return control_response(json{{"chat", c.id}, {"username", c.username}}, 201);
 }
 

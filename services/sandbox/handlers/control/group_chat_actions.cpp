@@ -83,14 +83,13 @@ http::response create_chat(world& w, const http::request& r)
     fields f(r.body);
     const auto& owner = require_person(w, f);
     const auto title = f.required_text("title");
-    const auto type = f.text("kind").value_or("channel"), username = f.text("username").value_or("");
+    const auto type = f.one_of("kind", {"channel", "group", "supergroup"}).value_or("channel");
+    const auto username = f.text("username").value_or("");
     const auto people = f.integers("people");
     const auto wanted_id = f.integer("id", -(1LL << 52), -1).value_or(0);
     f.reject_unknown();
     if (w.messenger.find_group(wanted_id) != nullptr)
         throw conflict_error("id", "chat already exists");
-    if (type != "channel" && type != "group" && type != "supergroup")
-        throw bad_field("kind", "must be channel, group or supergroup");
     const auto kind = type == "channel" ? channel : type == "group" ? group : supergroup;
     check_username(w, username, kind, nullptr);
     for (const auto id : people)
@@ -98,7 +97,7 @@ http::response create_chat(world& w, const http::request& r)
     auto& c = w.messenger.add_chat(kind, title, owner.id, wanted_id);
     c.username = username;
     for (const auto id : people)
-        c.members.try_emplace(id, telegram::member{"member"});
+        c.members.try_emplace(id, telegram::member{telegram::member_status::member});
     return control_response(telegram_json(w.messenger).chat_json(c.id), 201);
 }
 
@@ -125,19 +124,18 @@ http::response put_member(world& w, const http::request& r)
         throw not_found_error("user", "unknown Telegram ID");
     fields f(r.body);
     const auto by = require_person(w, f.integer("by", 1, any_id).value_or(c.owner)).id;
-    telegram::member is{f.required_text("status")};
+    using enum telegram::member_status;
+    telegram::member is{
+        f.required_choice<telegram::member_status>("status", {administrator, member, left, kicked})};
     for (const auto& right : f.texts("permissions")) {
-        if (is.status != "administrator" || std::ranges::count(telegram::all_rights, right) == 0)
+        if (is.status != administrator || std::ranges::count(telegram::all_rights, right) == 0)
             throw bad_field("permissions", "must be administrator rights, such as invite_users");
         is.rights.insert(right);
     }
     f.reject_unknown();
-    static constexpr std::array statuses{"administrator", "member", "left", "kicked"};
-    if (std::ranges::count(statuses, is.status) == 0)
-        throw bad_field("status", "must be administrator, member, left or kicked");
     if (who == c.owner)
         throw conflict_error("user", "the status of the owner cannot be changed");
-    if (!w.messenger.member_of(c, by).is_administrator() && (by != who || is.status != "left"))
+    if (!w.messenger.member_of(c, by).is_administrator() && (by != who || is.status != left))
         throw conflict_error("by", "is not an administrator");
     if (by != who || w.messenger.member_of(c, who).is_in_chat()) // leaving ends no ban
         w.messenger.set_member(c, who, is, by);

@@ -127,6 +127,18 @@ std::string fields::required_text(const std::string& name)
     return *value;
 }
 
+std::optional<std::string> fields::one_of(
+    const std::string& name, const std::vector<std::string_view>& accepted)
+{
+    auto word = text(name);
+    if (!word || std::ranges::count(accepted, *word) > 0)
+        return word;
+    std::string listed;
+    for (const auto known : accepted)
+        listed.append(listed.empty() ? "" : ", ").append(known.empty() ? "an empty string" : known);
+    throw bad_field(path(name), "must be one of " + listed);
+}
+
 void fields::reject_unknown() const
 {
     for (const auto& [name, value] : object_.items())

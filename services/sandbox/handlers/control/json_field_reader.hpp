@@ -2,13 +2,17 @@
 // that a misspelt setting is not silently ignored.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
+
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace coursegate::sandbox {
@@ -44,6 +48,28 @@ public:
 
     std::int64_t required_integer(const std::string& name, std::int64_t min_value, std::int64_t max_value);
     std::string required_text(const std::string& name);
+
+    // A text that must be one of a few words. The error lists them.
+    std::optional<std::string> one_of(const std::string& name, const std::vector<std::string_view>& accepted);
+
+    // The same for an enum. An empty `accepted` stands for all enumerators.
+    template <base::described_enum E>
+    std::optional<E> choice(const std::string& name, const std::vector<E>& accepted = {})
+    {
+        std::vector<std::string_view> words;
+        for (const auto& known : base::enumerators<E>)
+            if (accepted.empty() || std::ranges::count(accepted, known.value) > 0)
+                words.push_back(known.name);
+        const auto word = one_of(name, words);
+        return word ? base::find_enum<E>(*word) : std::nullopt;
+    }
+
+    template <base::described_enum E>
+    E required_choice(const std::string& name, const std::vector<E>& accepted = {})
+    {
+        required_text(name);
+        return *choice<E>(name, accepted);
+    }
 
     void reject_unknown() const; // throws if the body has a field that was never read
 

@@ -19,14 +19,10 @@ http::response add_model_responses(world& w, const http::request& r)
     auto responses = w.model.responses;
     for (auto& f : all.objects("answers")) {
         const model::scripted_response a{f.text("when").value_or(""), f.text("text"),
-            f.text("ending").value_or(""), f.text("error").value_or(""),
+            f.one_of("ending", {"cut", "refusal", ""}).value_or(""),
+            f.one_of("error", {"rate_limit", "overloaded", "no_quota", "bad_request", ""}).value_or(""),
             f.integer("retry_after", 0, 86'400).value_or(1)};
         f.reject_unknown();
-        if (!a.ending.empty() && a.ending != "cut" && a.ending != "refusal")
-            throw bad_field("ending", "must be cut or refusal");
-        if (!a.error.empty() && a.error != "rate_limit" && a.error != "overloaded" && a.error != "no_quota" &&
-            a.error != "bad_request")
-            throw bad_field("error", "must be rate_limit, overloaded, no_quota or bad_request");
         responses.push_back(a);
     }
     all.reject_unknown();

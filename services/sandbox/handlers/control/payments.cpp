@@ -44,10 +44,10 @@ any_payment find_any_payment(world& w, const http::request& r)
 
 json payment_summary_json(const world& w, const yookassa::payment& p)
 {
-    return json{{"provider", "yookassa"}, {"payment", p.id}, {"shop", p.shop}, {"status", to_string(p.state)},
-        {"amount", format_decimal(p.amount, rouble_digits)}, {"currency", "RUB"},
-        {"returned", format_decimal(p.refunded, rouble_digits)}, {"title", p.params.description},
-        {"payer", p.params.customer}, {"metadata", p.params.metadata},
+    return json{{"provider", "yookassa"}, {"payment", p.id}, {"shop", p.shop},
+        {"status", base::name_of(p.state)}, {"amount", format_decimal(p.amount, rouble_digits)},
+        {"currency", "RUB"}, {"returned", format_decimal(p.refunded, rouble_digits)},
+        {"title", p.params.description}, {"payer", p.params.customer}, {"metadata", p.params.metadata},
         {"created_at", base::to_iso8601(p.created_at)}, {"paid_at", time_or_null(p.paid_at)},
         {"reason", p.cancel_reason}, {"return_url", p.params.return_url},
         {"tells_shop", !w.yookassa.shops.at(p.shop).webhook_url.empty()}};
@@ -56,7 +56,7 @@ json payment_summary_json(const world& w, const yookassa::payment& p)
 json payment_summary_json(const world& w, const crypto_pay::invoice& i)
 {
     return json{{"provider", "crypto_pay"}, {"payment", std::to_string(i.id)},
-        {"shop", std::to_string(i.app)}, {"status", i.status},
+        {"shop", std::to_string(i.app)}, {"status", base::name_of(i.status)},
         {"amount", format_trimmed_decimal(i.params.amount, coin_digits)}, {"currency", i.params.currency},
         {"title", i.params.description}, {"payer", i.payer == 0 ? "" : std::to_string(i.payer)},
         {"payload", i.params.payload}, {"created_at", base::to_iso8601(i.created_at)},
@@ -67,7 +67,7 @@ json payment_summary_json(const world& w, const crypto_pay::invoice& i)
 json payment_summary_json(const yookassa::refund& r)
 {
     return json{{"provider", "yookassa"}, {"refund", r.id}, {"payment", r.payment},
-        {"status", to_string(r.state)}, {"amount", format_decimal(r.amount, rouble_digits)},
+        {"status", base::name_of(r.state)}, {"amount", format_decimal(r.amount, rouble_digits)},
         {"currency", "RUB"}, {"made_by", r.made_by}, {"created_at", base::to_iso8601(r.created_at)}};
 }
 
@@ -93,18 +93,20 @@ json payment_summary_json(const world& w, const stripe::session& s)
     constexpr std::string_view location = "{CHECKOUT_SESSION_ID}";
     if (const auto at = back.find(location); at != back.npos)
         back.replace(at, location.size(), s.id);
-    return json{{"provider", "stripe"}, {"payment", s.id}, {"payment_intent", s.intent}, {"status", s.status},
-        {"amount", format_decimal(s.amount, cent_digits)}, {"currency", currency_code(s)},
-        {"returned", format_decimal(s.refunded, cent_digits)}, {"title", s.title}, {"payer", s.email},
-        {"metadata", s.metadata}, {"created_at", base::to_iso8601(s.created_at)},
-        {"paid_at", time_or_null(s.paid_at)}, {"reason", s.decline_code}, {"return_url", back},
-        {"cancel_url", s.cancel_url}, {"tells_shop", !w.stripe.accounts.at(s.account).webhook_url.empty()}};
+    return json{{"provider", "stripe"}, {"payment", s.id}, {"payment_intent", s.intent},
+        {"status", base::name_of(s.status)}, {"amount", format_decimal(s.amount, cent_digits)},
+        {"currency", currency_code(s)}, {"returned", format_decimal(s.refunded, cent_digits)},
+        {"title", s.title}, {"payer", s.email}, {"metadata", s.metadata},
+        {"created_at", base::to_iso8601(s.created_at)}, {"paid_at", time_or_null(s.paid_at)},
+        {"reason", s.decline_code}, {"return_url", back}, {"cancel_url", s.cancel_url},
+        {"tells_shop", !w.stripe.accounts.at(s.account).webhook_url.empty()}};
 }
 
 json payment_summary_json(world& w, const stripe::reversal& r)
 {
     return json{{"provider", "stripe"}, {r.made_by.empty() ? "dispute" : "refund", r.id},
-        {"payment", r.session}, {"status", r.status}, {"amount", format_decimal(r.amount, cent_digits)},
+        {"payment", r.session}, {"status", base::name_of(r.status)},
+        {"amount", format_decimal(r.amount, cent_digits)},
         {"currency", currency_code(*w.stripe.find_session(r.session))}, {"made_by", r.made_by},
         {"created_at", base::to_iso8601(r.created_at)}};
 }
@@ -147,7 +149,7 @@ http::response list_webhook_deliveries(world& w, const http::request&)
 {
     auto out = json::array();
     for (const auto& n : w.webhook_log)
-        out.push_back(json{{"at", base::to_iso8601(n->at)}, {"provider", to_string(n->provider)},
+        out.push_back(json{{"at", base::to_iso8601(n->at)}, {"provider", base::name_of(n->provider)},
             {"event", n->event}, {"object", n->object}, {"fault", n->fault}, {"attempt_count", n->tries},
             {"status", n->status}});
     return control_response(json{{"notifications", out}});
@@ -161,7 +163,7 @@ bool complete_payment(world& w, const std::string& id, std::int64_t payer, bool 
         if (!w.yookassa.pay(*p.at_yookassa))
             return false;
         if (twice)
-            w.yookassa.on_event("payment." + std::string(to_string(p.at_yookassa->state)), id);
+            w.yookassa.on_event("payment." + std::string(base::name_of(p.at_yookassa->state)), id);
         return true;
     }
     if (p.at_stripe != nullptr) {
@@ -265,7 +267,9 @@ http::response refund_from_dashboard(world& w, const http::request& r)
 http::response dispute_payment(world& w, const http::request& r)
 {
     fields f(r.body);
-    const auto status = f.text("status").value_or("needs_response");
+    using enum stripe::reversal_status;
+    const auto status =
+        f.choice<stripe::reversal_status>("status", {needs_response, won, lost}).value_or(needs_response);
     f.reject_unknown();
     const auto p = find_any_payment(w, r);
     if (p.at_stripe == nullptr)

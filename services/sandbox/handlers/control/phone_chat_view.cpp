@@ -68,7 +68,7 @@ json visible_chats_json(world& w, const telegram::account& who, const telegram::
         if (c.upgraded_to != 0 || (!is.is_in_chat() && !has_asked && c.username.empty()))
             continue;
         auto one = telegram_json(w.messenger).chat_json(id);
-        one["status"] = has_asked ? "requested" : is.status;
+        one["status"] = has_asked ? "requested" : base::name_of(is.status);
         one["has_bot"] = w.messenger.member_of(c, peer_bot.id).is_administrator();
         out.push_back(std::move(one));
     }
@@ -99,7 +99,7 @@ http::response show_chat(world& w, const http::request& r)
     const auto description = peer_bot.about.find({"description", ""});
     auto out = control_response(json{{"changes", changes}, {"chat", renderer.chat_json(c.id)}, {"bot", bot},
         {"description", description == peer_bot.about.end() ? "" : description->second},
-        {"standing", w.messenger.member_of(c, peer_bot.id).status},
+        {"standing", base::name_of(w.messenger.member_of(c, peer_bot.id).status)},
         {"chats", visible_chats_json(w, who, peer_bot)}, {"messages", messages},
         {"keyboard", reply_keyboard_json(c)}, {"action", w.now() < c.action_until ? c.action : ""},
         {"commands", bot_commands_json(peer_bot, who)}, {"menu_button", menu_button_json(peer_bot, c.id)},

@@ -24,11 +24,10 @@ http::response show_invoice(world& w, const http::request& r)
             {"payload", i->payload}, {"stars", i->stars}, {"is_subscription", i->is_subscription}});
 }
 
-// The state is "asked" until the bot answers. After ten seconds an answer is too late, which the app shows.
+// The state is "pending" until the bot answers. After ten seconds an answer is too late, which the app shows.
 json checkout_json(const telegram::checkout& c)
 {
-    static constexpr const char* states[]{"asked", "paid", "refused"};
-    return {{"checkout", c.id}, {"state", states[static_cast<std::size_t>(c.is)]}, {"error", c.error},
+    return {{"checkout", c.id}, {"state", base::name_of(c.state)}, {"error", c.error},
         {"at", base::to_iso8601(c.at)}, {"answered_at", time_or_null(c.answered_at)}};
 }
 

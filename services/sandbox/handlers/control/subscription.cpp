@@ -9,6 +9,8 @@ namespace coursegate::sandbox {
 
 using json = nlohmann::ordered_json;
 
+BOOST_DEFINE_ENUM_CLASS(video_state, ready, processing, deleted)
+
 namespace {
 
 http::response show_subscriptions(world& w, const http::request& r)
@@ -42,9 +44,7 @@ http::response add_subscription(world& w, const http::request& r)
     if (!fits)
         throw bad_field("code", "must be 8 characters [A-Za-z0-9]");
     s.name = f.text("name").value_or(s.code);
-    const auto kind = f.text("kind").value_or("group");
-    if (kind != "group" && kind != "single")
-        throw bad_field("kind", "must be group or single");
+    const auto kind = f.one_of("kind", {"group", "single"}).value_or("group");
     s.kind = kind == "group" ? subscription_kind::group : subscription_kind::single;
     s.media = f.texts("media");
     if (const auto activation = f.integer("activation", 0, 1'000'000))
@@ -65,19 +65,17 @@ http::response set_video(world& w, const http::request& r)
 {
     fields f(r.body);
     auto& p = project_of(w, require_classroom(w, f));
-    const auto state = f.required_text("state");
-    if (state != "ready" && state != "processing" && state != "deleted")
-        throw bad_field("state", "must be ready, processing or deleted");
+    const auto state = f.required_choice<video_state>("state");
     f.reject_unknown();
     const auto& code = r.path_parameters.at("code");
     const auto* const known = p.find_media(code);
     auto video = known != nullptr ? *known : media_item{.code = code, .title = code, .created_at = w.now()};
-    video.is_processed = state == "ready";
-    if (state == "deleted")
+    video.is_processed = state == video_state::ready;
+    if (state == video_state::deleted)
         p.remove_media(code);
     else
         p.add_media(std::move(video));
-    return control_response(json{{"media", code}, {"state", state}});
+    return control_response(json{{"media", code}, {"state", base::name_of(state)}});
 }
 
 } // namespace

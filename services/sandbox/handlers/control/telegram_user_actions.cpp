@@ -19,7 +19,8 @@ namespace {
 
 void require_not_blocked(const telegram::chat& c)
 {
-    if (c.kind == telegram::chat_kind::private_chat && c.members.begin()->second.status == "kicked")
+    if (c.kind == telegram::chat_kind::private_chat &&
+        c.members.begin()->second.status == telegram::member_status::kicked)
         throw conflict_error("user", "has blocked the bot and must unblock it first");
 }
 
@@ -53,9 +54,7 @@ http::response add_user(world& w, const http::request& r)
     a.language = f.text("language_code").value_or(a.language);
     a.phone = f.text("phone").value_or(a.phone.empty() ? "79990000000" : a.phone);
     a.is_deactivated = f.flag("deactivated").value_or(a.is_deactivated);
-    a.gifts = f.text("gifts").value_or(a.gifts);
-    if (a.gifts != "accepted" && a.gifts != "declined" && a.gifts != "unavailable")
-        throw bad_field("gifts", "must be accepted, declined or unavailable");
+    a.gifts = f.one_of("gifts", {"accepted", "declined", "unavailable"}).value_or(a.gifts);
     f.reject_unknown();
     return control_response(account_json(w.messenger.add_account(std::move(a))), 201);
 }
@@ -244,8 +243,8 @@ http::response add_group(world& w, const http::request& r)
         require_person(w, id);
     auto& c = w.messenger.add_chat(telegram::chat_kind::group, title, who.id);
     for (const auto id : people)
-        c.members.try_emplace(id, telegram::member{"member"});
-    w.messenger.set_member(c, peer_bot.id, {"member"}, who.id);
+        c.members.try_emplace(id, telegram::member{telegram::member_status::member});
+    w.messenger.set_member(c, peer_bot.id, {telegram::member_status::member}, who.id);
     return control_response(json{{"chat", c.id}}, 201);
 }
 
@@ -269,7 +268,7 @@ http::response leave_group(world& w, const http::request& r)
     f.reject_unknown();
     if (c.kind == telegram::chat_kind::private_chat)
         throw bad_field("chat", "must be a group");
-    w.messenger.set_member(c, from.id, {"kicked"}, who.id);
+    w.messenger.set_member(c, from.id, {telegram::member_status::kicked}, who.id);
     return control_response(json{{"chat", c.id}, {"removed", from.id}});
 }
 

@@ -136,15 +136,16 @@ json get_invoices(world& w, crypto_pay::app& by, const http::request&, const cry
 {
     const auto ids = read_list(a, "invoice_ids"), assets = read_list(a, "asset"),
                fiats = read_list(a, "fiat");
-    const auto status = a.text("status");
-    if (!status.empty() && status != "active" && status != "paid")
+    using crypto_pay::invoice_status;
+    const auto status = base::find_enum<invoice_status>(a.text("status"));
+    if (!a.text("status").empty() && status != invoice_status::active && status != invoice_status::paid)
         throw bad_argument("STATUS_INVALID");
     const auto is_among = [](const std::vector<std::string>& wanted, const std::string& one) {
         return wanted.empty() || std::ranges::find(wanted, one) != wanted.end();
     };
     return page_newest_first(w.crypto_pay.invoices(), a, [&](const crypto_pay::invoice& i) {
-        return i.app == by.id && is_among(ids, std::to_string(i.id)) &&
-               (status.empty() || i.status == status) && is_among(assets, i.params.currency) &&
+        return i.app == by.id && is_among(ids, std::to_string(i.id)) && (!status || i.status == status) &&
+               is_among(assets, i.params.currency) &&
                is_among(fiats, i.params.currency); // no code is both an asset and a fiat currency
     });
 }

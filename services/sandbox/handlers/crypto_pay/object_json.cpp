@@ -47,7 +47,7 @@ json json_of(const crypto_pay::invoice& i)
         out["accepted_assets"] = params.accepted;
     for (const auto* name : {"pay_url", "bot_invoice_url", "mini_app_invoice_url", "web_app_invoice_url"})
         out[name] = page;
-    out["status"] = i.status;
+    out["status"] = base::name_of(i.status);
     out["created_at"] = to_iso8601_millis(i.created_at);
     out["allow_comments"] = params.allows_comments;
     out["allow_anonymous"] = params.allows_anonymous;

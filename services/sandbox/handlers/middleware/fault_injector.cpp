@@ -310,7 +310,7 @@ async::task<http::response> fault_injector::handle_async(target t, http::request
     }
 
     if (fault && !stopped) {
-        entry.fault = to_string(fault->kind);
+        entry.fault = base::name_of(fault->kind);
         if (fault->kind == fault_kind::timeout_before || fault->kind == fault_kind::timeout_after) {
             const auto silence = std::chrono::milliseconds(fault->millis.value_or(default_timeout_ms));
             const auto ended = co_await self->waiting.wait(silence);

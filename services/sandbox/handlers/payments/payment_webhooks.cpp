@@ -40,7 +40,7 @@ struct webhook_request
 
 std::string delivery_wait_key(target by)
 {
-    return "webhook from " + std::string(to_string(by));
+    return "webhook from " + std::string(base::name_of(by));
 }
 
 webhook_request make_webhook(const yookassa::shop& to, std::string_view event, const json& object)
@@ -69,7 +69,7 @@ webhook_request make_forged_webhook(const world& w, yookassa::payment p)
 
 webhook_request make_forged_webhook(const world& w, crypto_pay::invoice i)
 {
-    i.status = "paid";
+    i.status = crypto_pay::invoice_status::paid;
     i.paid_at = w.now();
     i.paid_asset = i.params.is_fiat ? i.params.accepted.front() : i.params.currency;
     i.params.amount *= 10;
@@ -92,7 +92,7 @@ webhook_request make_forged_webhook(const world& w, stripe::session s)
 {
     auto to = w.stripe.accounts.at(s.account);
     to.signing_secret = "whsec_another";
-    s.status = "complete";
+    s.status = stripe::session_status::complete;
     s.paid_at = w.now();
     s.amount *= 10;
     return make_webhook(to, "checkout.session.completed", json_of(s), w.now());
@@ -123,7 +123,7 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
     {
         const auto fault = w.faults.pick_webhook_fault(about->provider, about->event);
         const auto kind = fault ? std::optional(fault->kind) : std::nullopt;
-        about->fault = fault ? to_string(fault->kind) : "";
+        about->fault = fault ? base::name_of(fault->kind) : "";
         if (kind == fault_kind::webhook_lost)
             return;
         if (kind == fault_kind::webhook_forged)
@@ -136,7 +136,7 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
     void send_forged(target by, const std::string& object, const webhook_request& l)
     {
         const auto about = log_delivery(by, "forged", object);
-        about->fault = to_string(fault_kind::webhook_forged);
+        about->fault = base::name_of(fault_kind::webhook_forged);
         running.spawn(
             "forged webhook", [self = shared_from_this(), about, l] { return self->send_once(about, l); });
     }

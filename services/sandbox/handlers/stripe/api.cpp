@@ -264,7 +264,8 @@ json handle_stripe_get(world& w, const std::string& account, const http::request
     if (are_sessions) {
         const auto status = p.text("status");
         return stripe_list_page_json(w.stripe.sessions(), account, p, [&](const stripe::session& s) {
-            return !s.is_off_session && (status.empty() || s.status == status) ? json_of(s) : json();
+            return !s.is_off_session && (status.empty() || base::name_of(s.status) == status) ? json_of(s)
+                                                                                              : json();
         });
     }
     if (are_intents) {

@@ -36,9 +36,9 @@ json charge_json(const stripe::session& s, bool is_expanded)
 
 json payment_intent_json(const stripe::session& s, std::string_view expand)
 {
-    const auto* const status = s.paid_at               ? "succeeded"
-                               : s.status == "expired" ? "canceled"
-                                                       : "requires_payment_method";
+    const auto* const status = s.paid_at                                     ? "succeeded"
+                               : s.status == stripe::session_status::expired ? "canceled"
+                                                                             : "requires_payment_method";
     json out{{"id", s.intent}, {"object", "payment_intent"}, {"amount", s.amount}, {"currency", s.currency},
         {"description", text_or_null(s.description)}, {"status", status}, {"last_payment_error", nullptr},
         {"latest_charge", nullptr}, {"customer", text_or_null(s.customer)},
@@ -63,15 +63,16 @@ std::int64_t unix_seconds(base::time_point t)
 json json_of(const stripe::session& s, std::string_view expand)
 {
     const bool has_intent = expand.starts_with("payment_intent") && !s.intent.empty();
-    return json{{"id", s.id}, {"object", "checkout.session"}, {"mode", "payment"}, {"status", s.status},
-        {"payment_status", s.paid_at ? "paid" : "unpaid"}, {"amount_subtotal", s.amount},
-        {"amount_total", s.amount}, {"currency", s.currency},
+    return json{{"id", s.id}, {"object", "checkout.session"}, {"mode", "payment"},
+        {"status", base::name_of(s.status)}, {"payment_status", s.paid_at ? "paid" : "unpaid"},
+        {"amount_subtotal", s.amount}, {"amount_total", s.amount}, {"currency", s.currency},
         {"client_reference_id", text_or_null(s.reference)}, {"customer_email", text_or_null(s.email)},
         {"metadata", s.metadata},
         {"payment_intent", has_intent ? payment_intent_json(s, expand) : text_or_null(s.intent)},
         {"success_url", s.success_url}, {"cancel_url", text_or_null(s.cancel_url)},
-        {"url", text_or_null(s.status == "open" ? s.url : "")}, {"created", unix_seconds(s.created_at)},
-        {"expires_at", unix_seconds(s.expires_at)}, {"livemode", stripe::is_live_key(s.account)}};
+        {"url", text_or_null(s.status == stripe::session_status::open ? s.url : "")},
+        {"created", unix_seconds(s.created_at)}, {"expires_at", unix_seconds(s.expires_at)},
+        {"livemode", stripe::is_live_key(s.account)}};
 }
 
 json json_of(const stripe::reversal& r, const stripe::session& of)
@@ -79,7 +80,8 @@ json json_of(const stripe::reversal& r, const stripe::session& of)
     const bool is_refund = r.id.starts_with("re_");
     json out{{"id", r.id}, {"object", is_refund ? "refund" : "dispute"}, {"amount", r.amount},
         {"currency", of.currency}, {"charge", derived_id(of, "ch_")}, {"payment_intent", of.intent},
-        {"status", r.status}, {"metadata", r.metadata}, {"created", unix_seconds(r.created_at)}};
+        {"status", base::name_of(r.status)}, {"metadata", r.metadata},
+        {"created", unix_seconds(r.created_at)}};
     if (!r.reason.empty())
         out[is_refund ? "failure_reason" : "reason"] = r.reason;
     return out;

@@ -76,12 +76,12 @@ json telegram_json::chat_json(std::int64_t id) const
 
 json telegram_json::member_json(std::int64_t in_chat, std::int64_t who, const telegram::member& m) const
 {
-    json out{{"user", user_json(who)}, {"status", m.status}};
-    if (m.status == "kicked")
+    json out{{"user", user_json(who)}, {"status", base::name_of(m.status)}};
+    if (m.status == telegram::member_status::kicked)
         out["until_date"] = m.until ? unix_time(*m.until) : 0;
     if (m.is_administrator())
         out["is_anonymous"] = false;
-    if (m.status != "administrator")
+    if (m.status != telegram::member_status::administrator)
         return out;
     out["can_be_edited"] = false;
     out["can_manage_chat"] = true;
@@ -182,7 +182,7 @@ json telegram_json::update_json(const telegram::update& u, const telegram::bot& 
             {"total_amount", c->invoice->stars}, {"invoice_payload", c->invoice->payload}};
     else if (const auto* const changed = std::get_if<telegram::subscription_update>(&u.what))
         what = {{"user", user_json(changed->from)}, {"invoice_payload", changed->payload},
-            {"state", changed->state}};
+            {"state", base::name_of(changed->state)}};
     else if (const auto* const r = std::get_if<telegram::join_request>(&u.what))
         what = {{"chat", chat_json(r->chat)}, {"from", user_json(r->from)}, {"user_chat_id", r->from},
             {"date", unix_time(r->at)}, {"invite_link", invite_link_json(r->link, for_bot.id)}};

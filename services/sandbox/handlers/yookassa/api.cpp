@@ -147,7 +147,7 @@ json list_payments(const world& w, const yookassa::shop& s, const http::request&
         w.yookassa.payments(), r,
         [&](const yookassa::payment& p) {
             return p.shop == s.id && created.matches(p.created_at) &&
-                   (!status || to_string(p.state) == *status) &&
+                   (!status || base::name_of(p.state) == *status) &&
                    (!needs_capture || (p.captured_at && captured.matches(*p.captured_at)));
         },
         [&](const yookassa::payment& p) { return json_of(p, s); });
@@ -161,7 +161,7 @@ json list_refunds(const world& w, const yookassa::shop& s, const http::request& 
         w.yookassa.refunds(), r,
         [&](const yookassa::refund& one) {
             return one.shop == s.id && created.matches(one.created_at) &&
-                   (!payment || one.payment == *payment) && (!status || to_string(one.state) == *status);
+                   (!payment || one.payment == *payment) && (!status || base::name_of(one.state) == *status);
         },
         [](const yookassa::refund& one) { return json_of(one); });
 }
@@ -196,7 +196,7 @@ json add_receipt(world& w, const yookassa::shop& s, const nlohmann::json& body)
     if (require_payment(w, s, params.payment).state != yookassa::state::succeeded)
         throw invalid_parameter("payment_id", "Only a succeeded payment can have a receipt");
     auto out = json_of(w.yookassa.add_receipt(std::move(params)));
-    out["status"] = "pending";
+    out["status"] = base::name_of(yookassa::state::pending);
     return out;
 }
 

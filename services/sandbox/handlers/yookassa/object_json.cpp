@@ -35,7 +35,7 @@ json bank_card_json(const yookassa::payment& p)
 // The receipt's registration status at the tax office.
 std::string registration_status(state s)
 {
-    return s == state::succeeded ? "succeeded" : s == state::canceled ? "canceled" : "pending";
+    return std::string(base::name_of(s == state::waiting_for_capture ? state::pending : s));
 }
 
 } // namespace
@@ -49,7 +49,7 @@ json json_of(const yookassa::payment& p, const yookassa::shop& s)
 {
     const bool is_paid = p.paid_at.has_value();
     const bool is_done = p.state == state::succeeded;
-    json out{{"id", p.id}, {"status", to_string(p.state)}, {"amount", rouble_amount_json(p.amount)}};
+    json out{{"id", p.id}, {"status", base::name_of(p.state)}, {"amount", rouble_amount_json(p.amount)}};
     if (is_done)
         out["income_amount"] = rouble_amount_json(p.amount - p.amount * 35 / 1000);
     if (!p.params.description.empty())
@@ -84,7 +84,7 @@ json json_of(const yookassa::payment& p, const yookassa::shop& s)
 
 json json_of(const yookassa::refund& r)
 {
-    json out{{"id", r.id}, {"payment_id", r.payment}, {"status", to_string(r.state)},
+    json out{{"id", r.id}, {"payment_id", r.payment}, {"status", base::name_of(r.state)},
         {"created_at", to_iso8601_millis(r.created_at)}, {"amount", rouble_amount_json(r.amount)}};
     if (!r.description.empty())
         out["description"] = r.description;
@@ -100,7 +100,7 @@ json json_of(const yookassa::receipt& r)
     json out{{"id", r.id}, {"type", r.refund.empty() ? "payment" : "refund"}, {"payment_id", r.payment}};
     if (!r.refund.empty())
         out["refund_id"] = r.refund;
-    out["status"] = "succeeded";
+    out["status"] = base::name_of(state::succeeded);
     for (const auto& i : r.items)
         out["items"].push_back(
             {{"description", i.description}, {"quantity", static_cast<double>(i.thousandths) / 1000},
