@@ -8,65 +8,89 @@
 
 #include "coursegate/runtime/slice_daemon.hpp"
 
+namespace {
+
+using namespace coursegate;
+using namespace std::chrono_literals;
+
+struct config
+{
+    site::inner_settings inner_server;
+    monitor::canary_settings canary;
+    std::chrono::seconds unlock_target{0};
+    monitor::collector collector;
+};
+
+config read_config(runtime::environment& env)
+{
+    using std::chrono::seconds;
+    const auto inner_server = site::read_inner_settings(env);
+    const auto gateway_url = env.url("GATEWAY_URL", "URL of the web-gateway API", "http://127.0.0.1:8080");
+    const auto student = env.text("CANARY_STUDENT",
+        "email address of a reserved account that tests the flow from Stepik to an unlocked video; "
+        "empty: disabled",
+        "");
+    const seconds interval(env.integer("CANARY_SECONDS", "interval between canary checks", 1, 3600, 120));
+    const seconds unlock_interval(env.integer("CANARY_VIDEO_SECONDS",
+        "interval between canary checks that really unlock a video; each creates and removes a "
+        "Boomstream buyer",
+        1, 86'400, 3600));
+    const seconds unlock_target(env.integer("ACCESS_TARGET_SECONDS",
+        "target time to unlock a video after its lesson is passed on Stepik", 1, 86'400, 600));
+    const auto collector_url = env.text("OTEL_EXPORTER_OTLP_ENDPOINT",
+        "OpenTelemetry collector that receives a trace for each passed lesson; empty: disabled", "");
+    const auto collector_headers = env.secret(
+        "OTEL_EXPORTER_OTLP_HEADERS", "headers sent to the collector: name=value, comma separated", false);
+    return {.inner_server = inner_server,
+        .canary = {.student = student,
+            .interval = interval,
+            .unlock_interval = unlock_interval,
+            .gateway_url = gateway_url,
+            .token = inner_server.token},
+        .unlock_target = unlock_target,
+        .collector = {.url = collector_url, .headers = collector_headers}};
+}
+
+} // namespace
+
 int main(int argc, char** argv)
 try {
-    using namespace coursegate;
-    using namespace coursegate::monitor;
-    using namespace std::chrono_literals;
-
-    site::inner_settings inner;
-    canary_settings canary_config;
-    std::chrono::seconds target{0};
-    collector traces;
+    ::config config;
     runtime::slice_daemon daemon{argc, argv, "monitor",
         "Monitors message loss, the end-to-end student flow and video unlock latency.",
-        [&](runtime::environment& env) {
-            inner = site::read_inner_settings(env);
-            canary_config.gateway_url =
-                env.url("GATEWAY_URL", "URL of the web-gateway API", "http://127.0.0.1:8080");
-            canary_config.student = env.text("CANARY_STUDENT",
-                "email address of a reserved account that tests the flow from Stepik to an unlocked video; "
-                "empty: disabled",
-                "");
-            canary_config.interval = std::chrono::seconds(
-                env.integer("CANARY_SECONDS", "interval between canary checks", 1, 3600, 120));
-            canary_config.unlock_interval = std::chrono::seconds(env.integer("CANARY_VIDEO_SECONDS",
-                "interval between canary checks that really unlock a video; each creates and removes a "
-                "Boomstream buyer",
-                1, 86'400, 3600));
-            target = std::chrono::seconds(env.integer("ACCESS_TARGET_SECONDS",
-                "target time to unlock a video after its lesson is passed on Stepik", 1, 86'400, 600));
-            traces.url = env.text("OTEL_EXPORTER_OTLP_ENDPOINT",
-                "OpenTelemetry collector that receives a trace for each passed lesson; empty: disabled", "");
-            traces.headers = env.secret("OTEL_EXPORTER_OTLP_HEADERS",
-                "headers sent to the collector: name=value, comma separated", false);
-        }};
-    canary_config.token = inner.token;
-    auto& db = daemon.database();
-    http::client web{daemon.executor()};
-    async::thread_pool threads{{"broker", 1, 4}};
+        [&config](runtime::environment& env) { config = read_config(env); }};
+    auto& database = daemon.database();
+    http::client http_client{daemon.executor()};
+    async::thread_pool thread_pool{{"broker", 1, 4}};
 
-    status_monitor parts{db, web, canary_config.gateway_url, target};
-    queue_monitor queues{db, threads, daemon.configuration().broker};
-    canary student{db, web, canary_config};
-    daemon.run_when(log_has_new_events, "event-log", [&] { return parts.process_new_events(); });
-    daemon.run_periodically(2s, "queues", [&] { return queues.check_queues(); });
-    daemon.run_periodically(10s, "parts", [&] { return parts.check_components(); });
-    daemon.run_periodically(30s, "pace", [&] { return parts.update_latency_metrics(); });
-    daemon.run_periodically(canary_config.interval, "canary", [&] { return student.run_check(); });
-    daemon.run_periodically(
-        1h, "forget", [&db]() -> async::task<void> { co_await db.transact(purge_old_rows); });
-    if (!traces.url.empty())
+    monitor::status_monitor status_monitor{
+        database, http_client, config.canary.gateway_url, config.unlock_target};
+    monitor::queue_monitor queue_monitor{database, thread_pool, daemon.configuration().broker};
+    monitor::canary canary{database, http_client, config.canary};
+
+    daemon.run_when(
+        monitor::log_has_new_events, "event-log", [&] { return status_monitor.process_new_events(); });
+    daemon.run_periodically(2s, "queues", [&] { return queue_monitor.check_queues(); });
+    daemon.run_periodically(10s, "parts", [&] { return status_monitor.check_components(); });
+    daemon.run_periodically(30s, "pace", [&] { return status_monitor.update_latency_metrics(); });
+    daemon.run_periodically(config.canary.interval, "canary", [&] { return canary.run_check(); });
+    daemon.run_periodically(1h, "forget",
+        [&database]() -> async::task<void> { co_await database.transact(monitor::purge_old_rows); });
+    if (!config.collector.url.empty())
         daemon.run_periodically(5s, "traces", [&]() -> async::task<void> {
-            for (bool more = true; more;)
-                more = co_await export_traces(db, web, traces);
+            for (bool has_more = true; has_more;)
+                has_more = co_await monitor::export_traces(database, http_client, config.collector);
         });
 
     const site::pages pages;
-    const context ctx{db, pages, queues, target, !canary_config.student.empty()};
-    site::inner_server server{daemon, inner, pages, monitor_pages(ctx)};
-    return daemon.run({threads}, {server});
+    const monitor::context context{.db = database,
+        .pages = pages,
+        .queues = queue_monitor,
+        .target = config.unlock_target,
+        .has_canary = !config.canary.student.empty()};
+    site::inner_server inner_server{daemon, config.inner_server, pages, monitor::monitor_pages(context)};
+    return daemon.run({thread_pool}, {inner_server});
 }
 catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+    return runtime::report_fatal(e);
 }
