@@ -1,5 +1,6 @@
 #include "handlers/canary.hpp"
 
+#include "coursegate/courses/states.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
 
@@ -17,6 +18,14 @@ constexpr std::array component_names{"canary", // the canary itself
     "database", "broker", "stepik-sync", "stepik", "boomstream-grant", "boomstream", "web-gateway"};
 
 constexpr auto step_poll_interval = 300ms;
+
+// An unreadable response counts as locked.
+bool shows_locked_video(const std::string& body)
+{
+    const auto lesson = nlohmann::json::parse(body, nullptr, false);
+    return !lesson.is_object() || base::find_enum_or_fallback<courses::display_state>(
+                                      lesson.value("state", "")) == courses::display_state::locked;
+}
 
 } // namespace
 
@@ -159,8 +168,7 @@ async::task<canary::outcome> canary::check_site(const canary_run& r)
     }
     else if (got->status != 200)
         out.detail = "returned HTTP status " + std::to_string(got->status);
-    else if (const auto page = nlohmann::json::parse(got->body, nullptr, false);
-        r.lesson_id && (!page.is_object() || page.value("state", "locked") == "locked"))
+    else if (r.lesson_id && shows_locked_video(got->body))
         out.detail = "the video is unlocked in Boomstream, but the site reports it as locked";
     else
         out.component.clear();
