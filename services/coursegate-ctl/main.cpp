@@ -17,8 +17,8 @@ using namespace coursegate;
 void print_usage(std::FILE* out)
 {
     fmt::print(out, "usage: coursegate-ctl COMMAND …\n\n");
-    for (const auto& c : ctl::all_commands())
-        fmt::print(out, "  {}\n      {}\n", c.usage, c.description);
+    for (const auto& command : ctl::all_commands())
+        fmt::print(out, "  {}\n      {}\n", command.usage, command.description);
     fmt::print(out,
         "\n"
         "Settings (from the environment, then {}; NAME_FILE reads a secret from a file):\n"
@@ -37,6 +37,23 @@ void print_usage(std::FILE* out)
         ctl::settings_path());
 }
 
+int run_command(const ctl::command& command, const std::vector<std::string>& arguments)
+try {
+    if (arguments == std::vector<std::string>{"--help"}) {
+        fmt::print("usage: coursegate-ctl {}\n    {}\n", command.usage, command.description);
+        return 0;
+    }
+    if (ctl::is_one_container())
+        ctl::export_container_settings();
+    runtime::environment environment;
+    return command.run(environment, arguments);
+}
+catch (const ctl::usage_error& error) {
+    fmt::print(stderr, "coursegate-ctl {}: {}\nusage: coursegate-ctl {}\n", command.name, error.what(),
+        command.usage);
+    return 2;
+}
+
 } // namespace
 
 int main(int argc, char** argv)
@@ -53,23 +70,8 @@ try {
         return 0;
     }
     ctl::export_settings_to_env();
-    if (const auto* const c = ctl::match_command(tokens)) {
-        if (tokens == std::vector<std::string>{"--help"}) {
-            fmt::print("usage: coursegate-ctl {}\n    {}\n", c->usage, c->description);
-            return 0;
-        }
-        try {
-            if (ctl::is_one_container())
-                ctl::export_container_settings();
-            runtime::environment env;
-            return c->run(env, tokens);
-        }
-        catch (const ctl::usage_error& e) {
-            fmt::print(
-                stderr, "coursegate-ctl {}: {}\nusage: coursegate-ctl {}\n", c->name, e.what(), c->usage);
-            return 2;
-        }
-    }
+    if (const auto* const command = ctl::match_command(tokens))
+        return run_command(*command, tokens);
     fmt::print(stderr, "coursegate-ctl: unknown command '{}'; see coursegate-ctl --help\n", tokens[0]);
     return 2;
 }
