@@ -6,6 +6,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
 #include "coursegate/base/uuid.hpp"
+#include "coursegate/courses/states.hpp"
 #include "coursegate/slices/slices.hpp"
 
 #include <fmt/format.h>
@@ -240,10 +241,16 @@ void print_all_fields(const nlohmann::json& response)
         fmt::print("done\n");
 }
 
+// Returns nullopt if the response describes something other than a request.
+std::optional<courses::request_state> request_state_of(const nlohmann::json& response)
+{
+    return base::find_enum<courses::request_state>(response.value("state", ""));
+}
+
 bool is_in_progress(const nlohmann::json& response)
 {
-    const auto state = response.value("state", "");
-    return state == "pending" || state == "running";
+    const auto state = request_state_of(response);
+    return state && !courses::is_finished(*state);
 }
 
 // Polls another daemon's work until it is done or postponed, or `poll_timeout` runs out. Ctrl-C ends the polling,
@@ -325,7 +332,8 @@ int run_api_command(const api_command& c, runtime::environment& env, const std::
         print_all_fields(response);
     if (changes && is_dry)
         fmt::print(stderr, "nothing was changed{}\n", is_final ? "; run again with --yes to apply" : "");
-    return response.value("state", "") == "refused" || response.value("outcome", nlohmann::json()) == "failed"
+    return request_state_of(response) == courses::request_state::refused ||
+                   response.value("outcome", nlohmann::json()) == "failed"
                ? 1
                : 0;
 }

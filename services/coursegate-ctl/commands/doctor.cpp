@@ -235,8 +235,10 @@ std::vector<std::pair<std::string, std::string>> metric_samples(
 std::vector<std::string> unreachable_hosts(const std::string& metrics)
 {
     std::vector<std::string> out;
+    constexpr std::string_view circuit_is_open = "2"; // the gauge's value
     for (const auto& [host, state] : metric_samples(metrics, "coursegate_upstream_circuit", "host"))
-        if (state == "2" && host != "webhooks" && !host.ends_with("-posters") && !host.ends_with("-covers"))
+        if (state == circuit_is_open && host != "webhooks" && !host.ends_with("-posters") &&
+            !host.ends_with("-covers"))
             out.push_back(host);
     for (const auto& daemon : all_daemon_names()) // web-gateway has circuits for them, but they are no hosts.
         std::erase(out, daemon);

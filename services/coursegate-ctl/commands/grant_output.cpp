@@ -33,20 +33,20 @@ std::string format_grant_line(const nlohmann::json& issued, const display_names&
     const auto student = known.students.find(user);
     const auto title = known.lessons.find(lesson);
     const auto seen = time_field(issued, "seen_at");
-    const auto asked = time_field(issued, "requested_at");
+    const auto requested = time_field(issued, "requested_at");
     const auto confirmed = time_field(issued, "confirmed_at");
     const auto passed = passed_at ? passed_at : time_field(issued, "latest_passed_at");
     const auto what = fmt::format("{:<22} {:<34}", student == known.students.end() ? user : student->second,
         title == known.lessons.end() ? std::to_string(lesson) : title->second);
     if (!passed) { // bought, given, or open by rule
-        const auto wanted = time_field(issued, "queued_at");
+        const auto queued = time_field(issued, "queued_at");
         return fmt::format("{} {}: queued →({}) requested →({}) confirmed   {} total", what,
-            issued.value("cause", std::string{}), format_elapsed(wanted, asked),
-            format_elapsed(asked, confirmed), format_elapsed(wanted, confirmed));
+            issued.value("cause", std::string{}), format_elapsed(queued, requested),
+            format_elapsed(requested, confirmed), format_elapsed(queued, confirmed));
     }
     return fmt::format("{} passed →({}{}) detected →({}) requested →({}) confirmed   {} total", what,
-        passed_at ? "" : "at most ", format_elapsed(passed, seen), format_elapsed(seen, asked),
-        format_elapsed(asked, confirmed), format_elapsed(passed, confirmed));
+        passed_at ? "" : "at most ", format_elapsed(passed, seen), format_elapsed(seen, requested),
+        format_elapsed(requested, confirmed), format_elapsed(passed, confirmed));
 }
 
 } // namespace coursegate::ctl

@@ -12,6 +12,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/courses/states.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -135,6 +136,13 @@ void print_unenforced_limits(std::span<const legacy_user> people)
         fmt::print("warning: buyers that the legacy system created at Boomstream keep their own end dates\n");
 }
 
+// Once it has started, an import has the states of a request.
+bool is_import_done(const nlohmann::json& response)
+{
+    return base::find_enum<courses::request_state>(response.value("state", "")) ==
+           courses::request_state::done;
+}
+
 void import_users(json_api& gateway, std::span<const legacy_user> people, const user_import_options& options)
 {
     std::map<std::string, int> counts;
@@ -148,7 +156,7 @@ void import_users(json_api& gateway, std::span<const legacy_user> people, const 
         if (!options.should_apply || (preview["new"] == 0 && preview["to_update"] == 0))
             continue;
         auto result = gateway.post(path + "/start", nlohmann::json::object());
-        for (; result["state"] != "done"; result = gateway.get(path))
+        for (; !is_import_done(result); result = gateway.get(path))
             std::this_thread::sleep_for(std::chrono::milliseconds(500));
         if (result["refused"] != preview["refused"])
             throw std::runtime_error("some accounts changed during the import: run the command again");

@@ -3,6 +3,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/courses/states.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -44,6 +45,20 @@ bool matches_filter(const arguments& args, const nlohmann::json& one)
            (!args.has("--lesson") || one["lesson_id"] == args.number("--lesson", 0, 1));
 }
 
+bool awaits_boomstream(courses::grant_state state)
+{
+    switch (state) {
+    case courses::grant_state::pending:
+    case courses::grant_state::requested:
+    case courses::grant_state::failed:
+        return true;
+    case courses::grant_state::confirmed:
+    case courses::grant_state::revoked:
+        break;
+    }
+    return false;
+}
+
 std::vector<trace_step> build_trace_steps(const nlohmann::json& grant, const nlohmann::json& events)
 {
     std::vector<trace_step> out;
@@ -63,10 +78,11 @@ std::vector<trace_step> build_trace_steps(const nlohmann::json& grant, const nlo
     };
     add("revoked_at", "boomstream-grant",
         "access revoked by " + text("revoked_by") + ": " + text("revoke_reason"));
-    if (const auto state = text("state"); !grant.empty() && state != "confirmed" && state != "revoked")
+    if (!grant.empty() &&
+        awaits_boomstream(*base::find_enum_or_fallback<courses::grant_state>(text("state"))))
         out.push_back({base::now(), "boomstream-grant",
             text("provider_reason").empty() ? "waiting for Boomstream"
-                                            : state + ": " + text("provider_reason")});
+                                            : text("state") + ": " + text("provider_reason")});
     for (const auto& e : events) {
         const auto what = e.value("action", std::string()), why = e.value("reason", std::string());
         const bool is_notification = what == "notification_sent";
