@@ -70,9 +70,20 @@ async function buyAndWatch(page) {
   await page.screenshot(`${images}/demo-${engine}-bought.png`);
 
   await signIn(page, 'student/live');
-  await page.waitUntil(() => document.querySelector('.live-player > video').currentTime > 0);
-  const from = await page.evaluate(() => document.querySelector('.live-player > video').currentTime);
-  await page.waitUntil((start) => document.querySelector('.live-player > video').currentTime > start + 2, from);
+  await page.waitFor('.live-player > video[controls]'); // it is hidden until it plays, or the browser refuses that
+  const streamState = () => page.evaluate(() => {
+    const { currentTime, paused } = document.querySelector('.live-player > video');
+    return { currentTime, paused };
+  });
+  const from = (await streamState()).currentTime;
+  await until('the stream moves', async () => {
+    const { currentTime, paused } = await streamState();
+    if (paused) { // WebKitGTK loses `muted` after half a second, and then stops what it has started by itself
+      console.log(`${engine} needs a press to play the stream`);
+      await page.click('.live-player > video');
+    }
+    return !paused && currentTime > from + 2;
+  });
   await page.screenshot(`${images}/demo-${engine}-live.png`);
 }
 

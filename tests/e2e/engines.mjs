@@ -28,7 +28,8 @@ async function puppeteerDriver(options) {
   const known = await browser.pages();
   const frameOf = (selectors) => selectors.reduce(async (outer, selector) => (await (await outer).$(selector)).contentFrame(), page.mainFrame());
   return {
-    goto: (url) => page.goto(url, { waitUntil: 'domcontentloaded' }),
+    // Puppeteer can miss Firefox's event for a page that has loaded. Each next step waits for what it needs anyway.
+    goto: (url) => page.goto(url, { waitUntil: 'domcontentloaded' }).catch((error) => { if (error.name !== 'TimeoutError') throw error; }),
     evaluate: async (frames, fn, args) => (await frameOf(frames)).evaluate(fn, ...args),
     click: async (frames, selector) => (await frameOf(frames)).click(selector),
     type: async (frames, selector, text) => (await frameOf(frames)).type(selector, text),
@@ -80,7 +81,7 @@ const drivers = {
   // The headless shell is cheaper, but has neither Chromium's cookie settings nor its default autoplay policy.
   chromium: (blocksCookies) => puppeteerDriver(blocksCookies
     ? { executablePath: '/usr/bin/chromium', args: [...flags, '--test-third-party-cookie-phaseout'] }
-    : { executablePath: '/usr/bin/chromium-headless-shell', headless: 'shell', args: [...flags, '--autoplay-policy=document-user-activation-required'] }),
+    : { executablePath: '/usr/bin/chromium-headless-shell', headless: 'shell', args: [...flags, '--accept-lang=en', '--autoplay-policy=document-user-activation-required'] }),
   // Automation changes these preferences. 5 partitions third-party cookies, and 1 blocks autoplay with sound.
   firefox: (blocksCookies) => puppeteerDriver({ browser: 'firefox', executablePath: '/usr/bin/firefox-esr',
     extraPrefsFirefox: { 'network.cookie.cookieBehavior': blocksCookies ? 1 : 5, 'media.autoplay.default': 1 } }),

@@ -5,7 +5,7 @@ import { mkdir } from 'node:fs/promises';
 import { assertFullscreen, assertPlays, onDevice, positionOf, until } from './engines.mjs';
 
 const [engine, images, facts] = process.argv.slice(2);
-const { site, sandbox, links, course, lesson, user, blocksCookies } = JSON.parse(facts);
+const { site, sandbox, links, course, lesson, user, telegramId, blocksCookies } = JSON.parse(facts);
 const RESUME_AT = 60; // seconds
 const seen = {};
 await mkdir(images, { recursive: true });
@@ -63,6 +63,16 @@ async function resume(page) {
   await assertPlays(player);
 }
 
+// Telegram hands the Mini App's link to a browser that has shown no page of ours, and so has no referrer.
+async function openLinkOfMiniApp(page) {
+  const post = async (url, body, headers) => (await fetch(url, { method: 'POST', body, headers })).json();
+  const launch = await post(`${sandbox}/control/telegram/init-data`, JSON.stringify({ user: telegramId }));
+  const { token } = await post(`${site}/app/session`, new URLSearchParams({ init_data: launch.init_data }));
+  const fields = new URLSearchParams({ csrf: '', course, part: 1, window: 1 });
+  await page.goto(site + (await post(`${site}/app/lessons/${lesson}/watch`, fields, { Authorization: `Bearer ${token}` })).url);
+  await assertPlays(page);
+}
+
 await onDevice(engine, watchAfterPassing, { blocksCookies });
-if (!blocksCookies) await onDevice(engine, resume);
+await onDevice(engine, blocksCookies ? openLinkOfMiniApp : resume, { blocksCookies });
 console.log(JSON.stringify(seen));

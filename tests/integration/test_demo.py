@@ -168,7 +168,7 @@ def test_each_engine_gets_through_the_first_day_and_a_checkout(engine):
         stack.callback(demo.stop, signal.SIGINT)
         demo.wait_for_output("The demo is running")
         links, sandbox = (demo.wait_for_output(rf"(http://\S+)/{path}")[1] for path in ("author", "phone"))
-        run_node("demo_tour.mjs", engine, links, sandbox, SCREENSHOTS)
+        print(run_node("demo_tour.mjs", engine, links, sandbox, SCREENSHOTS))
 
 
 @pytest.mark.parametrize("modules, reason", [("shop", "'shop' is not a module"), ("fulfilment", "requires billing")])

@@ -439,6 +439,15 @@ TEST_CASE("a video is played in the Mini App by a link that works once, without 
     CHECK(has(again.header("Content-Security-Policy"), "frame-ancestors 'self' https://web.telegram.org"));
     CHECK(c.telegram.get("/app/play/none", app_iframe_headers).status == 410);
 
+    // A browser that Telegram opens needs a page of ours for its referrer.
+    json_document for_window;
+    for_window.text = c.post(token, "/app/lessons/501/watch",
+                           {{"csrf", ""}, {"course", "5"}, {"part", "1"}, {"window", "1"}})
+                          .text;
+    const auto window = c.telegram.get(for_window.at("/url"), {{"Sec-Fetch-Dest", "document"}});
+    CHECK(window.status == 200);
+    CHECK(window.header("Refresh") == "0; url=https://play.boomstream.com/AAAAAAAA?id_recovery=731904652");
+
     // A link of the site's session is none of the Mini App's.
     c.sign_in();
     c.b.post("/lessons/501/watch", {{"csrf", c.b.csrf()}, {"course", "5"}, {"part", "1"}});

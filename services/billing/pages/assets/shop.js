@@ -45,7 +45,9 @@ const tried = new WeakSet(); // a tap on one of these follows the link, whose pa
 
 async function play(poster) {
   tried.add(poster);
+  poster.ariaBusy = 'true';
   const [frame] = await Promise.all([frameOf[poster.dataset.plays](poster), import(blankPlayer.dataset.script)]);
+  poster.ariaBusy = null;
   if (frame) poster.replaceWith(frame);
   return frame;
 }
@@ -130,6 +132,7 @@ document.addEventListener('click', async (event) => {
   if (!target) return;
   const { paymentMethod, plays } = target.dataset;
   if (paymentMethod) saveIntent(paymentMethod);
+  else if (target.ariaBusy && plays === 'free') event.preventDefault(); // a double tap
   else if (blankPlayer && !tried.has(target) && !event.ctrlKey && !event.metaKey && (plays !== 'trailer' || trailerFrame(target))) {
     event.preventDefault();
     if (!await play(target)) window.location.assign(target.href);

@@ -150,6 +150,20 @@ http::response playback_json_response(
         {{"url", frame["src"]}, {"html", g.pages.render_partial("player_frame", frame, reader_of(who))}});
 }
 
+http::response lead_to_player(const gateway& g, player_host where, const reader& seen_by,
+    const play_link& link, const base::secret& url)
+{
+    if (where == player_host::site)
+        return http::response::redirect(url.expose(), 302);
+    // Telegram's apps have no HTML full screen. This makes the player's button ask our page instead.
+    if (!link.opens_window)
+        return http::response::redirect(url.expose() + "&use_fullscreen_mode=0", 302);
+    // Boomstream may admit only our domain. A browser that Telegram opens has no referrer until it has shown a page of ours.
+    auto page = render_frame_message(g, where, seen_by, 200, say("Opening the video…"));
+    page.headers.set("Refresh", "0; url=" + url.expose());
+    return page;
+}
+
 // A crash before COMMIT leaves the link unused. After a crash between COMMIT and the response, the link is
 // used up and the student presses "Watch" again. The same holds if the outcome of COMMIT is unknown.
 async::task<http::response> player_frame_response(
@@ -171,12 +185,8 @@ async::task<http::response> player_frame_response(
         const auto id_hash = base::sha256(id);
         const auto done = co_await g.db.transact(
             [&](db::transaction& tx) { return redeem_play_link(tx, g, *who, id_hash, in_window); });
-        if (done.url) {
-            // Telegram's apps have no HTML full screen. This makes the player's button ask our page instead.
-            const bool asks_page = where == player_host::app && !done.known->opens_window;
-            co_return http::response::redirect(
-                done.url->expose() + (asks_page ? "&use_fullscreen_mode=0" : ""), 302);
-        }
+        if (done.url)
+            co_return lead_to_player(g, where, seen_by, *done.known, *done.url);
         if (in_window == true && done.known && !done.known->opens_window)
             co_return g.pages.error_page(403, seen_by);
         if (done.is_open)

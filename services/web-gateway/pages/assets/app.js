@@ -309,7 +309,8 @@ document.addEventListener('click', (event) => {
   if (stays && link.dataset.plays === 'lesson') navigate(url.pathname + url.search).then((is) => is && waitFor(playPart));
   else if (stays) navigate(url.pathname + url.search).then((is) => is && document.getElementById(url.hash.slice(1))?.scrollIntoView());
   else if (stepikUrl && url.pathname === '/connect/stepik') connectStepik();
-  else telegram.openExternalLink(url);
+  // Boomstream may admit only our domain, and a link from Telegram has no referrer. So the browser gets our public page.
+  else telegram.openExternalLink('window' in link.dataset ? new URL(currentPath, window.location.origin) : url);
 });
 
 main.addEventListener('submit', async (event) => {

@@ -149,8 +149,10 @@ class Player {
     if (source !== this.frame.contentWindow || !this.box.dataset.origins.split(' ').includes(origin)) return;
     if (typeof data?.method !== 'string') return;
     Object.assign(this.#last, { origin, code: data.code ?? this.#last.code });
-    if (data.method === 'fullScreen' && Date.now() - this.#fullscreenSetAt > echoDelay) {
-      window.miniApp?.setFullscreen(data.event === 'requestFullscreen' ? this.box : null);
+    if (data.method === 'fullScreen') {
+      const isEcho = Date.now() - this.#fullscreenSetAt <= echoDelay;
+      this.#fullscreenSetAt = 0; // the next message is a press
+      if (!isEcho) window.miniApp?.setFullscreen(data.event === 'requestFullscreen' ? this.box : null);
     }
     if (!['loaded', 'play', 'time', 'pause', 'stop'].includes(data.method)) return;
     for (const name of ['time', 'duration']) this.#last[name] = Number.isFinite(Number(data[name])) ? Number(data[name]) : this.#last[name];
@@ -162,7 +164,9 @@ class Player {
     }
     // The stylesheet moves the next lesson up to a frame whose video has ended.
     if (data.method === 'stop') this.box.toggleAttribute('data-ended', !(this.#last.time < this.#last.duration - nearEnd));
-    if (data.method === 'play') this.box.removeAttribute('data-ended');
+    if (data.method !== 'play') return;
+    this.box.removeAttribute('data-ended');
+    forEachPlayer((other) => other !== this && other.#command('pause')); // a lesson may have several videos
   }
 
   // Reports are cumulative, so a lost one does no harm.
