@@ -26,7 +26,7 @@ class Build:
     def __init__(self, names, log):
         self.names, self.log = names, log
         with open(log, "wb") as out:
-            command = [services.ROOT / "deploy/local/build", "build", *names]
+            command = [services.ROOT / "deploy/local/build", "debug", *names]
             self.process = spawn_process(["true"] if IS_PREBUILT else command, stdout=out, stderr=out)
 
     def progress(self):
