@@ -36,17 +36,16 @@ try {
     using namespace coursegate;
     using namespace coursegate::web_gateway;
 
-    config cfg;
+    config settings;
     runtime::slice_daemon daemon{argc, argv, "web-gateway",
         "the JSON API of Coursegate, users, courses and the event log",
-        [&cfg](runtime::environment& env) { cfg = read_config(env); }};
-    courses::set_stepik_site(cfg.stepik_url);
+        [&settings](runtime::environment& env) { settings = read_config(env); }};
+    courses::set_stepik_site(settings.stepik_url);
     const auto& common = daemon.configuration();
     const auto& keys = daemon.keys();
     auto& db = daemon.database();
-    const auto behind = configured_upstreams(slices::enabled_slices(), cfg.daemon_urls, cfg.daemons);
-    const pages site{served_files()};
 
+    // The event log, and the events that change accounts.
     db::listener listener{daemon.executor(), common.database};
     feed_reader feed{daemon.executor(), db};
     listener.on_notification(std::string(feed_channel), [&feed] { feed.wake(); });
@@ -61,34 +60,57 @@ try {
     subscriptions.on<events::name_entered>(
         "web-gateway.email-matches", "web_gateway.on_name_entered", on_name_entered{db});
 
-    environment_course from_environment{db, keys, cfg.environment_course};
-    http::client web{daemon.executor()};
-    identity_providers providers{web, cfg.providers};
-    password_service passwords{cfg.mail};
+    // What the routes depend on.
+    const pages pages{served_files()};
+    const auto upstreams =
+        configured_upstreams(slices::enabled_slices(), settings.daemon_urls, settings.daemons);
+    http::client http_client{daemon.executor()};
+    identity_providers identity_providers{http_client, settings.providers};
+    password_service passwords{settings.mail};
     async::thread_pool broker_threads{{"broker-looks", 1, 8}};
-    dead_letters messages{common.broker, broker_threads};
-    course_checks checks{web, cfg.stepik_url, cfg.boomstream_url};
-    rate_limiter api_limits{cfg.api_requests_per_minute};
-    user_limits people;
-    people.writes.set_limit(db, cfg.daily_audit_bytes);
-    student_services visitors{daemon.executor(), db, keys};
-    page_updater news{daemon.executor(), db, feed, visitors.live, common.instance};
-    listener.on_notification(std::string(session_channel), [&news] { news.recheck_sessions(); });
-    gateway g{db, keys, feed, site, visitors, providers, passwords, messages, checks, api_limits, people,
-        make_site_urls(cfg.providers, cfg.play_url), cfg.admin_token, cfg.daemons, cfg.environment_course};
-    g.urls.media = cfg.media_url;
-    g.canary_student = cfg.canary_student;
-    g.navigation = upstream_navigation(behind);
-    g.pages_in_app = mini_app_page_patterns(behind);
-    upstream_client inner{daemon.executor(), behind};
-    probe_runner probes{daemon.executor(), g, cfg.stepik_url, cfg.boomstream_url, cfg.probe_play_url};
-    mail::queue post{daemon.executor(), db, cfg.mail, account_email_hooks(g)};
-    const auto listening = make_server_settings(g, cfg, common.admin_host);
-    http::server server{daemon.executor(), listening, with_upstream_routes(g, inner, routes(g))};
+    dead_letters dead_letters{common.broker, broker_threads};
+    course_checks course_checks{http_client, settings.stepik_url, settings.boomstream_url};
+    rate_limiter api_limits{settings.api_requests_per_minute};
+    user_limits user_limits;
+    user_limits.writes.set_limit(db, settings.daily_audit_bytes);
+    student_services student_services{daemon.executor(), db, keys};
+    gateway gateway{.db = db,
+        .keys = keys,
+        .feed = feed,
+        .pages = pages,
+        .students = student_services,
+        .providers = identity_providers,
+        .passwords = passwords,
+        .dead_letters = dead_letters,
+        .checks = course_checks,
+        .api_limits = api_limits,
+        .user_limits = user_limits,
+        .urls = make_site_urls(settings.providers, settings.play_url, settings.media_url),
+        .admin_token = settings.admin_token,
+        .daemons = settings.daemons,
+        .environment_course = settings.environment_course,
+        .navigation = upstream_navigation(upstreams),
+        .pages_in_app = mini_app_page_patterns(upstreams),
+        .canary_student = settings.canary_student};
 
-    schedule_jobs(daemon, g);
-    return daemon.run({from_environment, listener, feed, news},
-        {broker_threads, passwords.hashing, post, probes.component(), server});
+    // Background work.
+    environment_course environment_course{db, keys, settings.environment_course};
+    page_updater page_updater{daemon.executor(), db, feed, student_services.live, common.instance};
+    listener.on_notification(
+        std::string(session_channel), [&page_updater] { page_updater.recheck_sessions(); });
+    probe_runner probe_runner{
+        daemon.executor(), gateway, settings.stepik_url, settings.boomstream_url, settings.probe_play_url};
+    mail::queue mail_queue{daemon.executor(), db, settings.mail, account_email_hooks(gateway)};
+    schedule_jobs(daemon, gateway);
+
+    // The site and the API, with the routes of the other daemons behind them.
+    upstream_client upstream_client{daemon.executor(), upstreams};
+    const auto server_settings = make_server_settings(gateway, settings, common.admin_host);
+    http::server server{
+        daemon.executor(), server_settings, with_upstream_routes(gateway, upstream_client, routes(gateway))};
+
+    return daemon.run({environment_course, listener, feed, page_updater},
+        {broker_threads, passwords.hashing, mail_queue, probe_runner.component(), server});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);

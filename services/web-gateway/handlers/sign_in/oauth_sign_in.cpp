@@ -403,11 +403,12 @@ bool is_provider_enabled(const gateway& g, identity_provider provider)
 
 } // namespace
 
-site_urls make_site_urls(const provider_settings& s, std::string player)
+site_urls make_site_urls(const provider_settings& s, std::string player, std::string media)
 {
     site_urls out;
     out.site = s.site;
     out.player = std::move(player);
+    out.media = std::move(media);
     out.telegram_bot = s.telegram_bot_username;
     out.telegram_web = origin_of(s.telegram_web_url);
     out.telegram_links = s.telegram_link_url;

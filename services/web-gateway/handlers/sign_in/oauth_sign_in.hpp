@@ -37,7 +37,7 @@ struct provider_settings
     std::set<std::string> disabled_methods{};                  // DISABLED_SIGN_IN_METHODS
 };
 
-site_urls make_site_urls(const provider_settings& s, std::string player);
+site_urls make_site_urls(const provider_settings& s, std::string player, std::string media = {});
 
 struct identity_providers
 {
