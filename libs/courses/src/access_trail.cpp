@@ -214,11 +214,12 @@ stage stage_of(const access_trail& t)
         return t.lesson.is_removed ? stage::not_in_course : stage::no_video;
     // A grant that has not been requested from Boomstream yet counts only while the current verdict is open;
     // otherwise it is withdrawn. The same holds for a lent grant, however far Boomstream is with closing it.
-    const bool is_asked = !t.current_verdict.has_lapsed &&
-                          std::any_of(t.grants.begin(), t.grants.end(), [](const trail_grant& g) {
-                              return g.state == grant_state::requested || g.state == grant_state::confirmed;
-                          });
-    if (t.current_verdict.open || is_asked)
+    const bool is_requested =
+        !t.current_verdict.has_lapsed &&
+        std::any_of(t.grants.begin(), t.grants.end(), [](const trail_grant& g) {
+            return g.state == grant_state::requested || g.state == grant_state::confirmed;
+        });
+    if (t.current_verdict.open || is_requested)
         if (const auto settled = stage_of_grants(t))
             return *settled;
     // One of several videos may lack a subscription while the others are unlocked.

@@ -185,8 +185,8 @@ student_status student_status_of(const trail_student& who, const student_course&
         lesson_status there;
         there.passed = l.progress && l.progress->passed;
         bool revoked = false;
-        bool waits = false; // Boomstream has not been asked yet
-        bool is_asked = false;
+        bool waits = false; // Boomstream has not been called yet
+        bool is_requested = false;
         for (const auto& g : l.grants) {
             there.lapsed = there.lapsed || g.has_lapsed;
             if (g.has_lapsed)
@@ -194,14 +194,14 @@ student_status student_status_of(const trail_student& who, const student_course&
             revoked = revoked || g.state == grant_state::revoked;
             waits = waits || g.state == grant_state::pending || g.state == grant_state::failed;
             if (g.state == grant_state::requested || g.state == grant_state::confirmed) {
-                is_asked = true;
+                is_requested = true;
                 (g.is_lent ? there.lent : there.granted) = true;
             }
             there.confirmed = there.confirmed || g.state == grant_state::confirmed;
         }
         if (l.decision)
             there.manual = l.decision->reason == to_string(reason::granted_manually);
-        else if (revoked && !is_asked && !waits)
+        else if (revoked && !is_requested && !waits)
             there.manual = false;
         out.lessons.push_back(there);
     }

@@ -40,13 +40,13 @@ async::task<result> run(settings s)
     co_return current.finish();
 }
 
-std::string with_player_status(const std::string& report, std::string_view player_status)
+std::string with_player_status(const std::string& report, std::string_view player_status, bool is_heard)
 {
     auto out = nlohmann::ordered_json::parse(report);
     out["player_status"] = out["playback_heard"] = nullptr;
     if (!player_status.empty()) {
         out["player_status"] = player_status;
-        out["playback_heard"] = player_status == "reporting";
+        out["playback_heard"] = is_heard;
     }
     return out.dump(2) + "\n";
 }

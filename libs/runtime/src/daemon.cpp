@@ -3,6 +3,7 @@
 #include "coursegate/async/signal.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
+#include "log_levels.hpp"
 #include "process_setup.hpp"
 
 #include <boost/asio/bind_cancellation_slot.hpp>
@@ -378,7 +379,7 @@ struct daemon::impl
                  log::level wanted{};
                  if (!log::parse_level(word, wanted))
                      co_return http::response::error(
-                         400, "bad_level", "the body must be trace, debug, info, warning or error", "body");
+                         400, "bad_level", "the body must be " + list_log_levels(), "body");
                  const auto before = log::current_level();
                  log::set_level(std::min(before, wanted));
                  log::info(

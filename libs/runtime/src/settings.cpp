@@ -1,5 +1,7 @@
 #include "coursegate/runtime/settings.hpp"
 
+#include "log_levels.hpp"
+
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
 #include "coursegate/base/url.hpp"
@@ -94,11 +96,10 @@ settings read_settings(environment& env, const std::string& service)
     out.admin_host = env.text("HOST", "address to listen on", "127.0.0.1");
     out.admin_port = static_cast<int>(env.integer("ADMIN_PORT",
         "port for /live, /ready, /metrics and /log-level; 0: any free port, logged at startup", 0, 65535, 0));
-    out.log_level = env.text("LOG_LEVEL", "trace, debug, info, warning or error", "info");
+    out.log_level = env.text("LOG_LEVEL", list_log_levels(), "info");
     log::level parsed{};
     if (!log::parse_level(out.log_level, parsed))
-        env.add_error(
-            "LOG_LEVEL is \"" + out.log_level + "\", but must be trace, debug, info, warning or error");
+        env.add_error("LOG_LEVEL is \"" + out.log_level + "\", but must be " + list_log_levels());
     out.instance = new_instance_name();
     return out;
 }

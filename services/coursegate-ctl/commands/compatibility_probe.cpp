@@ -216,7 +216,8 @@ int run_probe(runtime::environment& env, const std::vector<std::string>& argv)
     print_verdicts(found);
     const auto player = record_verdicts(database_url, s.course_id, found.summary);
     fmt::print("{}\n", describe_playback(player));
-    if (!(report << probe::with_player_status(found.report, player ? base::name_of(*player) : "")
+    if (!(report << probe::with_player_status(found.report, player ? base::name_of(*player) : "",
+                        player == faults::player_status::reporting)
                  << std::flush))
         throw std::runtime_error(path + " cannot be written");
     fmt::print("The redacted report is in {}. It was not sent anywhere.\n", path);

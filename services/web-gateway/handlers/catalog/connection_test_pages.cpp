@@ -107,7 +107,9 @@ async::task<http::response> probe_page(gateway& g, http::request& request, const
     if (request.query.get("format") == "json") {
         auto body = [&](db::transaction& tx) {
             const auto stored = probe_report_of(tx, id);
-            return stored ? probe::with_player_status(*stored, base::name_of(load_player_status(tx, id)))
+            const auto player = load_player_status(tx, id);
+            return stored ? probe::with_player_status(
+                                *stored, base::name_of(player), player == player_status::reporting)
                           : stored;
         };
         if (auto report = co_await g.db.snapshot(body)) {
