@@ -34,23 +34,23 @@ try {
     runtime::register_account_hooks(daemon, {.merge = merge_account_data, .erase = delete_account_data});
 
     const site::pages pages;
-    const context ctx{daemon.database(), daemon.keys(), pages, settings};
-    wiring w{daemon, ctx};
-    wire_studio(w);
-    wire_playback_auth(w);
-    wire_player(w);
-    wire_sales(w);
-    wire_analytics(w);
-    wire_chat(w);
-    wire_browser_stream(w);
-    wire_recording(w);
+    const context ctx{.db = daemon.database(), .keys = daemon.keys(), .pages = pages, .settings = settings};
+    stage::wiring wiring{.daemon = daemon, .ctx = ctx};
+    wire_studio(wiring);
+    wire_playback_auth(wiring);
+    wire_player(wiring);
+    wire_sales(wiring);
+    wire_analytics(wiring);
+    wire_chat(wiring);
+    wire_browser_stream(wiring);
+    wire_recording(wiring);
 
-    site::inner_server server{daemon, settings.inner, pages, std::move(w.routes)};
-    const auto media_server = make_media_server(daemon, settings, std::move(w.media_routes));
-    runtime::daemon::components work;
-    for (const auto& one : w.workers)
-        work.emplace_back(*one);
-    return daemon.run(work, {server, *media_server});
+    site::inner_server server{daemon, settings.inner, pages, std::move(wiring.routes)};
+    const auto media_server = make_media_server(daemon, settings, std::move(wiring.media_routes));
+    runtime::daemon::components workers;
+    for (const auto& worker : wiring.workers)
+        workers.emplace_back(*worker);
+    return daemon.run(workers, {server, *media_server});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);

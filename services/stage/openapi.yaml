@@ -594,7 +594,7 @@ paths:
                 type: object
                 required: [verdict]
                 properties:
-                  verdict: {type: string, enum: [watch, elsewhere, moved, no_ticket, returned, ended, cancelled, too_often]}
+                  verdict: {type: string, enum: [allowed, other_device, taken_over, no_ticket, access_revoked, ended, cancelled, rate_limited]}
                   token: {type: string}
                   base: {type: string, description: "`index.m3u8`, `batch/<n>` and `recording/index.m3u8` are relative to this URL."}
                   sentence: {type: string, description: 'Why there is no token, in the language of the account.'}
@@ -925,7 +925,7 @@ components:
             type: object
             required: [state, problem, seconds, bytes, delete_at, hours_left, is_paused, upload]
             properties:
-              state: {type: string, enum: [none, pending, joining, ready, failed, deleted]}
+              state: {type: string, enum: [none, pending, processing, ready, failed, deleted]}
               problem: {type: string, nullable: true, description: 'Why it has failed: `nothing`, `storage_full` or `broken`.'}
               version: {type: string, format: uuid, nullable: true, description: Changes when the recording is reprocessed.}
               seconds: {type: integer}
@@ -961,7 +961,7 @@ components:
             type: object
             required: [state, until]
             properties:
-              state: {type: string, enum: [none, coming, ready, ended, not_included]}
+              state: {type: string, enum: [none, processing, ready, expired, not_included]}
               until: {type: string, format: date-time, nullable: true}
           example: {state: ready, until: '2027-01-02T18:00:00Z'}
   schemas:

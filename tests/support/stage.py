@@ -50,5 +50,5 @@ def request_token(person, show, **fields):
 def token_of(person, show):
     """A token of a signed-in Visitor who may watch. The token belongs to the first address and User-Agent that use it."""
     response = request_token(person, show, take_over="1")
-    assert response["verdict"] == "watch", response
+    assert response["verdict"] == "allowed", response
     return response["token"]

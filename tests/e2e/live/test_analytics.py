@@ -77,7 +77,7 @@ def test_ticket_admits_to_the_hall_or_to_the_stream(school):
     live = f"/live/{show['show_id']}"
     assert [request_token(person, show)["verdict"] for person in (guest, viewer, subscriber)] == [
         "no_ticket",
-        "watch",
+        "allowed",
         "no_ticket",
     ]
     assert all(live not in guest.get(path) and live in viewer.get(path) for path in ("/tickets", show["path"]))
@@ -133,7 +133,7 @@ def test_season_ticket_admits_to_the_stream_of_a_full_hall(school):
     page = subscriber.send(f"/shop/{season}", f"/shop/{season}/order", payment_method="yookassa RUB 99000")
     pay(school, re.search(r"/purchases/([0-9a-f-]{36})", page)[1])
     world.gateway("PUT", f"/v1/season-passes/{season}", {**terms, "is_enabled": False})
-    assert request_token(subscriber, show)["verdict"] == "watch"
+    assert request_token(subscriber, show)["verdict"] == "allowed"
     # The season would admit to the shows of other tests, too.
     world.sql(
         "update billing.orders set begins_at = now() - interval '2 days', ends_at = now() - interval '1 day' where user_id = %s",
@@ -145,7 +145,7 @@ def test_student_watches_a_course_show_without_a_ticket(school):
     student = school.enrol()
     show = add_live_show(school, ticket_types=(), audience="course", is_online=False, venue="Аудитория 5", capacity=10)
     person = school.world.visitor(student["email"])
-    eventually(120, "the student may watch without a pass", lambda: request_token(person, show)["verdict"] == "watch")
+    eventually(120, "the student may watch without a pass", lambda: request_token(person, show)["verdict"] == "allowed")
 
 
 @pytest.fixture
@@ -208,7 +208,7 @@ def test_watching_uses_one_ticket_and_goes_on_past_the_scheduled_end(school, sho
     )  # the second ticket, and the fourth person
     let_scheduled_end_pass(world, show)
     assert (
-        request_token(boris, show)["verdict"] == "watch"
+        request_token(boris, show)["verdict"] == "allowed"
         and live in boris.get(show["path"])
         and live in boris.get("/tickets")
     )

@@ -168,7 +168,7 @@ def test_second_device_takes_over(g, anna, on_air):
     phone, laptop = g.start_watching(anna, "203.0.113.1", PHONE), g.world.visitor(anna.email)
     g.change(anna, "seen_at = now() + interval '1 hour'")
     assert g.ask(laptop) == {
-        "verdict": "elsewhere",
+        "verdict": "other_device",
         "sentence": "Вы уже смотрите на телефоне. Продолжить здесь?",
         "button": "Смотреть здесь",
     }
@@ -177,18 +177,18 @@ def test_second_device_takes_over(g, anna, on_air):
         laptop.get, f"{page}/picture.m3u8"
     )
     assert f"{page}/picture.m3u8" in laptop.send(page, f"{page}/take-over")
-    assert g.stage_status(phone) == 403 and g.ask(anna, token=phone.token)["verdict"] == "moved"
+    assert g.stage_status(phone) == 403 and g.ask(anna, token=phone.token)["verdict"] == "taken_over"
     token = re.search(
         rf"^{g.school.media.edge_url}/media/(.+)/{g.id}/index.m3u8$", laptop.get(f"{page}/picture.m3u8"), re.M
     )[1]
     assert g.viewer(token).status() == 200
     laptop.send("/profile", "/logout")
     eventually(120, "the image ends with the session", lambda: g.stage_status(g.viewer(token)) == 403)
-    assert g.ask(anna, token=phone.token, take_over="1")["verdict"] == "watch"
+    assert g.ask(anna, token=phone.token, take_over="1")["verdict"] == "allowed"
     g.world.sql("update stage.token_counts set issued_token_count = 60 where user_id = %s", anna.id)
-    assert g.ask(anna)["verdict"] == "too_often"
+    assert g.ask(anna)["verdict"] == "rate_limited"
     g.world.sql("update stage.token_counts set since = now() - interval '10 minutes' where user_id = %s", anna.id)
-    assert g.ask(anna, take_over="1")["verdict"] == "watch"
+    assert g.ask(anna, take_over="1")["verdict"] == "allowed"
 
 
 def test_each_ticket_serves_one_device(g, anna, on_air):
@@ -202,7 +202,7 @@ def test_each_ticket_serves_one_device(g, anna, on_air):
     assert (g.stage_status(first), g.stage_status(second)) == (204, 204)
     return_ticket(anna, boris.tickets[0])
     eventually(120, "the edge refuses one device", lambda: {first.status(), second.status()} == {200, 403}, 0.2)
-    assert g.stage_status(his) == 403 and g.ask(boris, token=his.token)["verdict"] == "returned"
+    assert g.stage_status(his) == 403 and g.ask(boris, token=his.token)["verdict"] == "access_revoked"
 
 
 def test_recording_expires_and_minutes_outlast_the_account(g, anna, on_air):
@@ -210,7 +210,7 @@ def test_recording_expires_and_minutes_outlast_the_account(g, anna, on_air):
     g.change(anna, "counted_at = now() - interval '7 seconds'")
     assert g.stage_status(viewer) == 204
     g.world.sql("update stage.streams set state = 'ended' where show_id = %s", g.id)
-    for days, recording, verdict in ((6, 204, "watch"), (7, 403, "ended")):
+    for days, recording, verdict in ((6, 204, "allowed"), (7, 403, "ended")):
         g.world.sql(
             "update stage.streams set ended_at = now() - %s * interval '24 hours' where show_id = %s", days, g.id
         )

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 
 #include <chrono>
@@ -10,6 +11,17 @@
 #include <string>
 
 namespace coursegate::stage {
+
+// Column: stage.streams.state. API: Stream.state.
+enum class stream_state
+{
+    waiting,   // no video yet
+    rehearsal, // the private preview
+    live,
+    interrupted, // the encoder is gone
+    ended,
+};
+BOOST_DESCRIBE_ENUM(stream_state, waiting, rehearsal, live, interrupted, ended)
 
 // A row of the function `live_shows`.
 struct stream
@@ -27,14 +39,13 @@ struct stream
     std::optional<std::string> poster_path{};
     bool is_cancelled = false;
 
-    // "waiting": no video yet; "rehearsal": the private preview; "live"; "away": the encoder is gone; "over".
-    std::string state = "waiting";
+    stream_state state = stream_state::waiting;
     std::optional<base::time_point> started_at{}; // when the stream first became live
-    std::optional<base::time_point> ended_at{};   // set while the state is "over"
+    std::optional<base::time_point> ended_at{};   // set while the state is `ended`
     std::string venue{};                          // the venue address; empty for an online show
 
     bool has_begun() const { return started_at.has_value(); }
-    bool is_over() const { return state == "ended"; }
+    bool is_over() const { return state == stream_state::ended; }
     bool is_late(base::time_point now) const { return !has_begun() && !is_over() && starts_at <= now; }
 
     std::string viewer_page_path() const { return "/live/" + base::to_string(show_id); }

@@ -9,8 +9,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <set>
-
 namespace coursegate::stage {
 namespace {
 
@@ -19,9 +17,8 @@ constexpr int viewers_per_page = 100;
 viewer_search parse_viewer_search(site::query_reader& query)
 {
     viewer_search out;
-    out.only = query.text("only").value_or(out.only);
-    if (!std::set<std::string>{"all", "watched", "absent", "offer", "bought", "rated"}.contains(out.only))
-        throw site::invalid("only", "Must be all, watched, absent, offer, bought or rated.");
+    out.only = site::validate_one_of(query.text("only").value_or(out.only), "only",
+        {"all", "watched", "absent", "offer", "bought", "rated"});
     return out;
 }
 

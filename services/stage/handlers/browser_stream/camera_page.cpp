@@ -7,6 +7,7 @@
 #include "storage/streams/streams.hpp"
 #include "storage/studio/stream_actions.hpp"
 
+#include "coursegate/site/json_of.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -73,8 +74,8 @@ async::task<http::response> receive_video_chunk(
         const auto outcome = may_encoder_publish(s, base::now()) ? accept_chunk(tx, show_id, chunk) : "ended";
         if (outcome == "begun")
             audit_stream_action(tx, who.as_actor(request), s, "stream.start_in_browser");
-        return http::response::json(
-            200, {{"answer", outcome}, {"state", s.state}, {"is_late", s.is_late(base::now())}});
+        return http::response::json(200,
+            {{"answer", outcome}, {"state", site::json_of(s.state)}, {"is_late", s.is_late(base::now())}});
     });
 }
 

@@ -3,11 +3,11 @@
 // POST /live/{id}/token takes a form: `csrf`; `token`, the page's last token, if it has one; `take_over=1` after the
 // user has pressed the button. The Mini App has the route, too. The response is 200 with JSON:
 //
-//     {"verdict": "watch", "token": "…", "base": "MEDIA_URL/media/<token>/<show_id>/"}
-//     {"verdict": "elsewhere", "sentence": "You are watching on a phone. Continue here?", "button": "Watch here"}
+//     {"verdict": "allowed", "token": "…", "base": "MEDIA_URL/media/<token>/<show_id>/"}
+//     {"verdict": "other_device", "sentence": "You are watching on a phone. Continue here?", "button": "Watch here"}
 //
-// storage/playback_auth/viewing_sessions.hpp lists the verdicts. Each but "watch" has a `sentence` in the reader's
-// language; "elsewhere" and "moved" also have a `button`, which sends `take_over=1`. A user who is signed out gets no
+// storage/playback_auth/viewing_sessions.hpp lists the verdicts. Each but "allowed" has a `sentence` in the reader's
+// language; "other_device" and "taken_over" also have a `button`, which sends `take_over=1`. A user who is signed out gets no
 // JSON.
 //
 // A page asks when it opens, and again after each 403 of an edge: a token belongs to the IP address and user agent

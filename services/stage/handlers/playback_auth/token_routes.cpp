@@ -6,6 +6,7 @@
 #include "storage/streams/streams.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -26,33 +27,38 @@ using texts::say;
 std::string token_denial_message(const site::page_translator& tr, const token_decision& v)
 {
     const auto device = v.other_device.value_or("");
-    if (v.verdict == "elsewhere")
+    switch (v.verdict) {
+    case token_verdict::elsewhere:
         return device == "phone"      ? tr.text(say("You are watching on a phone. Continue here?"))
                : device == "tablet"   ? tr.text(say("You are watching on a tablet. Continue here?"))
                : device == "computer" ? tr.text(say("You are watching on a computer. Continue here?"))
                                       : tr.text(say("You are watching on another device. Continue here?"));
-    if (v.verdict == "moved")
+    case token_verdict::moved:
         return device == "phone" ? tr.text(say("You continued watching on a phone."))
                : device == "tablet"
                    ? tr.text(say("You continued watching on a tablet."))
                    : tr.text(say("You continued watching in another window or on another device."));
-    if (v.verdict == "returned")
+    case token_verdict::returned:
         return tr.text(
             say("Your ticket was returned or transferred, or your access to this stream has expired."));
-    if (v.verdict == "ended")
+    case token_verdict::ended:
         return tr.text(say("The live stream has ended."));
-    if (v.verdict == "cancelled")
+    case token_verdict::cancelled:
         return tr.text(say("This event has been cancelled."));
-    if (v.verdict == "too_often")
+    case token_verdict::too_often:
         return tr.text(say("Too many playback attempts. Try again in ten minutes."));
+    case token_verdict::watch:
+    case token_verdict::no_ticket:
+        break;
+    }
     return tr.text(say("You need a ticket to watch."));
 }
 
 nlohmann::json token_denial_json(const context& ctx, const visitor& who, const token_decision& v)
 {
     const site::page_translator tr(ctx.pages, who);
-    nlohmann::json out{{"verdict", v.verdict}, {"sentence", token_denial_message(tr, v)}};
-    if (v.verdict == "elsewhere" || v.verdict == "moved")
+    nlohmann::json out{{"verdict", site::json_of(v.verdict)}, {"sentence", token_denial_message(tr, v)}};
+    if (v.verdict == token_verdict::elsewhere || v.verdict == token_verdict::moved)
         out["button"] = tr.text(say("Watch here"));
     return out;
 }
@@ -71,11 +77,11 @@ async::task<token_response> request_viewer_token(
         const auto s = find_stream(tx, id);
         // A wrong id gets the same response as a show that is hidden from the user.
         const auto v = s ? issue_playback_token(tx, *s, who, params, token, ctx.settings.devices_per_ticket)
-                         : token_decision{"no_ticket"};
-        if (v.verdict != "watch")
+                         : token_decision{token_verdict::no_ticket};
+        if (v.verdict != token_verdict::watch)
             return {token_denial_json(ctx, who, v)};
         const auto address = ctx.settings.media_url + "/media/" + token + "/" + base::to_string(id) + "/";
-        return {{{"verdict", v.verdict}, {"token", token}, {"base", address}}, s->is_over()};
+        return {{{"verdict", site::json_of(v.verdict)}, {"token", token}, {"base", address}}, s->is_over()};
     });
 }
 

@@ -10,6 +10,7 @@
 #include "storage/streams/streams.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -29,7 +30,7 @@ std::int64_t epoch_milliseconds(base::time_point t)
 
 nlohmann::json stream_header_view(const context& ctx, const stream& s, const visitor& who)
 {
-    const bool is_enabled = s.state == "live" || s.state == "interrupted";
+    const bool is_enabled = s.state == stream_state::live || s.state == stream_state::interrupted;
     return {{"show_id", base::to_string(s.show_id)}, {"title", s.title}, {"path", s.viewer_page_path()},
         {"show_path", s.show_page_path()},
         {"when", site::page_translator(ctx.pages, who).format_event_time(s.starts_at, {s.time_zone})},
@@ -108,7 +109,7 @@ void add_player_data(db::transaction& tx, const context& ctx, const stream& s, c
 {
     const auto admitted = find_viewer_access(tx, s.show_id, who.user_id);
     data["player"] = stream_header_view(ctx, s, who);
-    data["player"].update({{"state", s.state}, {"now", epoch_milliseconds(base::now())},
+    data["player"].update({{"state", site::json_of(s.state)}, {"now", epoch_milliseconds(base::now())},
         {"starts", epoch_milliseconds(s.starts_at)}, {"is_staff", admitted && admitted->is_staff}});
     add_playback_auth_data(tx, ctx, s, who, data, scripts);
     scripts.push_back(ctx.pages.asset_path("live.js"));

@@ -85,7 +85,7 @@ nlohmann::json recording_page_data(
         {"length", format_recording_length(r.seconds)},
         {"megabytes", tr.number((r.bytes + 999'999) / 1'000'000)}, {"remarks", recording_warnings(tr, r)}};
     data["header"] = event_header_data(ctx, who, s, "recording");
-    data["is"][r.state] = true;
+    data["is"][std::string(base::name_of(r.state))] = true;
     data["why"][r.problem.value_or("none")] = true;
     if (r.watched_until && *r.watched_until > tr.now())
         data["watched_until"] = tr.format_event_time(*r.watched_until);
@@ -124,7 +124,7 @@ std::string issue_download_url(db::transaction& tx, const context& ctx, const vi
             "Downloads require a user. Use the API key of a staff member.");
     const auto token = new_viewer_token(ctx, show_id);
     if (issue_playback_token(tx, s, who, {.takes_over = true, .is_download = true}, token, 1).verdict !=
-        "watch")
+        token_verdict::watch)
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "Too many playback attempts. Try again in ten minutes.");
     audit_recording(tx, by, s, "stream.recording_download");
@@ -184,27 +184,30 @@ async::task<http::response> recording_route(
     });
 }
 
+BOOST_DEFINE_ENUM_CLASS(recording_access_state, none, processing, ready, expired, not_included)
+
 struct recording_access
 {
-    std::string state; // none, coming, ready, ended or not_included
+    recording_access_state state = recording_access_state::none;
     std::optional<base::time_point> until{};
 };
 BOOST_DESCRIBE_STRUCT(recording_access, (), (state, until))
 
-// Someone without a ticket gets "none", as for a show that does not exist.
+// Someone without a ticket gets `none`, as for a show that does not exist.
 recording_access load_recording_access(db::transaction& tx, const stream& s, const visitor& who)
 {
+    using enum recording_access_state;
     const auto admitted =
         s.is_over() && s.has_begun() ? find_viewer_access(tx, s.show_id, who.user_id) : std::nullopt;
     if (!admitted)
-        return {"none"};
+        return {none};
     const auto until = admitted->is_staff ? std::nullopt : admitted->recording_until;
     if (!admitted->is_staff && (!until || *until <= base::now()))
-        return {until ? "ended" : "not_included", until};
+        return {until ? expired : not_included, until};
     const auto r = load_recording(tx, s.show_id, 0);
     if (r.is_ready())
-        return {"ready", until};
-    return {r.is_processing() || r.problem.value_or("nothing") != "nothing" ? "coming" : "none"};
+        return {ready, until};
+    return {r.is_processing() || r.problem.value_or("nothing") != "nothing" ? processing : none};
 }
 
 async::task<http::response> viewer_recording_route(
@@ -214,7 +217,7 @@ async::task<http::response> viewer_recording_route(
     site::query_reader(request).reject_unread_fields();
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto s = find_stream(tx, id);
-        return site::json_of(s ? load_recording_access(tx, *s, who) : recording_access{"none"});
+        return site::json_of(s ? load_recording_access(tx, *s, who) : recording_access{});
     }));
 }
 
@@ -224,10 +227,12 @@ void add_recording_data(
     db::transaction& tx, const context& ctx, const stream& s, const visitor& who, nlohmann::json& data)
 {
     const auto own = load_recording_access(tx, s, who);
-    const bool is_ready = own.state == "ready";
+    const bool is_ready = own.state == recording_access_state::ready;
     data["recording"] = {{"file", is_ready ? "recording/index.m3u8" : ""},
-        {"is_coming", own.state == "coming"}, {"has_ended", own.state == "ended"},
-        {"is_not_included", own.state == "not_included"}, {"is_missing", own.state == "none" && s.is_over()},
+        {"is_coming", own.state == recording_access_state::processing},
+        {"has_ended", own.state == recording_access_state::expired},
+        {"is_not_included", own.state == recording_access_state::not_included},
+        {"is_missing", own.state == recording_access_state::none && s.is_over()},
         {"until", is_ready && own.until
                       ? site::page_translator(ctx.pages, who).format_event_time(*own.until, {s.time_zone})
                       : std::string()}};

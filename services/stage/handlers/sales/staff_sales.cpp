@@ -5,6 +5,7 @@
 #include "storage/sales/tips.hpp"
 #include "storage/streams/streams.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/idempotency.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -104,10 +105,8 @@ async::task<http::response> handle_sales_form(const context& ctx, http::request&
         co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
             const auto s = lock_stream_for_staff(tx, who, show_id);
             studio_path = s.studio_path();
-            if (tip && *tip != "on" && *tip != "off")
-                throw site::invalid("tip", "Must be on or off.");
             if (tip)
-                update_tip_setting(tx, ctx, by, s, *tip == "on");
+                update_tip_setting(tx, ctx, by, s, site::validate_one_of(*tip, "tip", {"on", "off"}) == "on");
             else if (product.empty())
                 hide_offer(tx, by, s);
             else
@@ -193,8 +192,9 @@ nlohmann::json shown_offer_data(db::transaction& tx, const context& ctx, const s
     const auto code_state = offer_code_state(tx, s.show_id);
     auto out = offer_card_data(ctx, s, offer, who);
     out.update({{"product", shown.title}, {"is_on_sale", shown.is_on_sale},
-        {"is_code_pending", code_state == "pending"},
-        {"is_discount_over", code_state == "set" && !offer.is_null() && offer.at("discount").is_null()}});
+        {"is_code_pending", code_state == promo_code_state::pending},
+        {"is_discount_over",
+            code_state == promo_code_state::set && !offer.is_null() && offer.at("discount").is_null()}});
     return out;
 }
 

@@ -161,10 +161,11 @@ async::task<std::chrono::microseconds> poll_streams(const context& ctx, std::sha
     auto round = co_await ctx.db.transact(advance_stream_states);
     if (!round.counts_by_state.empty() || !round.encoders.empty())
         co_await poll_origin(ctx, *origin, round);
-    for (const auto* state : {"waiting", "rehearsal", "live", "interrupted"})
-        metrics::get_gauge(
-            "coursegate_streams", "Streams that are live or start within three hours", {{"state", state}})
-            .set(static_cast<double>(round.counts_by_state[state]));
+    for (const auto& [state, name] : base::enumerators<stream_state>)
+        if (state != stream_state::ended)
+            metrics::get_gauge("coursegate_streams", "Streams that are live or start within three hours",
+                {{"state", std::string(name)}})
+                .set(static_cast<double>(round.counts_by_state[state]));
     co_return std::chrono::seconds(round.encoders.empty() ? 10 : 2);
 }
 

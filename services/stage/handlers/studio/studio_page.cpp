@@ -30,7 +30,7 @@ nlohmann::json studio_status_data(
 {
     const auto now = base::now();
     auto out = stream_status_json(tx, s);
-    out.update({{"is_" + s.state, true}, {"is_cancelled", s.is_cancelled},
+    out.update({{"is_" + std::string(base::name_of(s.state)), true}, {"is_cancelled", s.is_cancelled},
         {"edits", rights_of(who).can_edit(s.course_id)}, {"may_end", may_end_stream(s, now)},
         {"may_reopen", may_reopen_stream(s, now)}, {"takes_encoder", may_encoder_publish(s, now)},
         {"is_late", s.is_late(now) && may_encoder_publish(s, now)}});

@@ -46,7 +46,7 @@ export class ViewingSession {
         this.#token = response.token ?? this.#token;
         this.changed();
       }
-      hasResponse = response && response.verdict !== 'too_often';
+      hasResponse = response && response.verdict !== 'rate_limited';
     }
   }
 

@@ -62,7 +62,7 @@ token_decision issue_playback_token(db::transaction& tx, const stream& s, const 
     const token_request& params, const std::string& token, int devices_per_ticket)
 {
     if (s.is_cancelled && !params.is_download)
-        return {"cancelled"};
+        return {token_verdict::cancelled};
     ensure_stream_row(tx, s.show_id);
     return db::read<token_decision>(tx.exec(call_issue_playback_token, s.show_id, who.user_id,
         session_of_viewer(who), db::bytea_param(base::sha256(params.old_token)),

@@ -24,13 +24,44 @@ struct viewer_access
 std::optional<viewer_access> find_viewer_access(
     db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 
+// The enumerators are the words of the SQL function issue_playback_token.
+enum class token_verdict
+{
+    watch,     // the token is valid
+    elsewhere, // another device watches, and only a takeover gets a token
+    moved,     // another page has taken over
+    no_ticket,
+    returned, // the user could watch and no longer can
+    ended,    // the stream and its chat have ended, and the user has no recording
+    cancelled,
+    too_often, // more than 60 tokens for a device within ten minutes
+};
+BOOST_DESCRIBE_ENUM(token_verdict, watch, elsewhere, moved, no_ticket, returned, ended, cancelled, too_often)
+
+constexpr std::string_view api_name(token_verdict verdict)
+{
+    switch (verdict) {
+    case token_verdict::watch:
+        return "allowed";
+    case token_verdict::elsewhere:
+        return "other_device";
+    case token_verdict::moved:
+        return "taken_over";
+    case token_verdict::returned:
+        return "access_revoked";
+    case token_verdict::too_often:
+        return "rate_limited";
+    case token_verdict::no_ticket:
+    case token_verdict::ended:
+    case token_verdict::cancelled:
+        break;
+    }
+    return base::name_of(verdict);
+}
+
 struct token_decision
 {
-    // "watch": the token is valid. "elsewhere": another device watches, and only a takeover gets a token. "moved":
-    // another page has taken over. "no_ticket". "returned": the user could watch and no longer can. "ended": the stream
-    // and its chat have ended, and the user has no recording. "cancelled". "too_often": more than 60 tokens for a
-    // device within ten minutes.
-    std::string verdict;
+    token_verdict verdict = token_verdict::no_ticket;
     std::optional<std::string> other_device{}; // "phone", "tablet" or "computer", where it is known
 };
 
@@ -41,12 +72,12 @@ struct token_request
     bool is_download = false; // by the staff, who keep the recording of a cancelled show
 };
 
-// Makes `token` the only token of the page's viewing, if the verdict is "watch". Idle sessions and those of the same
+// Makes `token` the only token of the page's viewing, if the verdict is `watch`. Idle sessions and those of the same
 // browser are ended without a prompt.
 token_decision issue_playback_token(db::transaction& tx, const stream& s, const site::visitor& who,
     const token_request& params, const std::string& token, int devices_per_ticket);
 
-// The verdict "elsewhere" if a new page would get it now. Changes nothing.
+// The verdict `elsewhere` if a new page would get it now. Changes nothing.
 std::optional<token_decision> find_other_device(
     db::transaction& tx, const base::uuid& show_id, const site::visitor& who, int devices_per_ticket);
 

@@ -15,10 +15,27 @@
 
 namespace coursegate::stage {
 
+// `none` stands for a missing row: the stream is not over yet.
+BOOST_DEFINE_ENUM_CLASS(recording_state, none, pending, joining, ready, failed, deleted)
+
+constexpr std::string_view api_name(recording_state state)
+{
+    switch (state) {
+    case recording_state::joining:
+        return "processing";
+    case recording_state::none:
+    case recording_state::pending:
+    case recording_state::ready:
+    case recording_state::failed:
+    case recording_state::deleted:
+        break;
+    }
+    return base::name_of(state);
+}
+
 struct recording
 {
-    std::string
-        state; // "none" until the stream is over; then wanted, concatenation, ready, failed or deleted
+    recording_state state = recording_state::none;
     std::optional<std::string> problem{}; // of a failed recording: nothing, storage_full, broken
     std::optional<base::uuid> version{};  // names the files
     int seconds = 0;
@@ -36,8 +53,11 @@ struct recording
     std::optional<std::int64_t> lesson_id{};
     std::optional<std::string> boom_media{};
 
-    bool is_ready() const { return state == "ready"; }
-    bool is_processing() const { return state == "pending" || state == "joining"; }
+    bool is_ready() const { return state == recording_state::ready; }
+    bool is_processing() const
+    {
+        return state == recording_state::pending || state == recording_state::joining;
+    }
 };
 BOOST_DESCRIBE_STRUCT(recording, (),
     (state, problem, version, seconds, bytes, skipped_segment_count, reencoded_segment_count, paused_seconds,

@@ -71,9 +71,9 @@ std::vector<offerable_product> offerable_products(db::transaction& tx, const str
     return db::read_all<offerable_product>(tx.exec(select_offerable, s.show_id, s.course_id));
 }
 
-std::string offer_code_state(db::transaction& tx, const base::uuid& show_id)
+promo_code_state offer_code_state(db::transaction& tx, const base::uuid& show_id)
 {
-    return db::get<std::string>(tx.exec(select_code_state, show_id)[0], "state");
+    return db::get<promo_code_state>(tx.exec(select_code_state, show_id)[0], "state");
 }
 
 void show_offer(db::transaction& tx, const site::visitor& who, const site::actor& by, const stream& s,

@@ -38,8 +38,10 @@ BOOST_DESCRIBE_STRUCT(offerable_product, (), (product_id, title, is_whole_course
 // What the course's seller sells now, and the product that is shown. The stream's whole course comes first.
 std::vector<offerable_product> offerable_products(db::transaction& tx, const stream& s);
 
-// "none", "pending" (billing has yet to create it) or "set", for the promo code of the offer that is shown.
-std::string offer_code_state(db::transaction& tx, const base::uuid& show_id);
+// Of the promo code of the offer that is shown. `pending`: billing has yet to create it.
+BOOST_DEFINE_ENUM_CLASS(promo_code_state, none, pending, set)
+
+promo_code_state offer_code_state(db::transaction& tx, const base::uuid& show_id);
 
 // Replaces the card, and does nothing if it is the same. The caller has locked the stream. billing creates a new code
 // after the commit. Throws `request_error` naming "product_id" for a product that the course's seller does not sell

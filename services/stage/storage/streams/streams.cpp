@@ -77,7 +77,7 @@ int count_viewers(db::transaction& tx, const base::uuid& show_id)
 
 bool may_encoder_publish(const stream& s, base::time_point now)
 {
-    return !s.is_over() && (s.state != "waiting" || now < s.ends_at + stream::grace_period);
+    return !s.is_over() && (s.state != stream_state::waiting || now < s.ends_at + stream::grace_period);
 }
 
 base::secret stream_key(db::transaction& tx, const base::keyring& keys, const base::uuid& show_id)

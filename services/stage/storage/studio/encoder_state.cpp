@@ -122,12 +122,12 @@ streams_snapshot advance_stream_states(db::transaction& tx)
 {
     streams_snapshot out{db::get<base::time_point>(tx.exec(select_advance).at(0), "now")};
     for (const auto& row : tx.exec(select_current_streams))
-        out.counts_by_state[db::get<std::string>(row, "state")] = db::get<std::int64_t>(row, "n");
+        out.counts_by_state[db::get<stream_state>(row, "state")] = db::get<std::int64_t>(row, "n");
     for (const auto& row : tx.exec(select_encoders))
         out.encoders[db::get<std::string>(row, "show_id")] = {
             db::get<base::time_point>(row, "encoder_connected_at"),
             db::get_optional<std::int64_t>(row, "encoder_id"), db::read<encoder_timing>(row)};
-    if (out.counts_by_state.contains("interrupted"))
+    if (out.counts_by_state.contains(stream_state::interrupted))
         notify_signal_loss(tx);
     return out;
 }

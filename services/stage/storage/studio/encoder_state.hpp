@@ -2,6 +2,7 @@
 // is idempotent and safe to run in several instances.
 #pragma once
 
+#include "domain/streams/stream.hpp"
 #include "domain/studio/encoder_timing.hpp"
 #include "domain/studio/origin_responses.hpp"
 
@@ -39,9 +40,9 @@ struct known_encoder
 
 struct streams_snapshot
 {
-    base::time_point now{};                                // by the database's clock
-    std::map<std::string, std::int64_t> counts_by_state{}; // how many streams run or begin soon, by state
-    std::map<std::string, known_encoder> encoders{};       // by stream name
+    base::time_point now{};                                 // by the database's clock
+    std::map<stream_state, std::int64_t> counts_by_state{}; // how many streams run or begin soon, by state
+    std::map<std::string, known_encoder> encoders{};        // by stream name
 };
 
 // Applies transitions caused by time and by changes to shows, and notifies staff of a long signal loss.

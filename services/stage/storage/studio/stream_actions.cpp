@@ -56,11 +56,11 @@ bool may_reopen_stream(const stream& s, base::time_point now)
 
 void start_stream(db::transaction& tx, const site::actor& by, const stream& s)
 {
-    if (s.state == "live")
+    if (s.state == stream_state::live)
         return;
-    if (s.state != "rehearsal")
+    if (s.state != stream_state::rehearsal)
         throw stream_state_error(say("No video signal. Start streaming in OBS first."));
-    tx.exec(update_stream_state, s.show_id, "live");
+    tx.exec(update_stream_state, s.show_id, stream_state::live);
     audit_stream_action(tx, by, s, "stream.start");
 }
 
@@ -70,7 +70,7 @@ void end_stream(db::transaction& tx, const site::actor& by, const stream& s)
         return;
     if (!may_end_stream(s, base::now()))
         throw stream_state_error(say("The stream has not started. To call it off, cancel the event."));
-    tx.exec(update_stream_state, s.show_id, "ended");
+    tx.exec(update_stream_state, s.show_id, stream_state::ended);
     audit_stream_action(tx, by, s, "stream.end");
 }
 
@@ -80,7 +80,8 @@ void reopen_stream(db::transaction& tx, const site::actor& by, const stream& s)
         return;
     if (!may_reopen_stream(s, base::now()))
         throw stream_state_error(say("This stream cannot be reopened. Create a new event instead."));
-    tx.exec(update_stream_state, s.show_id, s.has_begun() ? "interrupted" : "waiting");
+    tx.exec(
+        update_stream_state, s.show_id, s.has_begun() ? stream_state::interrupted : stream_state::waiting);
     audit_stream_action(tx, by, s, "stream.reopen");
 }
 
@@ -96,7 +97,7 @@ nlohmann::json stream_status_json(db::transaction& tx, const stream& s)
 {
     auto out =
         nlohmann::json::parse(db::get<std::string>(tx.exec(select_stream_status, s.show_id).at(0), "status"));
-    out.update({{"show_id", base::to_string(s.show_id)}, {"state", s.state},
+    out.update({{"show_id", base::to_string(s.show_id)}, {"state", site::json_of(s.state)},
         {"started_at", site::json_of(s.started_at)}, {"ended_at", site::json_of(s.ended_at)}});
     return out;
 }
