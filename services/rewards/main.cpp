@@ -17,12 +17,12 @@ try {
     using namespace coursegate;
     using namespace coursegate::rewards;
 
-    site::inner_settings inner;
+    site::inner_settings inner_settings;
     std::string site_url;
     std::int64_t gift_stars_a_day = 0;
     runtime::slice_daemon daemon{argc, argv, "rewards",
         "Certificates, exams, Telegram gifts and course leaderboards.", [&](runtime::environment& env) {
-            inner = site::read_inner_settings(env);
+            inner_settings = site::read_inner_settings(env);
             site_url = env.url("APP_URL", "public URL of the site");
             gift_stars_a_day = env.integer("GIFTS_MAX_STARS_PER_DAY",
                 "maximum Stars a bot can spend on gifts per day, overriding limits set by authors", 0,
@@ -36,12 +36,16 @@ try {
     start_score_updates(daemon);
 
     const site::pages pages;
-    const context ctx{db, daemon.keys(), pages, site_url, gift_stars_a_day};
-    certificate_worker certificates{daemon, ctx};
+    const context ctx{.db = db,
+        .keys = daemon.keys(),
+        .pages = pages,
+        .site_url = site_url,
+        .gift_stars_a_day = gift_stars_a_day};
+    rewards::certificate_worker certificate_worker{daemon, ctx};
     daemon.run_periodically(std::chrono::seconds(1), "exam-clock", [&db] { return tick_exam_clock(db); });
-    const auto giving = gifts::make_gift_worker(daemon, gift_stars_a_day);
-    site::inner_server server{daemon, inner, pages, routes(ctx)};
-    return daemon.run({certificates.listener, certificates.loop, *giving}, {server});
+    const auto gift_worker = gifts::make_gift_worker(daemon, gift_stars_a_day);
+    site::inner_server server{daemon, inner_settings, pages, routes(ctx)};
+    return daemon.run({certificate_worker.listener, certificate_worker.loop, *gift_worker}, {server});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);

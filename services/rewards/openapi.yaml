@@ -467,7 +467,7 @@ paths:
                 type: object
                 required: [error, message]
                 properties:
-                  error: {type: string, enum: [passed, no_questions, not_offered, courses_unfinished, no_attempts_left, pause, idempotency_key_reused, limit_reached]}
+                  error: {type: string, enum: [passed, no_questions, not_offered, courses_unfinished, no_attempts_left, cooldown, idempotency_key_reused, limit_reached]}
                   message: {type: string}
         '429': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/TooManyRequests'}
         '503': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unavailable'}
@@ -516,7 +516,7 @@ paths:
               additionalProperties: false
               properties:
                 version: {type: integer, format: int64, minimum: 1, description: The site sends the time in milliseconds since 1970.}
-                selected_options: {type: array, items: {type: integer}, description: 'For `one` and `several`: indexes of `options`.'}
+                selected_options: {type: array, items: {type: integer}, description: 'For `single_choice` and `multiple_choice`: indexes of `options`.'}
                 text: {type: string, maxLength: 500, description: For `text` and `number`.}
             example: {version: 1767323345000, selected_options: [2]}
       responses:
@@ -712,7 +712,7 @@ paths:
       parameters:
         - {name: template_id, in: query, schema: {type: string, format: uuid}}
         - {name: user_id, in: query, schema: {type: string, format: uuid}}
-        - {name: state, in: query, schema: {type: string, enum: [earned, issued, withdrawn]}}
+        - {name: state, in: query, schema: {type: string, enum: [earned, issued, revoked]}}
         - {name: q, in: query, description: 'A part of the name or the email address, or the whole code.', schema: {type: string, maxLength: 100}}
         - {name: earned_since, in: query, schema: {type: string, format: date-time}}
         - $ref: '../../proto-schemas/http/openapi.yaml#/components/parameters/Limit'
@@ -929,7 +929,7 @@ paths:
                 properties:
                   verdict:
                     type: string
-                    enum: [genuine, forged, withdrawn, replaced, erased]
+                    enum: [genuine, forged, revoked, replaced, erased]
                     description: '`forged` also stands for an edited certificate, and for a text that is no JWS.'
                   signed:
                     type: object
@@ -1192,14 +1192,14 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/ExamQuestionInput'}
-            example: {kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
+            example: {kind: single_choice, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
       responses:
         '201':
           description: The question.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ExamQuestion'}
-              example: {question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
+              example: {question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: single_choice, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1230,14 +1230,14 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/ExamQuestionInput'}
-            example: {kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
+            example: {kind: single_choice, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
       responses:
         '200':
           description: The question.
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ExamQuestion'}
-              example: {question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
+              example: {question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: single_choice, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1309,7 +1309,7 @@ paths:
                   format: {type: string, enum: [gift, lines, table]}
                   added: {type: integer, description: '0 in a dry run.'}
                   questions: {type: array, items: {$ref: '#/components/schemas/ExamDraft'}}
-              example: {format: gift, added: 1, questions: [{state: new, reason: null, line: 1, question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: one, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}]}
+              example: {format: gift, added: 1, questions: [{state: valid, reason: null, line: 1, question_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7ea2, step_id: null, kind: single_choice, text: 'What is 2 + 2?', options: [{text: '4', is_correct: true}, {text: '5', is_correct: false}]}]}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
         '403': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Forbidden'}
@@ -1335,10 +1335,10 @@ paths:
                 type: object
                 required: [state, read_at, questions]
                 properties:
-                  state: {type: string, enum: [not_requested, waiting, read, refused, failed], description: '`refused`: the Stepik API keys of the course cannot access correct answers.'}
+                  state: {type: string, enum: [not_requested, pending, ready, refused, failed], description: '`refused`: the Stepik API keys of the course cannot access correct answers.'}
                   read_at: {type: string, nullable: true, format: date-time}
                   questions: {type: array, items: {$ref: '#/components/schemas/ExamDraft'}}
-              example: {state: waiting, read_at: null, questions: []}
+              example: {state: pending, read_at: null, questions: []}
         '304': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/NotModified'}
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}
         '401': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/Unauthorized'}
@@ -1739,7 +1739,7 @@ components:
         gift_id: {type: string}
         emoji: {type: string}
         stars: {type: integer}
-        state: {type: string, enum: [requested, unknown, done, refused, not_completed, skipped]}
+        state: {type: string, enum: [requested, unknown, sent, refused, not_completed, skipped]}
         reason: {$ref: '#/components/schemas/GiftReason'}
         detail: {type: string, description: The error message from Telegram.}
         requested_at: {type: string, format: date-time}
@@ -1759,7 +1759,7 @@ components:
         blocked_reason:
           type: string
           description: Why no attempt can begin now.
-          enum: [none, attempt_open, passed, no_questions, not_offered, courses_unfinished, no_attempts_left, pause]
+          enum: [none, attempt_open, passed, no_questions, not_offered, courses_unfinished, no_attempts_left, cooldown]
         attempts: {type: array, description: Newest first., items: {$ref: '#/components/schemas/OwnAttempt'}}
         lessons_to_review:
           type: array
@@ -1800,7 +1800,7 @@ components:
       required: [ordinal, kind, question, options, selected_options, text, version]
       properties:
         ordinal: {type: integer}
-        kind: {type: string, enum: [one, several, text, number]}
+        kind: {type: string, enum: [single_choice, multiple_choice, text, number]}
         question: {type: string}
         options: {type: array, items: {type: string}}
         selected_options: {type: array, items: {type: integer}, description: My answer to a question with options.}
@@ -1851,7 +1851,7 @@ components:
         email: {type: string}
         code: {type: string}
         url: {type: string, nullable: true, description: Its page. Null until it is issued.}
-        state: {type: string, enum: [earned, issued, withdrawn]}
+        state: {type: string, enum: [earned, issued, revoked]}
         missing: {type: array, items: {type: string, enum: [exam, purchase, name]}, description: The remaining requirements of an earned certificate.}
         version: {type: integer}
         is_shared: {type: boolean, description: The holder has made the page public.}
@@ -1867,7 +1867,7 @@ components:
       properties:
         code: {type: string}
         template_id: {type: string, format: uuid}
-        state: {type: string, enum: [earned, issued, withdrawn]}
+        state: {type: string, enum: [earned, issued, revoked]}
         version: {type: integer}
         is_shared: {type: boolean}
         can_correct_name: {type: boolean}
@@ -1950,7 +1950,7 @@ components:
       required: [kind, text, options]
       additionalProperties: false
       properties:
-        kind: {type: string, enum: [one, several, text, number]}
+        kind: {type: string, enum: [single_choice, multiple_choice, text, number]}
         text: {type: string, maxLength: 4000, description: Plain text with line breaks.}
         options: {type: array, items: {$ref: '#/components/schemas/ExamOption'}}
         option_order: {$ref: '#/components/schemas/ExamOptionOrder'}
@@ -1961,7 +1961,7 @@ components:
       required: [question_id, kind, text, options, step_id]
       properties:
         question_id: {type: string, format: uuid}
-        kind: {type: string, enum: [one, several, text, number]}
+        kind: {type: string, enum: [single_choice, multiple_choice, text, number]}
         text: {type: string}
         options: {type: array, items: {$ref: '#/components/schemas/ExamOption'}}
         option_order: {$ref: '#/components/schemas/ExamOptionOrder'}
@@ -1972,10 +1972,10 @@ components:
       type: object
       required: [state, reason, question_id, kind, text, options, step_id]
       properties:
-        state: {type: string, enum: [new, known, bad]}
+        state: {type: string, enum: [valid, duplicate, invalid]}
         reason: {type: string, nullable: true, description: 'Why it is invalid, in the language of the caller.'}
         question_id: {type: string, nullable: true, format: uuid, description: Set if this call has added it.}
-        kind: {type: string, enum: [one, several, text, number]}
+        kind: {type: string, enum: [single_choice, multiple_choice, text, number]}
         text: {type: string}
         options: {type: array, items: {$ref: '#/components/schemas/ExamOption'}}
         option_order: {$ref: '#/components/schemas/ExamOptionOrder'}
@@ -1991,7 +1991,7 @@ components:
         text: {type: string}
         asked_count: {type: integer}
         correct_count: {type: integer}
-        verdict: {type: string, enum: [wrong_answer_wins, top_scorers_fail, too_hard, too_easy, fine, too_few]}
+        verdict: {type: string, enum: [wrong_answer_wins, top_scorers_fail, too_hard, too_easy, ok, too_few_answers]}
         answer_counts: {type: object, additionalProperties: {type: integer}, description: 'How many chose each option, or typed each frequent wrong answer.'}
     ExamParticipant:
       type: object

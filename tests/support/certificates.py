@@ -8,7 +8,7 @@ import time
 
 from support.world import COURSE, ROOT, Failed, call, eventually
 
-VERDICTS = ("genuine", "forged", "edited", "withdrawn", "replaced")
+VERDICTS = ("genuine", "forged", "edited", "revoked", "replaced")
 
 
 def expect(found, wanted, what):

@@ -40,7 +40,7 @@ public:
     std::string verification_result(const std::string& jws)
     {
         return std::string(
-            name_of(transact([&](db::transaction& tx) { return verify_jws(tx, jws); }).verdict));
+            base::name_of(transact([&](db::transaction& tx) { return verify_jws(tx, jws); }).verdict));
     }
     void reconcile_template(const base::uuid& template_id)
     {
@@ -229,7 +229,7 @@ TEST_CASE("a certificate waits for all courses, the exam and the purchase; only 
     s.refund_order(anna, course_order);
     CHECK(s.verification_result(c.jws) == "genuine");
     s.refund_order(anna, order);
-    CHECK(s.verification_result(c.jws) == "withdrawn");
+    CHECK(s.verification_result(c.jws) == "revoked");
     CHECK(s.count_events("certificate_revoked") == 2);
     CHECK_THROWS_AS(s.restore_as_staff(c), site::request_error);
     const auto again = s.add_paid_order(anna, id);
@@ -312,7 +312,7 @@ TEST_CASE(
     CHECK(s.gateway.get(twin, file).status == 410);
     s.delete_account(twin);
     s.deliver_account_event(twin);
-    CHECK(s.verification_result(reissued) == "withdrawn");
+    CHECK(s.verification_result(reissued) == "revoked");
     CHECK(s.gateway.get(s.anonymous_visitor(), file).status == 410);
     CHECK(s.revocation_list().size() == 6); // Anna's four, and the twin's and Boris's under the stolen key
     CHECK(
@@ -347,7 +347,7 @@ TEST_CASE("a revocation by staff survives erasure, unlinking and merging", "[iss
 
         CHECK(s.certificate_state_of(next) == (way == "merging" ? "withdrawn" : "(none)"));
         CHECK(s.revocation_list() == listed);
-        CHECK(s.verification_result(revoked.jws) == "withdrawn");
+        CHECK(s.verification_result(revoked.jws) == "revoked");
         if (way != "erasure")
             continue;
         CHECK_THAT(s.gateway.get(next, "/certificates").text, Catch::Contains("in another account of yours"));

@@ -194,7 +194,7 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
         CHECK(s.call_api(s.clara, "PUT", api + "/name", 200, R"({"name": "Anna Offen"})")["version"] == 2);
     CHECK(s.gateway.post(s.clara, page + "/revoke", {{"reason", "Copied"}}).status == 303);
     CHECK_THAT(s.gateway.get(s.clara, page).text, Contains("Copied") && Contains("/restore"));
-    CHECK_THAT(list("?show=withdrawn"), Contains("Anna Offen"));
+    CHECK_THAT(list("?show=revoked"), Contains("Anna Offen"));
     CHECK(s.call_api(s.clara, "POST", api + "/restore", 200)["state"] == "issued");
 }
 

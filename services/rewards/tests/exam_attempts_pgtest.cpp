@@ -167,7 +167,7 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     move_stepik_id(second_account, anna);
 
     const auto refunded = h.add_paid_order(anna, h.exam_id);
-    CHECK(h.start_blocker(anna) == "pause");
+    CHECK(h.start_blocker(anna) == "cooldown");
     h.refund_order(anna, refunded);
     CHECK(h.start_blocker(anna) == "no_attempts_left");
     h.sql("insert into rewards.extra_attempts select exam_id, user_id, 1 from rewards.exam_attempts");

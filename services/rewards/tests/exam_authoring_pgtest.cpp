@@ -51,7 +51,7 @@ TEST_CASE("only a course's own staff write and read its questions, and no studen
     exam_authoring_fixture s;
     const std::string text = "Secret{=yes ~no}\n\nEssay{}";
     const auto dry = s.import_questions(text, true);
-    CHECK(dry["questions"][0]["state"] == "new");
+    CHECK(dry["questions"][0]["state"] == "valid");
     CHECK(dry["questions"][1]["line"] == 3);
     CHECK(s.call_api("GET", s.api)["question_count"] == 0);
     const json certificate_template{{"courses", json::array({5})}, {"exam_id", s.id}, {"is_enabled", true}};
@@ -117,19 +117,19 @@ TEST_CASE("the author sees problem questions first, and grants a student an extr
     s.insert_finished_attempt(anna, "1110-01");
     s.insert_finished_attempt(anna, "0000000");
     s.insert_finished_attempt(s.clara, "0000000", true);
-    CHECK_THAT(verdicts(), Catch::StartsWith("fine1 0/1 too_few; "));
+    CHECK_THAT(verdicts(), Catch::StartsWith("fine1 0/1 too_few_answers; "));
     for (int n = 1; n < 12; ++n)
         s.insert_finished_attempt(s.add_student(), n < 6 ? "1110-01" : "0000-11");
     CHECK_THAT(verdicts(),
         Catch::StartsWith("miskeyed 0/12 wrong_answer_wins; tricky 6/12 top_scorers_fail; skipped 0/12"
-                          " too_hard; easy 12/12 too_easy; fine1 6/12 fine; "));
+                          " too_hard; easy 12/12 too_easy; fine1 6/12 ok; "));
     CHECK_THAT(s.gateway.get(s.clara, s.page).text, Catch::Contains("Students answer “b” more often"));
     auto fixed = s.call_api("GET", s.api)["questions"].back();
     const std::string question_id = fixed["question_id"];
     fixed["options"][1]["text"] = "c";
     s.call_api("PUT", s.api + "/questions/" + question_id,
-        {{"kind", "one"}, {"text", "mended"}, {"options", fixed["options"]}});
-    CHECK_THAT(verdicts(), Catch::EndsWith("mended 0/0 too_few; "));
+        {{"kind", "single_choice"}, {"text", "mended"}, {"options", fixed["options"]}});
+    CHECK_THAT(verdicts(), Catch::EndsWith("mended 0/0 too_few_answers; "));
 
     const auto participants = s.call_api("GET", s.api + "/participants?q=failing")["participants"];
     REQUIRE(participants.size() == 1);

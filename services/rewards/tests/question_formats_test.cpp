@@ -14,11 +14,11 @@ std::string format_draft_summary(const question_draft& d)
 {
     if (!d.error.empty())
         return std::to_string(d.line) + "! " + d.error.text.substr(0, 20); // bytes
-    auto out = std::string(to_string(d.parsed.kind)) + " " + d.parsed.text;
+    auto out = std::string(base::name_of(d.parsed.kind)) + " " + d.parsed.text;
     for (const auto& o : d.parsed.options)
         out += (o.is_correct ? " =" : " ~") + o.text + (o.tolerance.empty() ? "" : "±" + o.tolerance);
     if (d.parsed.order != option_order::shuffled)
-        out += " @" + std::string(to_string(d.parsed.order));
+        out += " @" + std::string(base::name_of(d.parsed.order));
     return out + (d.parsed.is_case_sensitive ? " @case" : "");
 }
 
@@ -247,12 +247,12 @@ TEST_CASE("question quality is assessed only with enough answers")
     question q;
     q.options = {{"a", true}, {"b", false}, {"c", false}};
     const auto verdict = [&](question_statistics r) {
-        return to_string(assess_question(q, std::move(r)).verdict);
+        return base::name_of(assess_question(q, std::move(r)).verdict);
     };
-    CHECK(verdict({9, 0, {}, {{"b", 9}}}) == "too_few");
+    CHECK(verdict({9, 0, {}, {{"b", 9}}}) == "too_few_answers");
     CHECK(verdict({10, 4, {}, {{"a", 4}, {"b", 5}}}) == "wrong_answer_wins");
-    CHECK(verdict({10, 5, -0.5, {{"a", 5}, {"b", 5}}}) == "fine");
-    CHECK(verdict({1000, 500, -0.1, {{"a", 500}}}) == "fine");
+    CHECK(verdict({10, 5, -0.5, {{"a", 5}, {"b", 5}}}) == "ok");
+    CHECK(verdict({1000, 500, -0.1, {{"a", 500}}}) == "ok");
     CHECK(verdict({20, 10, -0.5, {{"a", 10}}}) == "top_scorers_fail");
     CHECK(verdict({10, 0, {}, {{"b", 1}}}) == "too_hard");
     CHECK(verdict({10, 10, {}, {{"a", 10}}}) == "too_easy");

@@ -52,17 +52,17 @@ def test_author_collects_questions_and_reviews_the_results(school, exam_id):
 
     filled = school.browse("rewards_questions.mjs", step="fill", link=school.sign_in_link(email), exam=exam_id).strip()
     offered = world.gateway("GET", f"/v1/exams/{filled}/stepik-questions")["questions"]
-    reasons = " ".join({step["reason"] for step in offered if step["state"] == "bad"})
+    reasons = " ".join({step["reason"] for step in offered if step["state"] == "invalid"})
     assert all(
         word in reasons for word in ("опрос", "регулярному", "программа", "картинка")
     ), f"a survey, a pattern, a checker and an image each have a reason: {reasons}"
     assert any(
-        step["state"] == "new" and "\nif x > 1:\n    x += 1\n" in step["text"] for step in offered
+        step["state"] == "valid" and "\nif x > 1:\n    x += 1\n" in step["text"] for step in offered
     ), "no step has kept the lines of its code"
     taken = [step for step in world.gateway("GET", f"/v1/exams/{filled}")["questions"] if step["step_id"]]
     lesson_of = dict(world.sql("select step_id, lesson_id from learning.v_steps"))
     assert all(step["lesson_id"] == lesson_of[step["step_id"]] for step in taken)
-    again = [step["step_id"] for step in taken + [step for step in offered if step["state"] == "bad"]]
+    again = [step["step_id"] for step in taken + [step for step in offered if step["state"] == "invalid"]]
     assert (
         len(taken) == 2
         and not world.gateway("POST", f"/v1/exams/{filled}/stepik-questions/import", {"step_ids": again})["added"]

@@ -7,10 +7,10 @@
 #include "domain/exams/question.hpp"
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -46,6 +46,7 @@ struct answered_question
 };
 
 // The first of these that applies keeps a person from starting an attempt.
+// API: OwnExam.blocked_reason.
 enum class attempt_blocker
 {
     none,
@@ -55,16 +56,10 @@ enum class attempt_blocker
     not_offered, // no template that is enabled names the exam
     courses_unfinished,
     no_attempts_left,
-    pause,
+    cooldown, // the wait before a retake
 };
-
-// The slug of the API.
-constexpr std::string_view to_string(attempt_blocker o)
-{
-    constexpr auto names = std::to_array<std::string_view>({"none", "attempt_open", "passed", "no_questions",
-        "not_offered", "courses_unfinished", "no_attempts_left", "pause"});
-    return names.at(static_cast<std::size_t>(o));
-}
+BOOST_DESCRIBE_ENUM(attempt_blocker, none, attempt_open, passed, no_questions, not_offered,
+    courses_unfinished, no_attempts_left, cooldown)
 
 struct exam_taker
 {
@@ -98,7 +93,7 @@ struct exam_taker
             return is_offered ? courses_unfinished : not_offered;
         if (attempts_left == 0)
             return no_attempts_left;
-        return retake_available_at ? pause : none;
+        return retake_available_at ? cooldown : none;
     }
 };
 

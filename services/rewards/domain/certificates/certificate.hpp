@@ -4,6 +4,7 @@
 #include "domain/certificates/document_content.hpp"
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 
 #include <optional>
@@ -12,6 +13,21 @@
 
 namespace coursegate::rewards {
 
+// Column: rewards.certificates.state. API: HeldCertificate.state, OwnCertificate.state.
+BOOST_DEFINE_ENUM_CLASS(certificate_state, earned, issued, withdrawn)
+
+constexpr std::string_view api_name(certificate_state state)
+{
+    switch (state) {
+    case certificate_state::withdrawn:
+        return "revoked";
+    case certificate_state::earned:
+    case certificate_state::issued:
+        break;
+    }
+    return base::name_of(state);
+}
+
 // A row of rewards.certificates, which explains the members, with its newest version.
 struct certificate
 {
@@ -19,7 +35,7 @@ struct certificate
     base::uuid template_id{};
     base::uuid user_id{};
     std::string code;
-    std::string state; // "earned", "issued", "withdrawn"
+    certificate_state state = certificate_state::earned;
     std::vector<std::string> missing;
     base::time_point earned_at{};
     bool is_past_graduate = false;
@@ -33,7 +49,7 @@ struct certificate
     std::optional<base::uuid> revoked_by{};
     std::optional<std::string> revocation_reason{};
 
-    std::optional<certificate_document> newest{}; // nullopt while the state is "earned"
+    std::optional<certificate_document> newest{}; // nullopt while the state is `earned`
     std::string jws{};                            // of `newest`
 
     bool is_refunded() const { return revoked_at && !revoked_by; }

@@ -7,7 +7,7 @@ namespace {
 issuance_action action_for_issued_certificate(const certificate_template& d, const issuance_state& c)
 {
     if (d.is_sold && c.order_id && !c.facts.order_id)
-        return c.state == "issued" ? issuance_action::revoke : issuance_action::none;
+        return c.state == certificate_state::issued ? issuance_action::revoke : issuance_action::none;
     if (c.is_refunded)
         return issuance_action::restore;
     return c.order_id && c.order_id != c.facts.order_id ? issuance_action::record_order

@@ -1,6 +1,7 @@
 // Decides whether to issue, revoke or restore one student's certificate for one template.
 #pragma once
 
+#include "domain/certificates/certificate.hpp"
 #include "domain/certificates/requirements.hpp"
 
 #include <optional>
@@ -14,7 +15,7 @@ struct issuance_state
 {
     candidate facts;
     std::optional<base::uuid> certificate_id{}; // nullopt: there is no row
-    std::string state{};
+    std::optional<certificate_state> state{};
     std::vector<std::string> missing{};
     std::optional<base::uuid> order_id{};
     bool is_refunded = false; // a refund has revoked it

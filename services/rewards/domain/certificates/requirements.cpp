@@ -29,19 +29,12 @@ bool has_finished_courses(const candidate& c)
 
 } // namespace
 
-std::string_view name_of(requirement r)
-{
-    constexpr auto names =
-        std::to_array<std::string_view>({"student", "lessons", "account", "exam", "purchase", "name"});
-    return names.at(static_cast<std::size_t>(r));
-}
-
 std::vector<std::string> requirement_names(const std::vector<requirement>& all)
 {
     std::vector<std::string> out;
     out.reserve(all.size());
     for (const auto r : all)
-        out.emplace_back(name_of(r));
+        out.emplace_back(base::name_of(r));
     return out;
 }
 

@@ -5,6 +5,8 @@
 #include "domain/certificates/certificate_template.hpp"
 #include "domain/certificates/document_content.hpp"
 
+#include "coursegate/base/enums.hpp"
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -23,9 +25,9 @@ enum class requirement
     purchase,
     name,
 };
+BOOST_DESCRIBE_ENUM(requirement, student, lessons, account, exam, purchase, name)
 
-// "student", "lessons", "account", "exam", "purchase", "name": as in the API and in certificates.missing.
-std::string_view name_of(requirement r);
+// As in the API and in certificates.missing.
 std::vector<std::string> requirement_names(const std::vector<requirement>& all);
 
 // Both numbers are of the lessons that count (coursegate/courses/completion.hpp).

@@ -1,6 +1,7 @@
 // A question of an exam, with its correct answers.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 
 #include <algorithm>
@@ -12,6 +13,7 @@
 
 namespace coursegate::rewards {
 
+// Column: rewards.questions.kind. API: OwnQuestion.kind, ExamQuestionInput.kind, ExamQuestion.kind, ExamDraft.kind.
 enum class question_kind
 {
     one,     // the student picks one option; any correct one counts
@@ -19,10 +21,24 @@ enum class question_kind
     text,    // the student types one of the accepted texts
     number,  // the student types a number
 };
-std::string_view to_string(question_kind kind);
-std::optional<question_kind> parse_question_kind(std::string_view name);
+BOOST_DESCRIBE_ENUM(question_kind, one, several, text, number)
+
+constexpr std::string_view api_name(question_kind kind)
+{
+    switch (kind) {
+    case question_kind::one:
+        return "single_choice";
+    case question_kind::several:
+        return "multiple_choice";
+    case question_kind::text:
+    case question_kind::number:
+        break;
+    }
+    return base::name_of(kind);
+}
 
 // All but `shuffled` keep the author's order.
+// Column: rewards.questions.option_order. API: ExamOptionOrder.
 enum class option_order
 {
     shuffled,
@@ -31,8 +47,7 @@ enum class option_order
     cyrillic, // А, Б, В
     digits,   // 1, 2, 3
 };
-std::string_view to_string(option_order order);
-std::optional<option_order> parse_option_order(std::string_view name);
+BOOST_DESCRIBE_ENUM(option_order, shuffled, fixed, latin, cyrillic, digits)
 
 // "B" for the index 1 in `latin`. Empty if the order has no labels, or not so many.
 std::string option_label(option_order order, std::size_t index);

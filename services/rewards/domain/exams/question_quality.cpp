@@ -1,7 +1,6 @@
 #include "domain/exams/question_quality.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <utility>
 
@@ -29,13 +28,6 @@ std::string top_wrong_answer_over_correct(const question& q, question_statistics
 
 } // namespace
 
-std::string_view to_string(question_quality v)
-{
-    constexpr std::array<std::string_view, 6> names{
-        "wrong_answer_wins", "top_scorers_fail", "too_hard", "too_easy", "fine", "too_few"};
-    return names.at(static_cast<std::size_t>(v));
-}
-
 assessed_question assess_question(question q, question_statistics results)
 {
     assessed_question out{std::move(q), std::move(results)};
@@ -50,7 +42,7 @@ assessed_question assess_question(question q, question_statistics results)
                   : misleads                    ? question_quality::top_scorers_fail
                   : r.right * 5 <= r.asked      ? question_quality::too_hard
                   : r.right == r.asked          ? question_quality::too_easy
-                                                : question_quality::fine;
+                                                : question_quality::ok;
     return out;
 }
 

@@ -24,25 +24,18 @@ struct question_statistics
 };
 
 // The worst first.
-enum class question_quality
-{
-    wrong_answer_wins,
-    top_scorers_fail,
-    too_hard,
-    too_easy,
-    fine,
-    too_few,
-};
-std::string_view to_string(question_quality v);
+// API: ExamQuestionResults.verdict.
+BOOST_DEFINE_ENUM_CLASS(
+    question_quality, wrong_answer_wins, top_scorers_fail, too_hard, too_easy, ok, too_few_answers)
 
 struct assessed_question
 {
     question content{};
     question_statistics results{};
-    question_quality verdict = question_quality::too_few;
+    question_quality verdict = question_quality::too_few_answers;
     std::string top_wrong_answer{}; // the wrong answer that wins
 
-    bool needs_review() const { return verdict < question_quality::fine; }
+    bool needs_review() const { return verdict < question_quality::ok; }
 };
 
 assessed_question assess_question(question q, question_statistics results);

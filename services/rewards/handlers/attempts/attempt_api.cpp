@@ -30,7 +30,7 @@ nlohmann::json student_exam_or_question_json(const exam_taker& t)
         {"title", t.settings.title}, {"question_count", t.settings.attempt_size()},
         {"minutes", t.settings.minutes}, {"pass_percent", t.settings.pass_percent},
         {"attempts_left", t.attempts_left}, {"retake_available_at", site::json_of(t.retake_available_at)},
-        {"blocked_reason", to_string(t.start_blocker())}, {"attempts", site::json_of(t.attempts)},
+        {"blocked_reason", site::json_of(t.start_blocker())}, {"attempts", site::json_of(t.attempts)},
         {"lessons_to_review", lessons}};
 }
 
@@ -41,7 +41,7 @@ nlohmann::json student_exam_or_question_json(const answered_question& q, std::in
     if (q.content.is_multiple_choice())
         for (std::size_t n = 0; n < q.content.options.size(); ++n)
             options.push_back(labelled_option(q.content, n));
-    return {{"ordinal", ordinal}, {"kind", to_string(q.content.kind)}, {"question", q.content.text},
+    return {{"ordinal", ordinal}, {"kind", site::json_of(q.content.kind)}, {"question", q.content.text},
         {"options", options}, {"selected_options", q.given.picked}, {"text", q.given.text},
         {"version", q.version}, {"is_case_sensitive", q.content.is_case_sensitive},
         {"clarification", clarifying_question(q.content, q.given).in_english()}};
@@ -92,8 +92,8 @@ async::task<http::response> start_attempt_route(
         if (obstacle == attempt_blocker::attempt_open)
             return site::json_response(200, load_attempt_json(tx, who, taker.attempts.front().attempt_id));
         if (obstacle != attempt_blocker::none)
-            throw site::request_error(
-                site::error_kind::conflict, to_string(obstacle), "An exam attempt cannot be started now.");
+            throw site::request_error(site::error_kind::conflict, base::name_of(obstacle),
+                "An exam attempt cannot be started now.");
         return site::json_response(201, load_attempt_json(tx, who, start_attempt(tx, user_id, taker)));
     });
 }

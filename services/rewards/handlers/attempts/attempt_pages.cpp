@@ -50,9 +50,9 @@ site::page_part render_exam_intro(const context& ctx, const visitor& who, const 
         {"attempts_left", t.attempts_left}, {"retake_wait_minutes", e.retake_wait_minutes},
         {"shop_path", shop_path}, {"after", ""},
         {"has_pause", e.retake_wait_minutes > 0 && t.attempts_left > 1 && !t.is_staff},
-        {"has_rules", obstacle == attempt_blocker::none || obstacle == attempt_blocker::pause ||
+        {"has_rules", obstacle == attempt_blocker::none || obstacle == attempt_blocker::cooldown ||
                           obstacle == attempt_blocker::courses_unfinished}};
-    data["blocked_reason"][std::string(to_string(obstacle))] = true;
+    data["blocked_reason"][std::string(base::name_of(obstacle))] = true;
     if (t.retake_available_at) // the sentence names a minute, and the pause is over by then
         data["moment"] =
             tr.format_event_time(std::chrono::ceil<std::chrono::minutes>(*t.retake_available_at));
@@ -83,12 +83,17 @@ nlohmann::json attempt_timer_json(const exam_attempt& s)
         {"has_time_back", s.extra_time_seconds > 0}};
 }
 
+// exam.css shows a note for each.
+BOOST_DEFINE_ENUM_CLASS(answer_state, none, saved, unclear)
+
 nlohmann::json answer_status_data(const context& ctx, const visitor& who, const answered_question& q)
 {
     const auto asked = clarifying_question(q.content, q.given);
     if (asked.empty())
-        return {{"state", q.given.empty() ? "none" : "saved"}, {"clarification", ""}};
-    return {{"state", "unclear"}, {"clarification", site::translate_error(ctx.pages, who.language, asked)}};
+        return {{"state", base::name_of(q.given.empty() ? answer_state::none : answer_state::saved)},
+            {"clarification", ""}};
+    return {{"state", base::name_of(answer_state::unclear)},
+        {"clarification", site::translate_error(ctx.pages, who.language, asked)}};
 }
 
 nlohmann::json question_form_data(const answered_question& q, std::size_t ordinal, std::int64_t now_ms)
@@ -97,7 +102,7 @@ nlohmann::json question_form_data(const answered_question& q, std::size_t ordina
         {"typed", q.given.text}, {"has_choice", q.content.is_multiple_choice()},
         {"is_case_sensitive", q.content.is_case_sensitive},
         {"version", std::min(max_answer_version, std::max(q.version + 1, now_ms))}, {"stored", q.version}};
-    out["kind_" + std::string(to_string(q.content.kind))] = true;
+    out["kind_" + std::string(base::name_of(q.content.kind))] = true;
     if (!q.content.is_multiple_choice())
         return out; // its options are the correct answers
     const auto& picked = q.given.picked;

@@ -101,7 +101,7 @@ async::task<http::response> verify_jws_route(const context& ctx, http::request& 
     const auto jws = sent.text("jws");
     sent.reject_unread_fields();
     const auto checked = co_await ctx.db.transact([&](db::transaction& tx) { return verify_jws(tx, jws); });
-    nlohmann::json out{{"verdict", name_of(checked.verdict)}};
+    nlohmann::json out{{"verdict", base::name_of(checked.verdict)}};
     if (const auto& p = checked.signed_document)
         out["signed"] = {{"code", p->code}, {"version", p->version}, {"name", p->name}, {"title", p->title},
             {"date", site::json_of(p->date)}};

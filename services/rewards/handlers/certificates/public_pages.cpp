@@ -169,7 +169,7 @@ async::task<http::response> handle_verify_certificate(
         co_return site::to_response(ctx.pages.render_content("certificate_check", data, tr.seen_by), 422);
     }
     const auto v = co_await ctx.db.snapshot([&](db::transaction& tx) { return verify_jws(tx, jws); });
-    data["verdict"][std::string(name_of(v.verdict))] = true;
+    data["verdict"][std::string(base::name_of(v.verdict))] = true;
     if (v.signed_document)
         data["facts"] = certificate_details_data(ctx, *v.signed_document, tr);
     if (v.found && v.found->revoked_at)
@@ -205,7 +205,7 @@ async::task<http::response> render_certificate_page(
         {"is_shared", c.shared_at.has_value()}, {"version", c.version}, {"replaces", c.version > 1},
         {"credential", credential_path(c.code)}, {"pdf", certificate_pdf_path(c.code)},
         {"study", checked.course_links}};
-    data["verdict"][std::string(name_of(checked.verdict))] = true;
+    data["verdict"][std::string(base::name_of(checked.verdict))] = true;
     if (checked.verdict == authenticity::genuine)
         data["paper"] = document_view_data(ctx.pages.translations(), p, ctx.site_url);
     if (c.user_id == who.user_id) {

@@ -119,15 +119,13 @@ async::task<http::response> list_holders_route(const context& ctx, http::request
     holder_filter only;
     only.template_id = query.text("template_id", site::validate_uuid);
     only.user_id = query.text("user_id", site::validate_uuid);
-    only.state = query.text("state");
+    only.state = query.choice<certificate_state>("state");
     if (const auto search_text = query.text("q"))
         only.search_text = site::validate_line(*search_text, "q", 100);
     only.earned_since = query.text("earned_since", site::validate_time);
     only.cursor = query.text("cursor");
     const int limit = query.limit(50, 500);
     query.reject_unread_fields();
-    if (only.state && only.state != "earned" && only.state != "issued" && only.state != "withdrawn")
-        throw site::invalid("state", "Must be earned, issued or withdrawn.");
     const auto found = co_await ctx.db.snapshot(
         [&](db::transaction& tx) { return list_holders(tx, site::rights_of(who), only, limit + 1); });
     const auto shape = [&](const holder_row& row) { return holder_json(ctx, row); };

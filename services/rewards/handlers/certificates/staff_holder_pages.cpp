@@ -42,7 +42,7 @@ std::string admin_certificate_path(const base::uuid& certificate_id)
 // The list's query.
 struct holder_search
 {
-    std::string show; // "", "week", "earned" or "withdrawn"
+    std::string show; // "", "week", "earned" or "revoked"
     holder_filter only;
 
     // The query for `shown`, without the cursor.
@@ -59,20 +59,27 @@ holder_search parse_holder_search(const http::request& request)
     out.only.template_id = query.text("template", site::validate_uuid);
     out.only.cursor = query.text("cursor");
     query.reject_unread_fields();
+    if (out.show.empty())
+        return out;
+    site::validate_one_of(out.show, "show", {"week", "earned", "revoked"});
     if (out.show == "week")
         out.only.earned_since = base::now() - recent_period;
-    else if (out.show == "earned" || out.show == "withdrawn")
-        out.only.state = out.show;
-    else if (!out.show.empty())
-        throw site::invalid("show", "Must be week, earned or withdrawn.");
+    else
+        out.only.state = base::find_api_enum<certificate_state>(out.show);
     return out;
 }
 
 // "Certificate issued", or "Pending: exam, student name".
 std::string holder_status_label(const site::page_translator& tr, const holder_row& row)
 {
-    if (row.state != "earned")
-        return tr.text(row.state == "issued" ? say("Certificate issued") : say("Certificate revoked"));
+    switch (row.state) {
+    case certificate_state::issued:
+        return tr.text(say("Certificate issued"));
+    case certificate_state::withdrawn:
+        return tr.text(say("Certificate revoked"));
+    case certificate_state::earned:
+        break;
+    }
     std::string missing;
     for (const auto& one : row.missing)
         missing += (missing.empty() ? "" : ", ") + tr.text(one == "exam"       ? say("exam")
@@ -87,7 +94,7 @@ nlohmann::json holder_row_data(const context& ctx, const site::page_translator& 
     return {{"path", admin_certificate_path(row.certificate_id)},
         {"holder", site::name_or_email(row.name, row.email)}, {"template_title", row.title},
         {"finished", at_holder.format_day(row.completed_at)}, {"state_text", holder_status_label(tr, row)},
-        {"is_" + row.state, true}};
+        {"is_" + std::string(base::name_of(row.state)), true}};
 }
 
 struct holder_list
@@ -128,7 +135,7 @@ nlohmann::json holder_overview_data(const site::page_translator& tr, const visit
     chip("", say("All graduates"), all);
     chip("week", say("Last 7 days"), sum.recent);
     chip("earned", say("Awaiting certificate"), sum.earned);
-    chip("withdrawn", say("Revoked certificates"), sum.withdrawn);
+    chip("revoked", say("Revoked certificates"), sum.withdrawn);
     out["has_holders"] = all > 0;
     out["is_narrowed"] = is_narrowed;
     return out;
@@ -184,9 +191,10 @@ async::task<site::csv_chunk> next_holders_csv_chunk(
         std::string missing;
         for (const auto& one : r.missing)
             missing += (missing.empty() ? "" : " ") + one;
-        out.rows += csv.format_row({r.name, site::display_email(r.email), r.title, r.state, missing,
-            time(r.earned_at), time(r.issued_at), time(r.revoked_at), r.revocation_reason.value_or(""),
-            r.version == 0 ? "" : ctx.site_url + certificate_path(r.code)});
+        out.rows += csv.format_row(
+            {r.name, site::display_email(r.email), r.title, std::string(base::api_name_of(r.state)), missing,
+                time(r.earned_at), time(r.issued_at), time(r.revoked_at), r.revocation_reason.value_or(""),
+                r.version == 0 ? "" : ctx.site_url + certificate_path(r.code)});
         only->cursor = cursor_after(r);
     }
     co_return out;

@@ -14,8 +14,8 @@ namespace {
 
 nlohmann::json own_certificate_json(const context& ctx, const certificate& c)
 {
-    nlohmann::json out{{"code", c.code}, {"template_id", site::json_of(c.template_id)}, {"state", c.state},
-        {"version", c.version}, {"is_shared", c.shared_at.has_value()},
+    nlohmann::json out{{"code", c.code}, {"template_id", site::json_of(c.template_id)},
+        {"state", site::json_of(c.state)}, {"version", c.version}, {"is_shared", c.shared_at.has_value()},
         {"can_correct_name", !c.is_name_corrected && !c.revoked_at},
         {"revoked_at", site::json_of(c.revoked_at)},
         {"revocation_reason", site::json_of(c.revocation_reason)}, {"issued", nullptr}};

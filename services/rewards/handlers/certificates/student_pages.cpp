@@ -110,11 +110,9 @@ async::task<http::response> share_own_certificate(
     const context& ctx, http::request& request, const visitor& who)
 {
     auto f = site::submitted_form(request);
-    const auto share_method = f.text_or("share_via", "link");
+    const auto share_method = site::validate_one_of(
+        f.text_or("share_via", "link"), "share_via", {"link", "pdf", "linkedin", "close"});
     f.reject_unread_fields();
-    if (share_method != "link" && share_method != "pdf" && share_method != "linkedin" &&
-        share_method != "close")
-        throw site::invalid("share_via", "Must be link, pdf, linkedin or close.");
     const auto by = who.as_actor(request);
     const auto c = co_await ctx.db.transact([&](db::transaction& tx) {
         return set_certificate_public(

@@ -109,10 +109,7 @@ async::task<http::response> save_question_route(
 {
     site::body_reader body(request);
     question q;
-    const auto kind = parse_question_kind(body.text("kind"));
-    if (!kind)
-        throw site::invalid("kind", "Must be one, several, text or number.");
-    q.kind = *kind;
+    q.kind = body.choice<question_kind>("kind");
     q.text = body.text("text");
     for (auto& o : body.objects("options", max_options)) {
         q.options.push_back({o.text("text"), o.optional_flag("is_correct").value_or(false),
@@ -145,11 +142,16 @@ async::task<http::response> delete_question_route(
         });
 }
 
+// API: ExamDraft.state.
+BOOST_DEFINE_ENUM_CLASS(draft_state, valid, duplicate, invalid)
+
 nlohmann::json question_draft_json(const context& ctx, const std::string& language, const question_draft& one)
 {
     auto out = json_of(one.parsed);
     out["question_id"] = site::json_or_null(one.parsed.question_id);
-    out["state"] = one.is_new() ? "new" : one.is_duplicate ? "known" : "bad";
+    out["state"] = site::json_of(one.is_new()       ? draft_state::valid
+                                 : one.is_duplicate ? draft_state::duplicate
+                                                    : draft_state::invalid);
     out["reason"] =
         site::json_or_null(one.error.empty() ? "" : site::translate_error(ctx.pages, language, one.error));
     return out;
@@ -191,7 +193,7 @@ async::task<http::response> list_stepik_steps_route(
     const auto language = site::response_language(request, {}, who.language);
     return run_exam_query(ctx, request, who, [&ctx, language](db::transaction& tx, const exam& e) {
         const auto offer = load_importable_steps(tx, e);
-        nlohmann::json out{{"state", offer.state}, {"read_at", site::json_of(offer.read_at)},
+        nlohmann::json out{{"state", site::json_of(offer.state)}, {"read_at", site::json_of(offer.read_at)},
             {"questions", nlohmann::json::array()}};
         for (const auto& one : offer.drafts)
             out["questions"].push_back(question_draft_json(ctx, language, one));
@@ -234,7 +236,7 @@ async::task<http::response> exam_statistics_route(
             out["questions"].push_back(
                 {{"question_id", site::json_of(q.content.question_id)}, {"text", q.content.text},
                     {"asked_count", q.results.asked}, {"correct_count", q.results.right},
-                    {"verdict", to_string(q.verdict)}, {"answer_counts", q.results.chosen}});
+                    {"verdict", site::json_of(q.verdict)}, {"answer_counts", q.results.chosen}});
         return out;
     });
 }

@@ -3,6 +3,7 @@
 #include "domain/exams/option_references.hpp"
 #include "storage/exams/exam_queries.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/validation.hpp"
 
@@ -54,10 +55,7 @@ true_false_labels localized_true_false(const site::pages& pages, std::string_vie
 
 option_order choose_option_order(const question& q, const std::string& name)
 {
-    const auto order = name.empty() ? detect_option_order(q) : parse_option_order(name);
-    if (!order)
-        throw site::invalid("option_order", "Must be shuffled, fixed, latin, cyrillic or digits.");
-    return *order;
+    return name.empty() ? detect_option_order(q) : site::validate_choice<option_order>(name, "option_order");
 }
 
 nlohmann::json lesson_options_data(db::transaction& tx, const exam& e, std::optional<std::int64_t> selected)

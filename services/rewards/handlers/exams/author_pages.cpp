@@ -96,9 +96,11 @@ std::string question_quality_advice(const site::page_translator& tr, const asses
                 "topic."));
     case question_quality::too_easy:
         return tr.text(say("Everyone answers correctly, so this question may be too easy."));
-    default:
-        return {};
+    case question_quality::ok:
+    case question_quality::too_few_answers:
+        break;
     }
+    return {};
 }
 
 nlohmann::json assessed_question_data(const site::page_translator& tr, const assessed_question& q)
@@ -107,7 +109,7 @@ nlohmann::json assessed_question_data(const site::page_translator& tr, const ass
     auto out = question_with_answers_data(q.content);
     out.update({{"advice", question_quality_advice(tr, q)}, {"asked", r.asked}, {"right", r.right},
         {"has_lesson", q.content.lesson_id.has_value()}, {"was_asked", r.asked > 0},
-        {"too_few", q.verdict == question_quality::too_few},
+        {"too_few", q.verdict == question_quality::too_few_answers},
         {"is_harmless", q.verdict == question_quality::too_easy}});
     if (q.content.is_multiple_choice() && r.asked > 0)
         for (auto& o : out["options"]) {

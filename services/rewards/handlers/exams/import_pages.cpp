@@ -160,7 +160,7 @@ async::task<http::response> render_stepik_import(
         const auto e = load_editable_exam(tx, rights_of(who), id);
         const auto offer = load_importable_steps(tx, e);
         auto out = exam_page_data(e, error);
-        out["is_" + offer.state] = true;
+        out["is_" + std::string(base::name_of(offer.state))] = true;
         add_importable_steps(out, ctx, who, offer);
         return out;
     });

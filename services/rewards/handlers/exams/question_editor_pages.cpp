@@ -23,9 +23,10 @@ base::uuid parse_question_id(const http::request& request)
 nlohmann::json question_editor_data(const question& q)
 {
     constexpr std::size_t fewest_rows = 6;
-    nlohmann::json out{{"text", q.text}, {"kind", to_string(q.kind)}, {"has_choice", q.is_multiple_choice()},
-        {"is_" + std::string(to_string(q.kind)), true}, {"is_new", q.question_id.is_nil()},
-        {"order_" + std::string(to_string(q.order)), !q.question_id.is_nil()},
+    nlohmann::json out{{"text", q.text}, {"kind", base::api_name_of(q.kind)},
+        {"has_choice", q.is_multiple_choice()}, {"is_" + std::string(base::name_of(q.kind)), true},
+        {"is_new", q.question_id.is_nil()},
+        {"order_" + std::string(base::name_of(q.order)), !q.question_id.is_nil()},
         {"is_case_sensitive", q.is_case_sensitive}, {"is_any_right", q.has_alternatives()},
         {"once", base::to_string(base::new_uuid())}};
     std::string accepted;
@@ -40,18 +41,10 @@ nlohmann::json question_editor_data(const question& q)
     return out;
 }
 
-question_kind parse_kind_field(const std::string& name)
-{
-    const auto kind = parse_question_kind(name);
-    if (!kind)
-        throw site::invalid("kind", "Must be one, several, text or number.");
-    return *kind;
-}
-
 question parse_question_form(site::form& f)
 {
     question q;
-    q.kind = parse_kind_field(f.text("kind"));
+    q.kind = f.choice<question_kind>("kind");
     q.text = f.text("text");
     q.lesson_id = parse_lesson_field(f.text_or("lesson_id", ""));
     if (!q.is_multiple_choice()) {
@@ -81,7 +74,7 @@ async::task<http::response> render_question_form(
     const auto id = parse_question_id(request);
     site::query_reader query(request);
     question blank;
-    blank.kind = parse_kind_field(query.text("kind").value_or("one"));
+    blank.kind = query.choice<question_kind>("kind").value_or(question_kind::one);
     const bool is_next = query.text("saved").has_value();
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto e = load_editable_exam(tx, rights_of(who), exam_id);
@@ -128,7 +121,8 @@ async::task<http::response> handle_save_question(
         co_return co_await render_question_form(ctx, request, who, error);
     co_return http::response::redirect(
         path + (wants_another ? "/new-question?saved=1&kind=" +
-                                    std::string(q.is_multiple_choice() ? "one" : to_string(q.kind))
+                                    std::string(base::api_name_of(
+                                        q.is_multiple_choice() ? question_kind::one : q.kind))
                    : q.question_id.is_nil() ? "?added=1"
                                             : "#q" + base::to_string(q.question_id)));
 }

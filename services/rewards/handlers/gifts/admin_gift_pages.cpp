@@ -71,10 +71,20 @@ gifts_view load_gifts_view(
 
 std::string_view purchase_status_label(const purchase& p)
 {
-    static const std::map<std::string_view, std::string_view> states{{"requested", say("Sending gift")},
-        {"unknown", say("Verifying payment")}, {"done", say("Gift sent")}, {"skipped", say("Gift skipped")}};
-    const auto found = states.find(p.state);
-    return found == states.end() ? say("Gift not sent") : found->second;
+    switch (p.state) {
+    case purchase_state::requested:
+        return say("Sending gift");
+    case purchase_state::unknown:
+        return say("Verifying payment");
+    case purchase_state::done:
+        return say("Gift sent");
+    case purchase_state::skipped:
+        return say("Gift skipped");
+    case purchase_state::refused:
+    case purchase_state::not_completed:
+        break;
+    }
+    return say("Gift not sent");
 }
 
 nlohmann::json purchase_rows(
@@ -85,7 +95,7 @@ nlohmann::json purchase_rows(
         const auto receiver = p.channel.value_or(p.name);
         out.push_back({{"label", p.stars > 0 ? format_gift_label(tr, gift{p.gift_id, p.emoji, p.stars}) : ""},
             {"state", tr.text(purchase_status_label(p))}, {"when", tr.format_time(p.requested_at)},
-            {"is_sent", p.state == "done"}, {"is_unknown", p.state == "unknown"},
+            {"is_sent", p.state == purchase_state::done}, {"is_unknown", p.state == purchase_state::unknown},
             {"is_by_rule", p.rule_id.has_value()},
             {"sentence", p.reason ? translate(tr, describe_skip_reason({*p.reason})) : ""},
             {"detail", p.reason == "refused_by_telegram" ? p.detail : ""}});

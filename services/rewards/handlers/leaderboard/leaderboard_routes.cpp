@@ -25,10 +25,8 @@ using texts::say;
 bool parse_yes_no_form(http::request& request, const char* name)
 {
     auto f = site::submitted_form(request);
-    const auto text = f.text(name);
+    const auto text = site::validate_one_of(f.text(name), name, {"yes", "no"});
     f.reject_unread_fields();
-    if (text != "yes" && text != "no")
-        throw site::invalid(name, "Must be yes or no.");
     return text == "yes";
 }
 

@@ -21,15 +21,15 @@ inline nlohmann::json sale_status_data(
     const bool has_shop = slices::is_enabled("billing");
     if (!o.is_sellable || (!has_shop && !is_required))
         return nullptr;
-    const auto* state = !o.product_id    ? "lacks_product"
-                        : !o.is_on_sale  ? "is_off_sale"
-                        : !o.can_be_paid ? "lacks_payment_method"
-                        : o.is_paused    ? "is_paused"
-                                         : "is_selling";
+    const auto* section = !o.product_id    ? "lacks_product"
+                          : !o.is_on_sale  ? "is_off_sale"
+                          : !o.can_be_paid ? "lacks_payment_method"
+                          : o.is_paused    ? "is_paused"
+                                           : "is_selling";
     const auto path = !o.product_id ? "/admin/sales/new-product?item=" + base::to_string(o.item_id)
                                     : "/admin/sales/products/" + base::to_string(*o.product_id);
     const bool may_sell = has_shop && site::rights_of(who, site::right::sales).can_edit(course_id);
-    return {{state, true}, {"is_required", is_required}, {"is_stuck", is_required && !o.can_be_paid},
+    return {{section, true}, {"is_required", is_required}, {"is_stuck", is_required && !o.can_be_paid},
         {"sale_path", may_sell ? path : std::string()}};
 }
 

@@ -1,7 +1,7 @@
 -- Views and functions over the tables of migrations/rewards/0002_certificates.sql.
 
 create or replace view revoked_versions as
-    select certificate_id, i.credential_id, case c.state when 'withdrawn' then 'withdrawn' else 'replaced' end as reason
+    select certificate_id, i.credential_id, case c.state when 'withdrawn' then 'revoked' else 'replaced' end as reason
     from certificates c join certificate_versions i using (certificate_id) where c.state = 'withdrawn' or i.version < c.version;
 
 create or replace function erase_certificates(ids uuid[]) returns void language sql as $$

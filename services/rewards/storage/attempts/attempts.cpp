@@ -202,7 +202,7 @@ base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const e
     auto drawn = nlohmann::json::array();
     const auto limit = static_cast<std::size_t>(e.questions_per_attempt);
     for (const auto& q : pick_random_questions(list_questions(tx, e.exam_id), limit, base::random_bytes(32)))
-        drawn.push_back(json_of(q));
+        drawn.push_back(question_to_json(q));
     record_gateway_visibility(tx);
     if (taker.is_staff)
         tx.exec(delete_trials, e.exam_id, user_id);
@@ -211,7 +211,7 @@ base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const e
                                e.minutes, taker.is_staff)
                              .empty())
         throw site::request_error(site::error_kind::conflict,
-            to_string(drawn.empty() ? attempt_blocker::no_questions : attempt_blocker::no_attempts_left),
+            base::name_of(drawn.empty() ? attempt_blocker::no_questions : attempt_blocker::no_attempts_left),
             "The exam has just changed. Reload and try again.");
     return id;
 }

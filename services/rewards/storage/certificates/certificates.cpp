@@ -206,7 +206,8 @@ certificate revoke_certificate(db::transaction& tx, const site::actor& by, const
     // A revocation by staff replaces one by a refund, so that buying again does not undo it.
     if (held.c.revoked_by)
         return held.c;
-    held.write_audit_log(tx, by, "certificate.revoke", {{"state", held.c.state}}, {{"state", "withdrawn"}});
+    held.write_audit_log(tx, by, "certificate.revoke", {{"state", base::name_of(held.c.state)}},
+        {{"state", base::name_of(certificate_state::withdrawn)}});
     return mark_revoked(tx, held.d, certificate_id, &by, staff_id, why);
 }
 
@@ -220,11 +221,14 @@ certificate restore_certificate(db::transaction& tx, const site::actor& by, cons
             throw certificate_conflict_error(
                 texts::say("This certificate was refunded. It will be restored if purchased again."));
         // The staff's revocation ends, and that of the refund stays.
-        held.write_audit_log(
-            tx, by, "certificate.restore", {{"state", "withdrawn"}}, {{"state", "withdrawn"}});
+        held.write_audit_log(tx, by, "certificate.restore",
+            {{"state", base::name_of(certificate_state::withdrawn)}},
+            {{"state", base::name_of(certificate_state::withdrawn)}});
         return mark_revoked(tx, held.d, certificate_id, &by);
     }
-    held.write_audit_log(tx, by, "certificate.restore", {{"state", "withdrawn"}}, {{"state", "issued"}});
+    held.write_audit_log(tx, by, "certificate.restore",
+        {{"state", base::name_of(certificate_state::withdrawn)}},
+        {{"state", base::name_of(certificate_state::issued)}});
     return mark_restored(tx, held.d, certificate_id, &by);
 }
 

@@ -45,7 +45,7 @@ constexpr db::statement select_issuance_states{"rewards.select_issuance_states",
       x.title as exam_title, x.percent, x.pass_percent, x.submitted_at,
       coalesce((select g.order_id from accounts.v_bought_goods g where g.order_id = c.order_id and g.item_id = $1 limit 1),
         (select g.order_id from accounts.v_bought_goods g where g.user_id = p.user_id and g.item_id = $1 limit 1)) as paid_order_id,
-      c.certificate_id, coalesce(c.state, '') as state, coalesce(c.missing, '{}') as missing, c.order_id, c.is_past_graduate,
+      c.certificate_id, c.state, coalesce(c.missing, '{}') as missing, c.order_id, c.is_past_graduate,
       coalesce(c.courses @> $2, false) as has_earned, c.revoked_at is not null and c.revoked_by is null as is_refunded,
       exists (select from rewards.certificate_versions i join rewards.keys k on k.number = i.key_number
         where i.certificate_id = c.certificate_id and i.version = c.version and k.compromised_at is not null) as is_key_stolen
@@ -119,7 +119,7 @@ issuance_state issuance_state_from_row(const pqxx::row& row, const required_less
     for (std::size_t i = 0; i < c.courses.size(); ++i)
         c.courses[i].passed = static_cast<int>(passed.at(i));
     c.has_earned = db::get<bool>(row, "has_earned");
-    c.has_certificate = out.certificate_id && out.state != "earned";
+    c.has_certificate = out.certificate_id && out.state != certificate_state::earned;
     c.last_passed_at = db::get_optional<base::time_point>(row, "last_passed_at");
     c.is_backfill = db::get<bool>(row, "is_backfill");
     c.exam_passed_at = db::get_optional<base::time_point>(row, "submitted_at");

@@ -77,7 +77,7 @@ void notify_certificate_state(
     certificate_notification content{"ready", say("Your certificate is ready"),
         say("Congratulations! Your certificate “{title}” is ready to download and share."),
         say("View certificate"), "/certificates"};
-    if (c.state == "earned")
+    if (c.state == certificate_state::earned)
         content = missing_step_notification(d, c.missing.at(0));
     if (c.revoked_at) {
         content.deduplication_key = unique_notification_key("withdrawn");

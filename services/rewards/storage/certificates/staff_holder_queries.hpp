@@ -1,6 +1,8 @@
 // Certificates with their holders, as the staff list them. The reader needs permission in all courses of the template.
 #pragma once
 
+#include "domain/certificates/certificate.hpp"
+
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
@@ -25,7 +27,7 @@ struct holder_row
     std::string name; // on the document; before there is one, the typed name or the account's
     std::string email;
     std::string code;
-    std::string state;
+    certificate_state state = certificate_state::earned;
     std::vector<std::string> missing;
     int version = 0;
     bool is_shared = false;
@@ -47,7 +49,7 @@ struct holder_filter
     std::optional<base::uuid> certificate_id{};
     std::optional<base::uuid> template_id{};
     std::optional<base::uuid> user_id{};
-    std::optional<std::string> state{};
+    std::optional<certificate_state> state{};
     std::optional<std::string> search_text{}; // a part of the name or the email, or the whole code
     std::optional<base::time_point> earned_since{};
     std::optional<std::string> cursor{}; // cursor_after() of the row before the first

@@ -44,13 +44,6 @@ std::string jwt_claim_substring(const std::string& object, const char* name, cha
 
 } // namespace
 
-std::string_view name_of(authenticity a)
-{
-    constexpr auto names =
-        std::to_array<std::string_view>({"genuine", "forged", "withdrawn", "replaced", "erased"});
-    return names.at(static_cast<std::size_t>(a));
-}
-
 verification verify_jws(db::transaction& tx, std::string_view jws)
 {
     std::string text(jws);
@@ -72,8 +65,7 @@ verification verify_jws(db::transaction& tx, std::string_view jws)
         out.found = find_certificate(tx, db::get<base::uuid>(rows[0], "certificate_id"));
     if (!out.found) {
         if (const auto code = jwt_claim_substring(parts->payload, "sub", '/', '#'); is_erased_code(tx, code))
-            out.verdict =
-                was_revoked_before_erasure(tx, code) ? authenticity::withdrawn : authenticity::erased;
+            out.verdict = was_revoked_before_erasure(tx, code) ? authenticity::revoked : authenticity::erased;
         return out;
     }
     out.signed_document = deserialize_document(db::get<std::string>(rows[0], "document"));
@@ -83,7 +75,7 @@ verification verify_jws(db::transaction& tx, std::string_view jws)
         if (parts->payload.find(nlohmann::json(*content).dump()) == std::string::npos)
             return {};
     if (out.found->revoked_at)
-        out.verdict = authenticity::withdrawn;
+        out.verdict = authenticity::revoked;
     else
         out.verdict = out.signed_document->version < out.found->version ? authenticity::replaced
                                                                         : authenticity::genuine;

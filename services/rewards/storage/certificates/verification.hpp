@@ -16,12 +16,11 @@ enum class authenticity
 {
     genuine,
     forged, // or edited, or no JWS at all: the school has not signed these bytes
-    withdrawn,
+    revoked,
     replaced, // a newer version exists
     erased,   // the school signed it, but the holder's account has since been deleted
 };
-
-std::string_view name_of(authenticity a); // "genuine", "forged", …
+BOOST_DESCRIBE_ENUM(authenticity, genuine, forged, revoked, replaced, erased)
 
 struct verification
 {
@@ -33,13 +32,13 @@ struct verification
 };
 
 // Verifies the signature with the school's key, then looks the version up. Spaces and line breaks in `jws` are
-// ignored. Any bytes may be given. A revoked certificate is `withdrawn` in all its versions.
+// ignored. Any bytes may be given. A revoked certificate is `revoked` in all its versions.
 verification verify_jws(db::transaction& tx, std::string_view jws);
 
 struct revocation
 {
     base::uuid credential_id{};
-    std::string reason; // "withdrawn", "replaced"
+    std::string reason; // "revoked", "replaced"
 };
 
 // Every signed version that is no longer valid.

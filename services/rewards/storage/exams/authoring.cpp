@@ -166,7 +166,7 @@ int import_question_drafts(
     for (auto& d : drafts)
         if (d.is_new()) {
             d.parsed.question_id = base::new_uuid();
-            added.push_back(json_of(d.parsed));
+            added.push_back(question_to_json(d.parsed));
         }
     if (!added.empty()) {
         tx.exec(insert_questions, e.exam_id, added.dump());
@@ -196,9 +196,8 @@ question save_question(db::transaction& tx, const site::actor& by, const exam& e
     if (!one[0].is_new())
         throw exam_conflict_error(
             site::slug::duplicate, error_message(say("This question is already in the exam.")), "text");
-    if (!is_new && tx.exec(update_question, q.question_id, std::string(to_string(q.kind)), q.text,
-                         options_to_json(q.options).dump(), std::string(to_string(q.order)),
-                         q.is_case_sensitive, q.lesson_id)
+    if (!is_new && tx.exec(update_question, q.question_id, q.kind, q.text, options_to_json(q.options).dump(),
+                         q.order, q.is_case_sensitive, q.lesson_id)
                            .affected_rows() > 0)
         audit_exam(tx, by, "exam.change_question", e, nlohmann::json::object(),
             {{"question_id", site::json_of(q.question_id)}});

@@ -14,8 +14,10 @@ nlohmann::json options_to_json(const std::vector<option>& options);
 std::vector<option> options_from_json(const nlohmann::json& stored);
 
 // {"question_id", "kind", "text", "options", "step_id"}. It has the correct answers, so it is never for a student.
+nlohmann::json question_to_json(const question& q);
+// The same with the API's word for the kind.
 nlohmann::json json_of(const question& q);
-// Reads what json_of() wrote. Throws for anything else.
+// Reads what question_to_json() wrote. Throws for anything else.
 question question_from_json(const nlohmann::json& stored);
 
 } // namespace coursegate::rewards

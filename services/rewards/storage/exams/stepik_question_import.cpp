@@ -38,7 +38,7 @@ importable_steps load_fetched_steps(db::transaction& tx, std::int64_t course_id)
 {
     auto out = db::read_first<importable_steps>(tx.exec(select_step_request, course_id))
                    .value_or(importable_steps());
-    if (out.state == "read")
+    if (out.state == step_import_state::read)
         for (const auto& row : tx.exec(select_step_sources, course_id)) {
             out.drafts.push_back(step_to_question_draft(
                 db::get<std::int64_t>(row, "step_id"), db::get<std::string>(row, "block")));

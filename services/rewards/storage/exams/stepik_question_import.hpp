@@ -23,11 +23,40 @@ struct step_location
     int position = 0; // in the lesson, from 1
 };
 
+// The last three are stepik-sync's words, in learning.v_step_readings.
+enum class step_import_state
+{
+    not_requested,
+    waiting,
+    read,
+    refused, // Stepik does not show the answers to the course's keys
+    failed,  // Stepik or stepik-sync did not answer
+};
+BOOST_DESCRIBE_ENUM(step_import_state, not_requested, waiting, read, refused, failed)
+
+constexpr step_import_state fallback_of(step_import_state)
+{
+    return step_import_state::failed;
+}
+
+constexpr std::string_view api_name(step_import_state state)
+{
+    switch (state) {
+    case step_import_state::waiting:
+        return "pending";
+    case step_import_state::read:
+        return "ready";
+    case step_import_state::not_requested:
+    case step_import_state::refused:
+    case step_import_state::failed:
+        break;
+    }
+    return base::name_of(state);
+}
+
 struct importable_steps
 {
-    // not_requested, waiting, read; refused: Stepik does not show the answers to the course's keys; failed: Stepik or
-    // stepik-sync did not answer.
-    std::string state = "not_requested";
+    step_import_state state = step_import_state::not_requested;
     std::optional<base::time_point> read_at{};
     std::vector<question_draft>
         drafts{}; // in the course's order, compared with the exam; only in the state `read`

@@ -57,8 +57,8 @@ constexpr db::statement update_undelivered{"gifts.update_undelivered", R"(
         and not exists (select from telegram.v_gift_calls c where c.purchase_id = p.purchase_id)
     returning rule_id, state, reason, true as was_asked)"};
 
-std::optional<base::uuid> add_purchase(db::transaction& tx, const bot& b, const rule& r, const occasion& o,
-    const gift& g, std::string_view state)
+std::optional<base::uuid> add_purchase(
+    db::transaction& tx, const bot& b, const rule& r, const occasion& o, const gift& g, purchase_state state)
 {
     const auto rule_id = r.rule_id.is_nil() ? std::nullopt : std::optional(r.rule_id);
     const auto new_gift_id = o.user_id ? std::nullopt : std::optional(o.id);
@@ -119,7 +119,7 @@ std::vector<purchase> list_purchases(db::transaction& tx, const site::staff_righ
 std::optional<base::uuid> request_gift_purchase(
     db::transaction& tx, const bot& b, const rule& r, const occasion& o, const gift& g)
 {
-    const auto purchase_id = add_purchase(tx, b, r, o, g, "requested");
+    const auto purchase_id = add_purchase(tx, b, r, o, g, purchase_state::requested);
     if (!purchase_id)
         return std::nullopt;
     const events::gift_requested e{*purchase_id, b.name, r.channel ? std::nullopt : o.user_id, r.channel,
@@ -155,7 +155,7 @@ std::int64_t skip_gifts(db::transaction& tx, const site::actor& by, const bot& b
     const auto s = load_input_for_approval(tx, b, 0, a);
     std::int64_t n = 0;
     for (const auto& d : plan_gifts(s.snapshot, s.spent, s.rules, s.occasions).decisions)
-        if (add_purchase(tx, b, s.rules[0], s.occasions[d.occasion], {}, "skipped"))
+        if (add_purchase(tx, b, s.rules[0], s.occasions[d.occasion], {}, purchase_state::skipped))
             ++n;
     if (n > 0)
         site::write_audit(tx, "rewards", by, "gift.skip", bot_audit_target(b), nullptr, {{"occasions", n}});

@@ -7,6 +7,7 @@
 #include "domain/gifts/purchase_planner.hpp"
 #include "storage/gifts/bot_spending_access.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/site/actor.hpp"
 
 #include <boost/describe/class.hpp>
@@ -17,6 +18,24 @@
 
 namespace coursegate::rewards::gifts {
 
+// Column: rewards.gift_purchases.state. API: GiftPurchase.state.
+BOOST_DEFINE_ENUM_CLASS(purchase_state, requested, unknown, done, refused, not_completed, skipped)
+
+constexpr std::string_view api_name(purchase_state state)
+{
+    switch (state) {
+    case purchase_state::done:
+        return "sent";
+    case purchase_state::requested:
+    case purchase_state::unknown:
+    case purchase_state::refused:
+    case purchase_state::not_completed:
+    case purchase_state::skipped:
+        break;
+    }
+    return base::name_of(state);
+}
+
 struct purchase
 {
     base::uuid purchase_id{};
@@ -25,7 +44,7 @@ struct purchase
     std::optional<std::string> channel;
     std::string gift_id, emoji;
     std::int64_t stars = 0;
-    std::string state; // asked, unknown, done, refused, not_completed, skipped
+    purchase_state state = purchase_state::requested;
     std::optional<std::string> reason;
     std::string detail; // Telegram's error message
     base::time_point requested_at{};
@@ -73,7 +92,7 @@ std::int64_t skip_gifts(db::transaction& tx, const site::actor& by, const bot& b
 struct purchase_outcome
 {
     std::optional<base::uuid> rule_id;
-    std::string state;
+    purchase_state state = purchase_state::requested;
     std::optional<std::string> reason;
     bool was_asked = false; // false: it was unknown or not done
 };

@@ -71,10 +71,10 @@ void stop_rule(db::transaction& tx, const bot& b, const base::uuid& rule_id, con
 void stop_failing_rules(db::transaction& tx, const bot& b)
 {
     for (const auto& o : record_purchase_outcomes(tx, b)) {
-        if (!o.rule_id || !o.was_asked || o.state == "done")
+        if (!o.rule_id || !o.was_asked || o.state == purchase_state::done)
             continue;
         const auto code =
-            o.state == "unknown" || o.reason == "unknown"
+            o.state == purchase_state::unknown || o.reason == "unknown"
                 ? "unknown"
                 : db::get_first<std::string>(tx.exec(select_third_refusal, *o.rule_id), "reason");
         if (code)

@@ -4,6 +4,7 @@
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/validation.hpp"
@@ -92,8 +93,7 @@ std::pair<bot, rule> load_own_rule(
 rule validate_rule(rule r, const bot& b)
 {
     r.bot = b.name;
-    if (r.occasion != on_certificate && r.occasion != on_new_gift)
-        throw site::invalid("occasion", "The occasion must be certificate or new_gift.");
+    site::validate_one_of(r.occasion, "occasion", {on_certificate, on_new_gift});
     if (r.course_id && std::ranges::count(b.courses, *r.course_id) == 0)
         throw invalid_field_error("course_id", say("This bot is not connected to that course."));
     if (r.gift_id)
