@@ -63,7 +63,7 @@ struct payment_fixture : sandbox_fixture
         json now;
         co_await wait_until([&] {
             now = call_sandbox_control("GET", "telegram/checkouts/" + begun["checkout"].get<std::string>());
-            return now["state"] != "asked";
+            return now["state"] != "pending";
         });
         co_return now["state"] == "paid" ? "paid" : now["error"].get<std::string>();
     }
