@@ -17,36 +17,53 @@ try {
     using namespace coursegate;
     using namespace coursegate::telegram_bot;
 
-    config cfg;
+    config config;
     runtime::slice_daemon daemon{argc, argv, "telegram-bot",
         "Runs Telegram bots for students and authors, and sends notifications by Telegram and email.",
-        [&cfg](runtime::environment& env) { cfg = read_config(env); }};
-    courses::set_stepik_site(cfg.stepik_url);
-    const auto ex = daemon.executor();
+        [&config](runtime::environment& environment) { config = read_config(environment); }};
+    courses::set_stepik_site(config.stepik_url);
+    const auto executor = daemon.executor();
+
+    // What the handlers share.
     const texts::catalogue catalogue;
-    api_clients clients{ex, cfg};
-    courses::snapshot_loader view_batch{ex, daemon.database(), 100, 1};
-    bot_context ctx{daemon.database(), clients.gateway, catalogue, cfg.site, cfg.bots, cfg.has_mini_app,
-        mini_app_paths(), &view_batch};
-    ctx.keys = &daemon.keys();
-    ctx.has_mail = cfg.mail.has_value();
+    api_clients clients{executor, config};
+    courses::snapshot_loader snapshot_loader{executor, daemon.database(), 100, 1};
+    bot_context context{
+        .db = daemon.database(),
+        .gateway = clients.gateway,
+        .texts = catalogue,
+        .site = config.site,
+        .bots = config.bots,
+        .has_mini_app = config.has_mini_app,
+        .app_pages = mini_app_paths(),
+        .view_batch = &snapshot_loader,
+        .keys = &daemon.keys(),
+        .has_mail = config.mail.has_value(),
+    };
 
-    const auto integrations = register_integrations(daemon, ctx, clients, cfg);
-    subscribe_and_schedule(daemon, ctx, clients.telegram);
-    pipeline delivery{daemon, ctx, clients, cfg};
-    broadcaster broadcasts{ex, ctx};
-    notification_sender notifications{ex, ctx, cfg.mail};
-    membership_worker members{ex, ctx, clients.telegram};
-    auto work = delivery.components();
-    work.insert(work.end(), {broadcasts, notifications, members});
-    for (const auto& component : integrations)
-        work.emplace_back(*component);
+    // Events and timers. The integrations add their hooks to the context, so they come before the pipeline.
+    const auto integrations = register_integrations(daemon, context, clients, config);
+    subscribe_and_schedule(daemon, context, clients.telegram);
 
+    // Background work, in the order of its start.
+    pipeline pipeline{daemon, context, clients, config};
+    broadcaster broadcaster{executor, context};
+    notification_sender notification_sender{executor, context, config.mail};
+    membership_worker membership_worker{executor, context, clients.telegram};
+    auto components = pipeline.components();
+    components.insert(components.end(), {broadcaster, notification_sender, membership_worker});
+    for (const auto& integration : integrations)
+        components.emplace_back(*integration);
+
+    // The pages and the API behind web-gateway.
     const site::pages pages;
-    const site_context site_ctx{ctx, pages};
-    const channel_context channels{ctx, pages, clients.telegram, cfg.telegram_links};
-    site::inner_server server{daemon, cfg.inner, pages, site_routes(site_ctx, channels)};
-    return daemon.run(work, {server});
+    const site_context site_context{.bot_ctx = context, .pages = pages};
+    const channel_context channel_context{.bot_ctx = context,
+        .pages = pages,
+        .telegram = clients.telegram,
+        .telegram_links = config.telegram_links};
+    site::inner_server inner_server{daemon, config.inner, pages, site_routes(site_context, channel_context)};
+    return daemon.run(components, {inner_server});
 }
 catch (const std::exception& e) {
     return coursegate::runtime::report_fatal(e);
