@@ -35,7 +35,7 @@ paths:
                         title: {type: string}
                         course_id: {type: integer, format: int64}
                         course_title: {type: string}
-                        status: {type: string, enum: [inside, requested, banned, outside]}
+                        status: {$ref: '#/components/schemas/OwnChannelStatus'}
                         link: {type: string, nullable: true, description: Creates a join request. Null if the bot cannot add members now.}
                         until: {type: string, format: date-time, nullable: true}
               example: {has_telegram: true, channels: []}
@@ -83,7 +83,7 @@ paths:
                         telegram_id: {type: integer, format: int64}
                         name: {type: string}
                         username: {type: string}
-                        status: {type: string, enum: [inside, manager, requested, banned]}
+                        status: {$ref: '#/components/schemas/ChannelMemberStatus'}
                         has_access: {type: boolean}
                         is_managed: {type: boolean, description: The member is removed when access ends.}
                         is_held: {type: boolean}
@@ -272,7 +272,7 @@ paths:
                           required: [user_id, outcome]
                           properties:
                             user_id: {type: string, format: uuid, nullable: true, description: Null if the account was deleted.}
-                            outcome: {type: string, enum: [waiting, by_telegram, by_email, unreachable, limited, failed, withdrawn]}
+                            outcome: {$ref: '#/components/schemas/RecipientOutcome'}
                       next_cursor: {type: string, nullable: true}
               example:
                 broadcast_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e96
@@ -532,6 +532,8 @@ components:
         is_included_with_course: {type: boolean, description: Students in the course have access.}
         show_ids: {type: array, items: {type: string, format: uuid}, description: Attendees of these events have access.}
         buyers: {type: integer, description: Buyers and ticket holders whose access has not expired.}
+    OwnChannelStatus: {type: string, enum: [member, requested, banned, not_member]}
+    ChannelMemberStatus: {type: string, enum: [member, administrator, requested, banned]}
     MessageText:
       type: string
       minLength: 1
@@ -541,6 +543,7 @@ components:
         finishing, the default template is sent in each recipient's language.
     IsOffer: {type: boolean, default: false, description: A marketing message. It is emailed only to people who opted in.}
     MessageTrigger: {type: string, enum: [stuck, away, finishing], description: 'Stuck for a week, inactive for two weeks, or one lesson left.'}
+    RecipientOutcome: {type: string, enum: [waiting, by_telegram, by_email, unreachable, limited, failed, stopped]}
     Reach:
       type: object
       required: [by_telegram, by_email, unreachable, limited]

@@ -87,7 +87,7 @@ def check_api(world, ids):
     path = f"/v1/broadcasts/{sent.pop()}"
     world.gateway("POST", f"{path}/stop")
     eventually(30, "the broadcast is stopped", lambda: world.gateway("GET", path)["state"] == "stopped")
-    expect("its readers", world.gateway("GET", path)["recipients"], [{"user_id": ids["tom"], "outcome": "withdrawn"}])
+    expect("its readers", world.gateway("GET", path)["recipients"], [{"user_id": ids["tom"], "outcome": "stopped"}])
 
     tomorrow = (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=1)).isoformat()
     later = world.gateway("POST", "/v1/broadcasts", {"audience": "contacts,-away", "text": "Hi", "send_at": tomorrow})

@@ -30,6 +30,12 @@ std::optional<base::uuid> uuid_field(const nlohmann::json& j, const char* name)
     return read ? std::optional(*read) : std::nullopt;
 }
 
+template <base::described_enum State>
+State state_field(const nlohmann::json& j)
+{
+    return base::find_api_enum<State>(string_field(j, "state")).value_or(fallback_of(State{}));
+}
+
 std::string short_hash(const std::string& text)
 {
     return base::to_hex(base::sha256(text)).substr(0, 16);
@@ -86,8 +92,8 @@ student_course parse_course(const nlohmann::json& j)
     out.id = integer_field(j, "course_id");
     out.title = string_field(j, "title");
     for (const auto& l : j.at("lessons"))
-        out.lessons.push_back(
-            {integer_field(l, "lesson_id"), string_field(l, "title"), string_field(l, "state")});
+        out.lessons.push_back({integer_field(l, "lesson_id"), string_field(l, "title"),
+            state_field<courses::display_state>(l)});
     return out;
 }
 
@@ -95,7 +101,7 @@ lesson_grant parse_grant(const nlohmann::json& j)
 {
     lesson_grant out;
     out.subscription = string_field(j, "subscription_code");
-    out.state = string_field(j, "state");
+    out.state = state_field<courses::grant_state>(j);
     out.provider_reason = string_field(j, "provider_reason");
     out.next_attempt_at = time_field(j, "next_attempt_at");
     out.confirmed_at = time_field(j, "confirmed_at");
@@ -112,7 +118,7 @@ lesson_trail parse_access_trail(const nlohmann::json& j)
     out.course_title = string_field(j.at("course"), "title");
     out.lesson_title = string_field(j.at("lesson"), "title");
     out.sentence = string_field(j.at("student"), "sentence");
-    out.is_paused = string_field(j.at("course"), "state") == "paused";
+    out.is_paused = state_field<courses::course_state>(j.at("course")) == courses::course_state::paused;
     const auto& trail = j.at("trail");
     for (const auto& m : trail.at("media")) {
         out.has_video = true;
@@ -135,11 +141,11 @@ lesson_trail parse_access_trail(const nlohmann::json& j)
     return out;
 }
 
-request_state parse_request_state(const nlohmann::json& j)
+staff_request parse_staff_request(const nlohmann::json& j)
 {
-    request_state out;
+    staff_request out;
     out.kind = string_field(j, "kind");
-    out.state = string_field(j, "state");
+    out.state = state_field<courses::request_state>(j);
     out.detail = string_field(j, "detail");
     out.course_id = integer_field(j, "course_id");
     out.lesson_id = integer_field(j, "lesson_id");
@@ -270,10 +276,10 @@ async::task<gateway_result<base::uuid>> staff_api::request_lock_or_unlock(bool o
         a, [](const nlohmann::json& j) { return uuid_field(j, "request_id").value_or(base::uuid{}); });
 }
 
-async::task<gateway_result<request_state>> staff_api::fetch_request_state(base::uuid request_id)
+async::task<gateway_result<staff_request>> staff_api::fetch_request(base::uuid request_id)
 {
     const auto a = co_await get("/v1/requests/" + base::to_string(request_id));
-    co_return parse_response<request_state>(a, parse_request_state);
+    co_return parse_response<staff_request>(a, parse_staff_request);
 }
 
 async::task<gateway_result<std::int64_t>> staff_api::retry_failures(

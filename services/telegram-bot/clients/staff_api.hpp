@@ -6,6 +6,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
+#include "coursegate/courses/states.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -77,7 +78,7 @@ struct student_lesson
 {
     std::int64_t id = 0;
     std::string title;
-    std::string state; // open, moving, locked
+    courses::display_state state = courses::display_state::locked;
 };
 
 struct student_course
@@ -90,7 +91,7 @@ struct student_course
 struct lesson_grant
 {
     std::string subscription;
-    std::string state; // wanted, asked, confirmed, failed, revoked
+    courses::grant_state state = courses::grant_state::pending;
     std::string provider_reason;
     std::optional<base::time_point> next_attempt_at{};
     std::optional<base::time_point> confirmed_at{};
@@ -119,10 +120,10 @@ struct lesson_trail
     std::vector<std::string> problems; // of the connections to Stepik and Boomstream
 };
 
-struct request_state
+struct staff_request
 {
-    std::string kind;  // grant, revoke, …
-    std::string state; // pending, running, done, refused
+    std::string kind; // grant, revoke, …
+    courses::request_state state = courses::request_state::pending;
     std::string detail;
     std::int64_t course_id = 0;
     std::int64_t lesson_id = 0;
@@ -153,7 +154,7 @@ public:
     async::task<gateway_result<base::uuid>> request_lock_or_unlock(bool open, base::uuid id,
         std::int64_t course_id, std::int64_t lesson_id, std::string reason, std::string message_to_student,
         std::string key);
-    async::task<gateway_result<request_state>> fetch_request_state(base::uuid request_id);
+    async::task<gateway_result<staff_request>> fetch_request(base::uuid request_id);
 
     // Returns how many lessons were requested again.
     async::task<gateway_result<std::int64_t>> retry_failures(

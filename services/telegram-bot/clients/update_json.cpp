@@ -155,9 +155,10 @@ membership parse_membership(const dom::element& member, bool is_channel)
         out.is_bot = get_bool(get_object(member, "user"), "is_bot");
     }
     const auto status = get_string(member, "status");
-    out.is_inside =
-        status == "restricted" ? get_bool(member, "is_member") : status != "kicked" && status != "left";
-    out.is_admin = status == "administrator" || status == "creator";
+    const bool is_restricted = status == "restricted";           // provider's word
+    const bool is_gone = status == "kicked" || status == "left"; // provider's word
+    out.is_inside = is_restricted ? get_bool(member, "is_member") : !is_gone;
+    out.is_admin = status == "administrator" || status == "creator"; // provider's word
     // A restricted member has `can_invite_users`, too, but that right approves no join request.
     out.can_post = out.is_admin && (!is_channel || get_bool(member, "can_post_messages"));
     out.can_invite = out.is_admin && get_bool(member, "can_invite_users");
@@ -216,7 +217,7 @@ update parse_update_element(const dom::element& u)
     }
     else if (has_field(u, "subscription")) { // a failed renewal shows as a charge that does not come
         const auto change = get_object(u, "subscription");
-        if (get_string(change, "state") == "canceled" && has_field(change, "user")) {
+        if (get_string(change, "state") == "canceled" && has_field(change, "user")) { // provider's word
             out.kind = update_kind::subscription_cancelled;
             read_sender(out, get_object(change, "user"));
             out.chat_id = out.from.id;

@@ -1,7 +1,6 @@
 #include "domain/broadcast_audience_and_pacing.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <utility>
 
@@ -9,17 +8,6 @@ namespace coursegate::telegram_bot {
 namespace {
 
 using namespace std::chrono_literals;
-
-constexpr std::array<std::pair<audience::kind, std::string_view>, 8> names{{
-    {audience::kind::everybody, "everybody"},
-    {audience::kind::quiet, "quiet"},
-    {audience::kind::passed, "passed"},
-    {audience::kind::unpassed, "unpassed"},
-    {audience::kind::stuck, "stuck"},
-    {audience::kind::away, "away"},
-    {audience::kind::finishing, "finishing"},
-    {audience::kind::one, "one"},
-}};
 
 constexpr int min_ahead = 60;         // two seconds at Telegram's ordinary 30 a second
 constexpr double seconds_ahead = 1.5; // plus the time until the next check
@@ -36,28 +24,20 @@ bool takes_parameter(audience::kind who)
 
 } // namespace
 
-std::string audience_kind_name(audience::kind who)
-{
-    if (who == audience::kind::filtered)
-        return "filtered";
-    return std::string(std::ranges::find_if(names, [&](const auto& n) { return n.first == who; })->second);
-}
-
 std::string to_string(const audience& a)
 {
     if (a.who == audience::kind::filtered)
         return a.terms;
-    return audience_kind_name(a.who) + (takes_parameter(a.who) ? "_" + std::to_string(a.number) : "");
+    return std::string(base::name_of(a.who)) + (takes_parameter(a.who) ? "_" + std::to_string(a.number) : "");
 }
 
 std::optional<audience> parse_audience(std::string_view name)
 {
     const auto word = name.substr(0, name.find('_'));
-    const auto* const found =
-        std::find_if(names.begin(), names.end(), [&](const auto& n) { return n.second == word; });
-    if (found == names.end())
+    const auto kind = base::find_enum<audience::kind>(word);
+    if (!kind || kind == audience::kind::filtered)
         return std::nullopt;
-    audience out{found->first, 0};
+    audience out{*kind, 0};
     if (!takes_parameter(out.who))
         return name == word ? std::optional(out) : std::nullopt;
     const auto digits = name.substr(std::min(word.size() + 1, name.size()));

@@ -1,6 +1,8 @@
 // A broadcast: its audience, and how far the send queue is filled ahead of the sender.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
+
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -26,6 +28,9 @@ struct audience
         one,      // a single person, whom the broadcast names
         filtered, // any other `terms`
     };
+    BOOST_DESCRIBE_NESTED_ENUM(
+        kind, everybody, quiet, passed, unpassed, stuck, away, finishing, one, filtered)
+
     kind who = kind::everybody;
     std::int64_t number = 0;
     std::string terms{}; // as in coursegate/site/audience.hpp
@@ -33,7 +38,6 @@ struct audience
     bool operator==(const audience&) const = default;
 };
 
-std::string audience_kind_name(audience::kind who); // "quiet"
 // "everybody", "stuck", "quiet_7", "passed_501", "unpassed_501": in buttons and in the database.
 std::string to_string(const audience& a);
 // nullopt for the terms of a filtered audience, too.

@@ -40,9 +40,8 @@ nlohmann::json audit_log_json(const automated_message& a)
 
 automated_message load_automated_message(db::transaction& tx, std::int64_t course_id, audience::kind who)
 {
-    auto out =
-        db::read_first<automated_message>(tx.exec(select_automatic, course_id, audience_kind_name(who)))
-            .value_or(automated_message{});
+    auto out = db::read_first<automated_message>(tx.exec(select_automatic, course_id, who))
+                   .value_or(automated_message{});
     out.course_id = course_id;
     out.who = who;
     return out;
@@ -53,10 +52,9 @@ void save_automated_message(db::transaction& tx, const site::actor& by, const au
     const auto before = audit_log_json(load_automated_message(tx, a.course_id, a.who));
     if (before == audit_log_json(a))
         return;
-    tx.exec(upsert_automatic, a.course_id, audience_kind_name(a.who), a.is_enabled, a.subject, a.text,
-        a.is_offer, a.changed_by);
+    tx.exec(upsert_automatic, a.course_id, a.who, a.is_enabled, a.subject, a.text, a.is_offer, a.changed_by);
     const auto target =
-        "course/" + std::to_string(a.course_id) + "/automatic-letter/" + audience_kind_name(a.who);
+        "course/" + std::to_string(a.course_id) + "/automatic-letter/" + std::string(base::name_of(a.who));
     site::write_audit(tx, "telegram-bot", by, "broadcast.automate", target, before, audit_log_json(a));
 }
 

@@ -173,8 +173,8 @@ pqxx::result exec_recipient_query(
         people.push_back(m.user_id);
         their_courses.push_back(m.course_id != 0 ? m.course_id : b.courses.front());
     }
-    return tx.exec(s, people, their_courses, b.courses, audience_kind_name(b.to.who), b.written_by,
-        b.is_offer, b.is_automatic, by.bots, by.has_mail, daily_cold_message_limit);
+    return tx.exec(s, people, their_courses, b.courses, b.to.who, b.written_by, b.is_offer, b.is_automatic,
+        by.bots, by.has_mail, daily_cold_message_limit);
 }
 
 template <class T>

@@ -104,11 +104,20 @@ struct email_headers
 std::optional<email_headers> load_email_headers(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& email_id);
 
+// API: RecipientOutcome.
+BOOST_DEFINE_ENUM_CLASS(
+    delivery_outcome, waiting, by_telegram, by_email, unreachable, limited, failed, withdrawn)
+
+constexpr std::string_view api_name(delivery_outcome outcome)
+{
+    return outcome == delivery_outcome::withdrawn ? "stopped" : base::name_of(outcome);
+}
+
 struct recipient_outcome
 {
     base::uuid user_id{};
-    std::string email;   // empty: there is none, or the account is gone
-    std::string outcome; // waiting, by_telegram, by_email, unreachable, limited, failed, withdrawn
+    std::string email; // empty: there is none, or the account is gone
+    delivery_outcome outcome = delivery_outcome::waiting;
 };
 // The first `limit` recipients after `skipped`; those who got no message come first.
 std::vector<recipient_outcome> list_recipient_outcomes(

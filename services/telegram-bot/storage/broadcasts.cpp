@@ -1,5 +1,7 @@
 #include "storage/broadcasts.hpp"
 
+#include "storage/send_queue.hpp"
+
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/audit.hpp"
 
@@ -86,6 +88,7 @@ constexpr db::statement lock_broadcast{
 // send queue or the list. (LIMIT keeps the planner from joining the whole tables, and the arrays keep it from
 // expecting a large part of them here.) A message that is missing from its queue ended long ago, but its outcome was
 // never recorded. An email that awaits a retry holds back the next batch only while the server accepts nothing.
+// An email's state is given as a message_state.
 constexpr db::statement select_open{"telegram.select_open", R"(
     select r.ordinal, coalesce(m.state, q.state, 'unconfirmed') as state, r.email_id is not null as by_mail,
       coalesce(c.gone and m.state in ('refused', 'dropped'), false) as gone, coalesce(m.due and c.takes, q.due, false) as ready
@@ -97,7 +100,8 @@ constexpr db::statement select_open{"telegram.select_open", R"(
       where bot = r.bot and key = 'broadcast/' || $1::uuid || '/' || r.chat_id limit 1) m on true
     left join lateral (select unreachable_at is not null as gone, blocked_until <= now() as takes
       from telegram.chats where bot = r.bot and chat_id = r.chat_id limit 1) c on true
-    left join lateral (select case when problem = 'withdrawn' then 'dropped' else state end as state,
+    left join lateral (select
+        case when problem = 'withdrawn' then 'dropped' when state = 'failed' then 'refused' else state end as state,
         state = 'sending' or attempt_count = 0 and due_at <= now() or failure_cause = 'sender' and created_at >
           (select coalesce(max(attempted_at), '-infinity') from telegram.mail_queue where state = 'sent') as due
       from telegram.mail_queue where email_id = r.email_id limit 1) q on true)",
@@ -135,7 +139,7 @@ broadcast broadcast_from_row(const pqxx::row& r)
     if (const auto filter = db::get_optional<std::string>(r, "filter"))
         out.filter = site::audience_from_json(nlohmann::json::parse(*filter));
     out.text = db::get<std::string>(r, "body");
-    out.state = db::get<std::string>(r, "stage");
+    out.state = db::get<broadcast_state>(r, "stage");
     out.all_settled = db::get<int>(r, "settled_count");
     return out;
 }
@@ -164,6 +168,22 @@ void audit_broadcast(db::transaction& tx, const site::actor& by, const broadcast
 }
 
 } // namespace
+
+bool broadcast::is_in_progress() const
+{
+    switch (state) {
+    case broadcast_state::accepted:
+    case broadcast_state::sending:
+    case broadcast_state::stopping:
+        return true;
+    case broadcast_state::draft:
+    case broadcast_state::scheduled:
+    case broadcast_state::done:
+    case broadcast_state::stopped:
+        break;
+    }
+    return false;
+}
 
 void save_broadcast_draft(db::transaction& tx, const broadcast& b)
 {
@@ -201,7 +221,7 @@ bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast
     // A message to one person stays out of the log, which could not erase it with that person.
     if (!b.is_automatic)
         audit_broadcast(tx, by, b, "broadcast.send",
-            {{"audience", b.to.terms.empty() ? audience_kind_name(b.to.who) : b.to.terms},
+            {{"audience", b.to.terms.empty() ? base::name_of(b.to.who) : std::string_view(b.to.terms)},
                 {"text", b.student ? "" : b.text}});
     tx.wake_after_commit(broadcasts_topic);
     return true;
@@ -212,7 +232,7 @@ void stop_broadcast(db::transaction& tx, const site::actor& by, const broadcast&
     const auto stopped = tx.exec(stop, b.id);
     if (stopped.empty())
         return;
-    audit_broadcast(tx, by, b, "broadcast.stop", {{"state", "stopping"}});
+    audit_broadcast(tx, by, b, "broadcast.stop", {{"state", base::name_of(broadcast_state::stopping)}});
     tx.exec(
         withdraw, b.id, db::get<std::string>(stopped[0], "bot"), db::get<int>(stopped[0], "queued_count"));
     tx.wake_after_commit(broadcasts_topic);
@@ -257,26 +277,33 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& b)
     };
     int first_open = b.queued_count + 1;
     for (const auto& r : tx.exec(select_open, b.id, b.queued_count, b.bot, b.all_settled)) {
-        const auto state = db::get<std::string>(r, "state");
-        if (state == "waiting" || state == "sending") {
+        const auto state = db::get<message_state>(r, "state");
+        switch (state) {
+        case message_state::waiting:
+        case message_state::sending:
             ++out.waiting;
             first_open = std::min(first_open, db::get<int>(r, "ordinal"));
             out.ready += db::get<bool>(r, "ready") ? 1 : 0;
-        }
-        else if (state == "sent") {
+            break;
+        case message_state::sent:
             settled(r, "sent", b.sent_count);
             b.sent_by_email_count += db::get<bool>(r, "by_mail") ? 1 : 0;
+            break;
+        case message_state::refused:
+        case message_state::unconfirmed:
+        case message_state::dropped:
+            if (db::get<bool>(r, "gone") && b.state == broadcast_state::sending) {
+                out.blocked.push_back(db::get<int>(r, "ordinal"));
+                first_open = std::min(first_open, db::get<int>(r, "ordinal"));
+            }
+            else if (db::get<bool>(r, "gone"))
+                settled(r, "gone", b.bot_blocked_count);
+            else if (state == message_state::dropped && b.state == broadcast_state::stopping)
+                settled(r, "withdrawn", b.withdrawn_count);
+            else
+                settled(r, "failed", b.failed_count);
+            break;
         }
-        else if (db::get<bool>(r, "gone") && b.state == "sending") {
-            out.blocked.push_back(db::get<int>(r, "ordinal"));
-            first_open = std::min(first_open, db::get<int>(r, "ordinal"));
-        }
-        else if (db::get<bool>(r, "gone"))
-            settled(r, "gone", b.bot_blocked_count);
-        else if (state == "dropped" && b.state == "stopping")
-            settled(r, "withdrawn", b.withdrawn_count);
-        else
-            settled(r, "failed", b.failed_count);
     }
     b.all_settled = first_open - 1;
     if (!positions.empty())

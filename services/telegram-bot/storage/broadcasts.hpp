@@ -5,6 +5,7 @@
 #include "domain/broadcast_audience_and_pacing.hpp"
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
@@ -16,6 +17,19 @@
 #include <vector>
 
 namespace coursegate::telegram_bot {
+
+// The column may also hold 'confirmed' and 'running', which broadcast_summary() reads as accepted and sending.
+enum class broadcast_state
+{
+    draft, // the API does not show it
+    scheduled,
+    accepted, // its recipients are not chosen yet
+    sending,
+    stopping, // some of its messages are still in a queue
+    done,
+    stopped,
+};
+BOOST_DESCRIBE_ENUM(broadcast_state, draft, scheduled, accepted, sending, stopping, done, stopped)
 
 struct broadcast
 {
@@ -38,7 +52,7 @@ struct broadcast
 
     std::optional<base::time_point> send_at{}; // nullopt: at once
 
-    std::string state = "draft";       // scheduled, accepted, sending, stopping, done, stopped
+    broadcast_state state = broadcast_state::draft;
     bool has_lost_permissions = false; // it was stopped because its writer may no longer send it
     int recipient_count = 0;
     int queued_count = 0; // the first N recipients are in a queue or were skipped
@@ -52,7 +66,7 @@ struct broadcast
     int withdrawn_count = 0;        // stopped before their turn
     base::time_point created_at{};
 
-    bool is_in_progress() const { return state == "accepted" || state == "sending" || state == "stopping"; }
+    bool is_in_progress() const;
     int processed_count() const
     {
         return sent_count + bot_blocked_count + opted_out_count + over_daily_limit_count + failed_count +

@@ -141,13 +141,13 @@ std::optional<channel_change> record_bot_membership(
 {
     const auto noted = tx.exec(call_record_bot_membership, b.name, u.chat_id, u.chat.is_channel, u.chat.title,
         u.chat.username, permission_names(u.member), u.from.id, b.courses, bots);
-    const auto what = db::get_optional<std::string>(noted[0], "what");
+    const auto what = db::get_optional<channel_change_kind>(noted[0], "what");
     auto out = what ? db::read_first<channel_change>(tx.exec(select_channel_change, u.chat_id, u.from.id))
                     : std::nullopt;
     if (!out)
         return out;
     out->what = *what;
-    if (out->what == "connected") {
+    if (out->what == channel_change_kind::connected) {
         site::actor by;
         by.who = "user/" + base::to_string(out->user_id);
         audit_channel(
@@ -255,7 +255,7 @@ void disconnect_channel(
     db::transaction& tx, const site::actor& by, const site::visitor& who, const channel_view& c)
 {
     const auto course_id = require_channel_course(c);
-    if (c.buyers > 0 && c.bot_status == "administrator")
+    if (c.buyers > 0 && c.bot_status == channel_bot_status::administrator)
         throw site::validation_error(
             "channel_id", texts::say("This channel has paying members and cannot be disconnected."));
     if (!tx.exec(select_admitted_member, c.channel_id).empty()) // nobody would ever remove them

@@ -5,6 +5,7 @@
 #include "domain/update.hpp"
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/visitor.hpp"
@@ -18,18 +19,29 @@
 
 namespace coursegate::telegram_bot {
 
+// Column: telegram.channels.kind. API: Channel.kind.
+BOOST_DEFINE_ENUM_CLASS(channel_kind, channel, group)
+
+// API: Channel.bot_status.
+enum class channel_bot_status
+{
+    administrator,
+    removed,
+    held, // somebody outside the course has added the bot again
+};
+BOOST_DESCRIBE_ENUM(channel_bot_status, administrator, removed, held)
+
 // A channel as one visitor may see it; the API answers with these members.
 struct channel_view
 {
     base::uuid channel_id{};
     std::string bot;
-    std::string kind; // "channel" or "group"
+    channel_kind kind = channel_kind::channel;
     std::string title;
     std::optional<std::string> username{}; // nullopt: the chat is private
     // Nullopt: the visitor has added the bot, and may choose the course.
     std::optional<std::int64_t> course_id{};
-    // "administrator"; "removed"; or "held": somebody outside the course has added the bot again.
-    std::string bot_status;
+    channel_bot_status bot_status = channel_bot_status::removed;
     std::vector<std::string> missing_permissions{}; // of "post", "invite" and "restrict"
     bool is_sellable = false;                       // the channel can be sold now
     bool is_included_with_course = false;
@@ -42,9 +54,19 @@ BOOST_DESCRIBE_STRUCT(channel_view, (),
 
 // ---- Updates from Telegram ----
 
+// The results of the SQL function record_bot_membership().
+enum class channel_change_kind
+{
+    connected, // to the only course of the person who has added the bot
+    choose,    // that person has to select the course
+    back,      // the bot is an administrator again
+    other_bot, // another of our bots manages the channel
+};
+BOOST_DESCRIBE_ENUM(channel_change_kind, connected, choose, back, other_bot)
+
 struct channel_change
 {
-    std::string what; // "connected", "choose", "back" or "other_bot"
+    channel_change_kind what = channel_change_kind::choose;
     base::uuid user_id{};
     base::uuid channel_id{};
     std::optional<std::int64_t> course_id{};

@@ -12,8 +12,8 @@ namespace {
 constexpr db::statement select_own_channels{"telegram.select_own_channels", R"(
     select c.channel_id, c.title, c.course_id, coalesce(h.title, '') as course_title,
       case when paid is null then r.until else upper(paid) end as until,
-      case when m.status in ('inside', 'manager') then 'inside' when m.status = 'banned' then 'banned'
-        when m.requested_at is not null then 'requested' else 'outside' end as status,
+      case when m.status in ('inside', 'manager') then 'member' when m.status = 'banned' then 'banned'
+        when m.requested_at is not null then 'requested' else 'not_member' end as status,
       coalesce('https://t.me/' || c.username, case when c.can_invite then d.invite_link end) as link
     from (select channel_id, nullif(max(coalesce(until, 'infinity')), 'infinity') as until, bool_and(access_reason = 'staff') as is_staff
       from telegram.channel_rights() where user_id = $1 group by channel_id) r
@@ -43,7 +43,9 @@ constexpr db::statement select_member_counts{"telegram.select_member_counts", R"
     where c.channel_id = $1 and c.course_id is not null)"};
 
 constexpr db::statement select_listed_members{"telegram.select_listed_members", R"(
-    select telegram_id, name, username, case when requested_at is not null then 'requested' else status end as status,
+    select telegram_id, name, username,
+      case when requested_at is not null then 'requested' when status = 'inside' then 'member'
+        when status = 'manager' then 'administrator' else status end as status,
       has_access, is_managed, is_held and is_managed as is_held, checked_at, user_id
     from channel_members where channel_id = $1 and (requested_at is not null or status in ('inside', 'manager', 'banned'))
     order by has_access, status <> 'inside', name, telegram_id offset $2 limit $3)"};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -14,13 +15,16 @@
 
 namespace coursegate::telegram_bot {
 
+// API: OwnChannelStatus.
+BOOST_DEFINE_ENUM_CLASS(own_channel_status, member, requested, banned, not_member)
+
 struct own_channel
 {
     base::uuid channel_id{};
     std::string title;
     std::int64_t course_id = 0;
     std::string course_title;
-    std::string status;                      // inside, asked, banned or outside
+    own_channel_status status = own_channel_status::not_member;
     std::optional<std::string> link{};       // nullopt: the bot can't let anybody in now
     std::optional<base::time_point> until{}; // nullopt: no end
 };
@@ -47,12 +51,15 @@ BOOST_DESCRIBE_STRUCT(member_counts, (),
 // Nullopt: there is no such channel, or it has no course.
 std::optional<member_counts> count_members(db::transaction& tx, const base::uuid& channel_id);
 
+// API: ChannelMemberStatus.
+BOOST_DEFINE_ENUM_CLASS(listed_member_status, member, administrator, requested, banned)
+
 struct listed_member
 {
     std::int64_t telegram_id = 0;
     std::string name;
     std::string username;
-    std::string status; // inside, manager, asked or banned
+    listed_member_status status = listed_member_status::member;
     bool has_access = false;
     bool is_managed = false; // is removed when access ends
     bool is_held = false;

@@ -11,6 +11,9 @@ BOOST_DESCRIBE_STRUCT(
 
 namespace {
 
+// Column: telegram.channel_members.status.
+BOOST_DEFINE_ENUM_CLASS(member_status, unknown, inside, manager, left, banned, ejected)
+
 // A request says that the person was outside. If the row says otherwise, the update may be old, so a check follows.
 // Anybody can add the bot to a busy chat, so the people of a chat without a course cost neither rows nor calls.
 // Here and below: a held channel may have a new owner, so the course's staff learn of no new person in it.
@@ -91,7 +94,9 @@ void record_join_request(db::transaction& tx, const std::string& bot, const upda
 void record_membership(db::transaction& tx, const std::string& bot, const update& u, bool is_own)
 {
     const auto& p = u.member.who;
-    const auto* const status = u.member.is_admin ? "manager" : u.member.is_inside ? "inside" : "left";
+    const auto status = u.member.is_admin    ? member_status::manager
+                        : u.member.is_inside ? member_status::inside
+                                             : member_status::left;
     if (!is_own)
         tx.exec(upsert_membership, bot, u.chat_id, p.id, p.first_name + " " + p.last_name, p.username,
             p.language_code, status);

@@ -152,6 +152,22 @@ std::vector<notification_delays> publish_sent_events(
     return out;
 }
 
+// Column: telegram.notifications.state.
+BOOST_DEFINE_ENUM_CLASS(notification_state, waiting, sending, sent, failed, unconfirmed)
+
+notification_state state_after_email(mail::final_status status)
+{
+    switch (status) {
+    case mail::final_status::sent:
+        return notification_state::sent;
+    case mail::final_status::unconfirmed:
+        return notification_state::unconfirmed;
+    case mail::final_status::failed:
+        break;
+    }
+    return notification_state::failed;
+}
+
 } // namespace
 
 const db::due_condition subscriber_is_scheduled{std::chrono::seconds(2),
@@ -276,7 +292,7 @@ delivery_results collect_delivery_results(db::transaction& tx)
     for (const auto& r : tx.exec(update_settled)) {
         ++out.count;
         const auto id = get<base::uuid>(r, "notification_id");
-        if (get<std::string>(r, "state") == "sent") {
+        if (get<notification_state>(r, "state") == notification_state::sent) {
             delivered.push_back(id);
             continue;
         }
@@ -307,10 +323,7 @@ std::optional<std::string> find_recipient_email(db::transaction& tx, const base:
 std::vector<notification_delays> record_email_outcome(
     db::transaction& tx, const base::uuid& notification_id, mail::final_status how)
 {
-    const auto* const state = how == mail::final_status::sent          ? "sent"
-                              : how == mail::final_status::unconfirmed ? "unconfirmed"
-                                                                       : "failed";
-    tx.exec(update_email_outcome, notification_id, state);
+    tx.exec(update_email_outcome, notification_id, state_after_email(how));
     erase_request_texts(tx, {notification_id});
     if (how != mail::final_status::sent)
         return {};

@@ -256,7 +256,7 @@ void record_send_outcomes(
     std::vector<bool> have_failed, are_unsure, are_new;
     for (const auto& o : all) {
         ids.push_back(o.id);
-        states.push_back(o.state);
+        states.emplace_back(base::name_of(o.state));
         message_ids.push_back(o.message_id);
         failures.push_back(o.failure);
         have_failed.push_back(o.has_failed);

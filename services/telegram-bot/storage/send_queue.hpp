@@ -7,6 +7,7 @@
 
 #include "domain/rate_limits.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/db/pool.hpp"
 
 #include <chrono>
@@ -54,10 +55,13 @@ std::size_t lock_bot_capacity(
 void consume_bot_capacity(
     db::transaction& tx, const std::string& bot, const rate_limits& l, std::size_t calls);
 
+// Column: telegram.messages.state.
+BOOST_DEFINE_ENUM_CLASS(message_state, waiting, sending, sent, refused, unconfirmed, dropped)
+
 struct send_outcome
 {
     std::int64_t id = 0;
-    std::string state; // waiting (again), sent, refused, unsure, dropped
+    message_state state = message_state::waiting; // waiting: it is tried again
     std::int64_t message_id = 0;
     std::string failure;      // Telegram's error text
     bool has_failed = false;  // the try counts against the limit of tries

@@ -23,7 +23,7 @@ nlohmann::json broadcast_json(const broadcast& b)
     outcomes["failed"] = b.failed_count;
     return {{"broadcast_id", base::to_string(b.id)}, {"course_ids", b.courses}, {"audience", to_string(b.to)},
         {"subject", b.subject}, {"text", b.text}, {"is_offer", b.is_offer}, {"is_automatic", b.is_automatic},
-        {"state", b.state}, {"recipient_count", b.recipient_count}, {"outcomes", outcomes},
+        {"state", site::json_of(b.state)}, {"recipient_count", b.recipient_count}, {"outcomes", outcomes},
         {"send_at", site::json_of(b.send_at)}, {"has_lost_permissions", b.has_lost_permissions},
         {"created_at", base::to_iso8601(b.created_at)}};
 }
@@ -136,7 +136,8 @@ async::task<http::response> get_broadcast_route(
     const auto found = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
         auto out = broadcast_json(load_visible_broadcast(tx, who, id));
         const auto shape = [](const recipient_outcome& r) {
-            return nlohmann::json{{"user_id", site::json_or_null(r.user_id)}, {"outcome", r.outcome}};
+            return nlohmann::json{
+                {"user_id", site::json_or_null(r.user_id)}, {"outcome", site::json_of(r.outcome)}};
         };
         const auto next = [&](const recipient_outcome&) { return std::to_string(skipped + limit); };
         out.update(site::list_response(
@@ -164,7 +165,7 @@ nlohmann::json automated_message_json(
 {
     const auto found =
         preview_broadcast(tx, as_broadcast(ctx.bot_ctx, a, "en"), available_transports(ctx.bot_ctx));
-    return {{"occasion", audience_kind_name(a.who)}, {"is_enabled", a.is_enabled},
+    return {{"occasion", site::json_of(a.who)}, {"is_enabled", a.is_enabled},
         {"subject", site::json_of(a.subject)}, {"text", site::json_of(a.text)}, {"is_offer", a.is_offer},
         {"reach", recipient_counts_json(found.reach)}};
 }

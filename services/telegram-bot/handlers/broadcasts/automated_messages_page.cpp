@@ -30,10 +30,10 @@ nlohmann::json automated_message_section(db::transaction& tx, const bot_context&
     const texts::localizer& v, automated_message a, const rejected_form& sent)
 {
     const auto b = as_broadcast(ctx, a, v.language());
-    const bool was_sent = sent.values.occasion == audience_kind_name(a.who);
+    const bool was_sent = sent.values.occasion == base::name_of(a.who);
     auto out = site::json_of(was_sent ? sent.values
-                                      : automated_message_input{audience_kind_name(a.who), b.subject, b.text,
-                                            b.is_offer ? "on" : ""});
+                                      : automated_message_input{std::string(base::name_of(a.who)), b.subject,
+                                            b.text, b.is_offer ? "on" : ""});
     if (was_sent)
         out["wrong"][sent.error.field] = sent.error.sentence;
     const auto found = preview_broadcast(tx, b, available_transports(ctx));

@@ -1,5 +1,6 @@
 #include "handlers/broadcasts/broadcast_actions.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/text_validation.hpp"
@@ -49,10 +50,8 @@ base::time_point validate_send_time(base::time_point t, const std::string& field
 
 audience::kind validate_trigger(std::string_view name, const std::string& field)
 {
-    const auto found = parse_audience(name);
-    if (!found || !is_automation_trigger(found->who))
-        throw site::invalid(field, "Must be stuck, away or finishing.");
-    return found->who;
+    return site::validate_choice_among<audience::kind>(
+        name, field, {automation_triggers.begin(), automation_triggers.end()});
 }
 
 targeted_draft resolve_broadcast_target(
@@ -104,7 +103,7 @@ broadcast load_visible_broadcast(db::transaction& tx, const site::visitor& who, 
 {
     const auto may = rights_of(who);
     const auto found = find_broadcast(tx, id);
-    if (!found || found->state == "draft" ||
+    if (!found || found->state == broadcast_state::draft ||
         !std::ranges::all_of(found->courses, [&](auto c) { return may.can_view(c); }) ||
         !(may.sees_all || has_rights_for_broadcast(tx, who.user_id, id)))
         throw site::not_found("Broadcast not found.", "id");

@@ -88,7 +88,7 @@ struct broadcaster::impl
         int ready = 0;       // can go out now, including those just added
         bool sleeps = false; // all remaining messages wait for quiet hours to end
         // The state and the settled count that were reported to the author.
-        std::optional<std::pair<std::string, int>> reported{};
+        std::optional<std::pair<broadcast_state, int>> reported{};
     };
 
     step process_batch(
@@ -102,7 +102,7 @@ struct broadcaster::impl
             log::info("broadcast stopped: its writer has lost a right", {{"broadcast_id", id}});
         // This takes seconds in a large school. The row is locked only afterwards, so that "Stop" does not wait.
         const auto found = find_broadcast(tx, id);
-        if (found && found->state == "accepted")
+        if (found && found->state == broadcast_state::accepted)
             snapshot_recipients(tx, *found, available_transports(ctx, found->bot));
         auto b = lock_active_broadcast(tx, id);
         if (!found || !b) {
@@ -111,7 +111,7 @@ struct broadcaster::impl
         }
         const auto before = std::pair(found->state, found->processed_count());
         const auto by = available_transports(ctx, b->bot);
-        if (b->state == "stopping")
+        if (b->state == broadcast_state::stopping)
             cancel_queued_messages(tx, *b);
         const auto there = collect_broadcast_outcomes(tx, *b);
         out.ready = there.ready + enqueue_batch(tx, ctx, *b,
@@ -119,17 +119,17 @@ struct broadcaster::impl
         out.settled = b->sent_count + b->bot_blocked_count +
                       b->failed_count; // skipped recipients do not count toward the rate
         std::vector<std::int64_t> next;
-        if (b->state == "sending")
+        if (b->state == broadcast_state::sending)
             for (auto capacity = pace.next_batch_size(steady::now(), out.settled, out.ready);
                 capacity > 0 && b->queued_count < b->recipient_count; --capacity)
                 next.push_back(++b->queued_count);
         out.ready += enqueue_batch(tx, ctx, *b, assign_recipient_transports(tx, *b, next, by, "declined"));
-        if (b->state == "sending" && there.waiting > 0 && out.ready == 0)
+        if (b->state == broadcast_state::sending && there.waiting > 0 && out.ready == 0)
             withdraw_unwanted_messages(tx, *b, by);
-        if (b->state == "stopping" && there.waiting == 0)
-            b->state = "stopped";
-        else if (b->state == "sending" && b->processed_count() >= b->recipient_count)
-            b->state = "done";
+        if (b->state == broadcast_state::stopping && there.waiting == 0)
+            b->state = broadcast_state::stopped;
+        else if (b->state == broadcast_state::sending && b->processed_count() >= b->recipient_count)
+            b->state = broadcast_state::done;
         out.is_over = !b->is_in_progress();
         save_broadcast(tx, *b);
         const auto now = std::pair(b->state, b->processed_count());
@@ -243,7 +243,7 @@ struct broadcaster::impl
     std::map<base::uuid, batch_sizer> batch_sizers;
     std::map<base::uuid, steady::time_point> asleep; // skipped until then
     // The state and the settled count last reported to each author.
-    std::map<base::uuid, std::pair<std::string, int>> reported;
+    std::map<base::uuid, std::pair<broadcast_state, int>> reported;
     steady::time_point next_cleanup{};
     bool has_recorded_mail_setup = false;
 };

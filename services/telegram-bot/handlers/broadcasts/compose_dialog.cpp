@@ -161,7 +161,7 @@ async::task<response> toggle_marketing_flag(
     auto b = co_await load_selected_broadcast(ctx, t, pressed);
     if (!is_own_draft(t, b))
         co_return permission_denied_reply(t);
-    if (b->state != "draft")
+    if (b->state != broadcast_state::draft)
         co_return response::edit_or_send(t, progress_message(t.tr, *b));
     b->is_offer = !b->is_offer;
     auto out = co_await save_and_preview_draft(ctx, t, *b);
@@ -187,9 +187,9 @@ async::task<response> confirm_and_send(
     auto b = co_await load_selected_broadcast(ctx, t, pressed);
     if (!is_own_draft(t, b))
         co_return permission_denied_reply(t);
-    if (b->state != "draft")
+    if (b->state != broadcast_state::draft)
         co_return response::edit_or_send(t, progress_message(t.tr, *b));
-    b->state = "accepted";
+    b->state = broadcast_state::accepted;
     b->message_id = t.update.message_id;
     auto out = response::edit_or_send(t, progress_message(t.tr, *b));
     out.writes.push_back([b = *b, by = audit_actor(t)](db::transaction& tx) { start_broadcast(tx, by, b); });
@@ -203,7 +203,7 @@ async::task<response> stop_sending(bot_context& ctx, const update_context& t, co
     if (!b || !can_stop_broadcast(staff_permissions(t), *b)) // allowed in any bot: stopping is urgent
         co_return permission_denied_reply(t);
     if (b->is_in_progress())
-        b->state = "stopping";
+        b->state = broadcast_state::stopping;
     auto out = response::edit_or_send(t, progress_message(t.tr, *b));
     out.writes.push_back([b = *b, by = audit_actor(t)](db::transaction& tx) { stop_broadcast(tx, by, b); });
     co_return out;

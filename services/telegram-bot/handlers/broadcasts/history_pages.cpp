@@ -64,13 +64,15 @@ async::task<http::response> broadcast_details_page(
     auto data = history_row(site::page_translator(ctx.pages, who), b);
     data["text"] = site::render_message(site::parse_message(b.text)).html;
     data["is_in_progress"] = b.is_in_progress();
-    data["may_stop"] = b.is_in_progress() && b.state != "stopping" && can_stop_broadcast(rights_of(who), b);
-    data["may_cancel"] = b.state == "scheduled" && can_stop_broadcast(rights_of(who), b);
-    data["lacks_mail"] = !ctx.bot_ctx.has_mail && (b.state == "scheduled" || b.opted_out_count > 0);
+    data["may_stop"] =
+        b.is_in_progress() && b.state != broadcast_state::stopping && can_stop_broadcast(rights_of(who), b);
+    data["may_cancel"] = b.state == broadcast_state::scheduled && can_stop_broadcast(rights_of(who), b);
+    data["lacks_mail"] =
+        !ctx.bot_ctx.has_mail && (b.state == broadcast_state::scheduled || b.opted_out_count > 0);
     if (site::drop_extra_row(readers, history_rows))
         data["next"] = std::to_string(skipped + history_rows);
     for (const auto& r : readers) {
-        nlohmann::json row{{r.outcome, true}};
+        nlohmann::json row{{base::api_name_of(r.outcome), true}};
         // Of somebody who is no contact, staff know only the address that they typed.
         links->add_to(row, r.user_id, links->path(r.user_id).empty() ? r.email : "");
         data["readers"].push_back(std::move(row));

@@ -27,6 +27,29 @@ std::string format_counts(const texts::localizer& v, const recipient_counts& n)
     return out;
 }
 
+struct progress_label
+{
+    const char* icon;
+    std::string_view text;
+};
+
+progress_label progress_label_of(broadcast_state state)
+{
+    switch (state) {
+    case broadcast_state::accepted:
+    case broadcast_state::sending:
+        return {"📤 ", say("Sending")};
+    case broadcast_state::done:
+        return {"✅ ", say("Sent")};
+    case broadcast_state::draft:
+    case broadcast_state::scheduled:
+    case broadcast_state::stopping:
+    case broadcast_state::stopped:
+        break;
+    }
+    return {"🛑 ", say("Stopped")};
+}
+
 } // namespace
 
 personalized_message personalize_broadcast(const bot_context& ctx, const broadcast& b, const recipient& r)
@@ -97,23 +120,20 @@ recipient_counts delivery_counts(const broadcast& b)
 
 std::string format_delivery_summary(const texts::localizer& v, const broadcast& b)
 {
-    if (b.state == "scheduled")
+    if (b.state == broadcast_state::scheduled)
         return v.text(say("Scheduled for {time}. Recipients are chosen at that time."),
             {{"time", v.format_event_time(*b.send_at)}});
     if (b.has_lost_permissions && b.recipient_count == 0)
         return v.text(say("Not sent: its author no longer has permission to message these people."));
-    if (b.state == "stopped" && b.send_at && b.recipient_count == 0)
+    if (b.state == broadcast_state::stopped && b.send_at && b.recipient_count == 0)
         return v.text(say("Cancelled before sending."));
-    if (b.state == "accepted")
+    if (b.state == broadcast_state::accepted)
         return v.text(say("Your broadcast is being sent. You can track its progress here."));
     auto counts = format_counts(v, delivery_counts(b));
     append_nonzero_count(counts, v, say("{count} failed or unconfirmed"), b.failed_count);
-    if (b.state == "sending")
+    if (b.state == broadcast_state::sending)
         append_nonzero_count(counts, v, say("{count} pending"), b.recipient_count - b.processed_count());
-    const auto state = b.state == "done"      ? say("Sent")
-                       : b.state == "sending" ? say("Sending")
-                                              : say("Stopped");
-    return v.text(state) + (counts.empty() ? "" : ": ") + counts + "." +
+    return v.text(progress_label_of(b.state).text) + (counts.empty() ? "" : ": ") + counts + "." +
            (b.has_lost_permissions
                    ? " " + v.text(say("Its author no longer has permission to message these people."))
                    : "");
@@ -121,13 +141,10 @@ std::string format_delivery_summary(const texts::localizer& v, const broadcast& 
 
 message progress_message(const texts::localizer& v, const broadcast& b)
 {
-    const bool goes_on = b.state == "accepted" || b.state == "sending";
+    const bool goes_on = b.state == broadcast_state::accepted || b.state == broadcast_state::sending;
     message out;
-    out.html = (b.state == "done" ? "✅ "
-                   : goes_on      ? "📤 "
-                                  : "🛑 ") +
-               format_delivery_summary(v, b) + "\n" + escape_truncated(b.course_title, 80) + ": " +
-               escape_truncated(b.text, 100);
+    out.html = progress_label_of(b.state).icon + format_delivery_summary(v, b) + "\n" +
+               escape_truncated(b.course_title, 80) + ": " + escape_truncated(b.text, 100);
     if (goes_on)
         out.rows.push_back(
             {callback_button("🛑 " + v.text(say("Stop")), "cast_stop_" + encode_short_uuid(b.id))});

@@ -13,23 +13,31 @@
 namespace coursegate::telegram_bot {
 namespace {
 
+std::string_view channel_change_text(channel_change_kind change)
+{
+    switch (change) {
+    case channel_change_kind::connected:
+        return texts::say("“{channel}” is connected to the course “{course}”.");
+    case channel_change_kind::choose:
+        return texts::say("I am now an administrator of “{channel}”. Select its course on the site.");
+    case channel_change_kind::back:
+        return texts::say("I am an administrator of “{channel}” again.");
+    case channel_change_kind::other_bot:
+        break;
+    }
+    return texts::say(
+        "“{channel}” is already managed by another bot from this school. To switch bots, remove "
+        "both, then add me again.");
+}
+
 message channel_status_message(
     const bot_context& ctx, const texts::localizer& v, const update& u, const channel_change& news)
 {
     const texts::values names{{"channel", truncate_text(u.chat.title, max_title_length)},
         {"course", truncate_text(news.course_title, max_title_length)}};
-    if (news.what == "other_bot")
-        return {translate_html(v,
-            texts::say(
-                "“{channel}” is already managed by another bot from this school. To switch bots, remove "
-                "both, then add me again."),
-            names)};
-    message out{translate_html(v,
-        news.what == "connected" ? texts::say("“{channel}” is connected to the course “{course}”.")
-        : news.what == "back"
-            ? texts::say("I am an administrator of “{channel}” again.")
-            : texts::say("I am now an administrator of “{channel}”. Select its course on the site."),
-        names)};
+    message out{translate_html(v, channel_change_text(news.what), names)};
+    if (news.what == channel_change_kind::other_bot)
+        return out;
     if (!u.member.can_post || (u.chat.username.empty() && !(u.member.can_invite && u.member.can_restrict)))
         out.html +=
             "\n\n" +

@@ -66,10 +66,11 @@ std::vector<base::uuid> parse_show_ids(const std::vector<std::string>& texts)
 nlohmann::json channel_data(db::transaction& tx, const channel_context& ctx, const channel_view& c)
 {
     auto out = site::json_of(c);
-    out.update({{"path", channel_path(c.channel_id)}, {"is", {{c.kind, true}, {c.bot_status, true}}},
+    out.update({{"path", channel_path(c.channel_id)},
+        {"is", {{base::name_of(c.kind), true}, {base::name_of(c.bot_status), true}}},
         {"has_course", c.course_id.has_value()}, {"has_buyers", c.buyers > 0}});
     for (const auto& name : c.missing_permissions)
-        if (c.bot_status == "administrator" &&
+        if (c.bot_status == channel_bot_status::administrator &&
             (name == "post" ? ctx.bot_ctx.hooks.sends_posts
                             : !c.username)) // a public channel only takes posts
             out["lacks"][name] = true;
@@ -125,7 +126,7 @@ async::task<http::response> render_channel_details(
         out.update({{"error", error}, {"bot_name", b.username}, {"telegram_links", ctx.telegram_links},
             {"may_change", !c.course_id || rights_of(who).can_edit(*c.course_id)},
             {"may_give", !c.username || c.is_included_with_course || !c.show_ids.empty()},
-            {"may_disconnect", c.buyers == 0 || c.bot_status != "administrator"}});
+            {"may_disconnect", c.buyers == 0 || c.bot_status != channel_bot_status::administrator}});
         if (!c.course_id) {
             for (const auto& one : courses_for_bot(tx, who, b))
                 out["courses"].push_back({{"id", std::to_string(one.course_id)}, {"option", one.title}});
@@ -163,18 +164,17 @@ async::task<http::response> handle_channel_form(
         ctx.pages, who, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
             auto f = site::submitted_form(request, site::form::signed_in_limits);
             const auto c = lock_editable_channel(tx, who, id);
-            const auto action = f.text("intent");
+            const auto action =
+                site::validate_one_of(f.text("intent"), "intent", {"connect", "give", "disconnect"});
             if (action == "connect")
                 next = channel_path(choose_channel_course(tx, ctx, who, by, c, f.id("course_id")));
             else if (action == "give")
                 set_channel_access(tx, by, who, c, f.text_or("is_included_with_course", "") == "on",
                     parse_show_ids(f.checked_boxes("show-")));
-            else if (action == "disconnect") {
+            else {
                 disconnect_channel(tx, by, who, c);
                 next = "/admin/channels";
             }
-            else
-                throw site::invalid("intent", "intent must be connect, give or disconnect.");
             f.reject_unread_fields();
         }));
     if (!error.empty())

@@ -32,11 +32,12 @@ constexpr std::size_t rate_limited_chat_threshold = 3;
 constexpr int outage_failure_threshold = 5;
 constexpr std::chrono::seconds rate_limit_window{1};
 
-void count_send_attempt(int priority, const std::string& outcome)
+void count_send_attempt(int priority, message_state outcome)
 {
     static constexpr std::array priorities{"answer", "notice", "broadcast"};
     metrics::get_counter("coursegate_telegram_messages_total", "Message send attempts, by outcome",
-        {{"priority", priorities.at(static_cast<std::size_t>(priority))}, {"outcome", outcome}})
+        {{"priority", priorities.at(static_cast<std::size_t>(priority))},
+            {"outcome", std::string(base::name_of(outcome))}})
         .increment();
 }
 
@@ -54,12 +55,12 @@ std::string send_parameters_json(const outgoing_message& m, const std::string& b
     return out + "," + body.substr(body.find('{') + 1);
 }
 
-send_outcome make_outcome(const outgoing_message& m, std::string state, std::string failure = {})
+send_outcome make_outcome(const outgoing_message& m, message_state state, std::string failure = {})
 {
     send_outcome out;
     out.id = m.id;
     out.by_key = m.by_key;
-    out.state = std::move(state);
+    out.state = state;
     out.failure = std::move(failure);
     return out;
 }
@@ -264,8 +265,8 @@ async::task<void> sender::send_message(bot_state& s, outgoing_message m)
     const auto body = decrypt_message_secret(ctx_.keys, s.bot, m.key, m.secret_ciphertext, m.body);
     if (!body) {
         --s.calls;
-        s.ended.push_back(
-            {make_outcome(m, "refused", "could not decrypt link: encryption key is no longer available")});
+        s.ended.push_back({make_outcome(
+            m, message_state::refused, "could not decrypt link: encryption key is no longer available")});
         s.wake->set();
         co_return;
     }
@@ -280,7 +281,7 @@ async::task<void> sender::send_message(bot_state& s, outgoing_message m)
     if (!api_response)
         end = handle_network_error(s, m, api_response.error());
     else if (api_response->ok) {
-        end.what = make_outcome(m, "sent");
+        end.what = make_outcome(m, message_state::sent);
         end.what.message_id = api_response->message_id;
     }
     else
@@ -292,7 +293,7 @@ async::task<void> sender::send_message(bot_state& s, outgoing_message m)
             s.pause.reset();
         }
     }
-    count_send_attempt(m.priority, end.what.is_unsure ? "unconfirmed" : end.what.state);
+    count_send_attempt(m.priority, end.what.is_unsure ? message_state::unconfirmed : end.what.state);
     s.ended.push_back(std::move(end));
     s.wake->set();
 }
@@ -305,7 +306,7 @@ sender::send_result sender::handle_network_error(
     if (s.pause.failures() == 0)
         log::warning("Telegram is unreachable", {{"bot", s.bot}, {"error", why.detail}});
     wait_for_telegram(s);
-    return {make_outcome(m, "waiting")};
+    return {make_outcome(m, message_state::waiting)};
 }
 
 // The calls in flight fail together, so they share one wait.
@@ -339,9 +340,9 @@ sender::send_result sender::retry_or_fail(
     const bool is_last = is_unsure ? !m.resend_if_unconfirmed || m.was_unsure
                                    : !is_telegram && m.attempt_count + 1 >= settings_.max_attempts;
     send_result out{make_outcome(m,
-        !is_last    ? "waiting"
-        : is_unsure ? "unconfirmed"
-                    : "refused",
+        !is_last    ? message_state::waiting
+        : is_unsure ? message_state::unconfirmed
+                    : message_state::refused,
         std::move(why))};
     out.what.has_failed = !is_telegram;
     out.what.is_unsure = is_unsure;
@@ -365,31 +366,31 @@ sender::send_result sender::handle_api_error(
     if (why.is_token_rejected()) {
         s.last_error = why.description;
         s.paused_until = steady::now() + invalid_token_delay;
-        return {make_outcome(m, "waiting")};
+        return {make_outcome(m, message_state::waiting)};
     }
     if (m.edits != 0 && error_contains_any(why, {"message is not modified"})) {
-        send_result out{make_outcome(m, "sent")};
+        send_result out{make_outcome(m, message_state::sent)};
         out.what.message_id = m.edits;
         return out;
     }
     if (m.edits != 0 && error_contains_any(why,
                             {"message to edit not found", "message can't be edited", "MESSAGE_ID_INVALID"}))
     {
-        send_result out{make_outcome(m, "waiting")};
+        send_result out{make_outcome(m, message_state::waiting)};
         out.what.is_new = true;
         return out;
     }
     if (why.migrate_to != 0) {
-        send_result out{make_outcome(m, "waiting")};
+        send_result out{make_outcome(m, message_state::waiting)};
         out.what.chat_id = why.migrate_to;
         out.side_effect = [=, to = why.migrate_to](db::transaction& tx) { migrate_chat(tx, bot, chat, to); };
         return out;
     }
     if (why.status == 403 || error_contains_any(why, {"chat not found"}))
-        return {make_outcome(m, "dropped", why.description),
+        return {make_outcome(m, message_state::dropped, why.description),
             [=](db::transaction& tx) { mark_chat_unreachable(tx, bot, chat); }};
     log::error("Telegram rejected message", {{"bot", s.bot}, {"message", m.id}, {"error", why.description}});
-    return {make_outcome(m, "refused", why.description)};
+    return {make_outcome(m, message_state::refused, why.description)};
 }
 
 // Handles a 429: pauses the chat, and also the bot if several chats are rejected within a moment.
@@ -402,7 +403,7 @@ sender::send_result sender::handle_rate_limit(bot_state& s, const outgoing_messa
     const bool is_bot = s.refused.size() >= std::max(rate_limited_chat_threshold, tenth);
     log::warning("rate limited by Telegram",
         {{"bot", s.bot}, {"of", is_bot ? "the bot" : "a chat"}, {"ms", pause.count()}});
-    return {make_outcome(m, "waiting"), [=, bot = s.bot, chat = m.chat_id](db::transaction& tx) {
+    return {make_outcome(m, message_state::waiting), [=, bot = s.bot, chat = m.chat_id](db::transaction& tx) {
                 pause_chat(tx, bot, chat, pause);
                 if (is_bot)
                     pause_bot(tx, bot, pause);

@@ -33,7 +33,8 @@ async::task<nlohmann::json> read_own_channels(const site_context& ctx, const sit
         for (const auto& c : list_own_channels(tx, who.user_id)) {
             auto& row = out["channels"].emplace_back(site::json_of(c));
             if (is_page)
-                row.update({{c.status, true}, {"ends", c.until ? tr.format_expiry(*c.until) : ""}});
+                row.update({{"is_" + std::string(base::name_of(c.status)), true},
+                    {"ends", c.until ? tr.format_expiry(*c.until) : ""}});
         }
         return out;
     });
@@ -171,10 +172,7 @@ async::task<http::response> handle_decision_form(
     auto form = site::submitted_form(request);
     if (form.text_if_sent("telegram_id"))
         what.telegram_id = form.id("telegram_id");
-    const auto choice = form.text("is_managed");
-    if (choice != "yes" && choice != "no")
-        throw site::invalid("is_managed", "Must be yes or no.");
-    what.is_managed = choice == "yes";
+    what.is_managed = site::validate_one_of(form.text("is_managed"), "is_managed", {"yes", "no"}) == "yes";
     form.reject_unread_fields();
     const auto by = who.as_actor(request);
     co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) { apply_member_decision(tx, who, by, what); });

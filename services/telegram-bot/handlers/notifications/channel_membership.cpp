@@ -122,8 +122,8 @@ void add_join_buttons(db::transaction& tx, const texts::localizer& tr, const bas
 {
     int added = 0;
     for (const auto& c : list_own_channels(tx, user_id))
-        if (c.link && c.status == "outside" && course_id.value_or(c.course_id) == c.course_id &&
-            added++ < max_join_buttons)
+        if (c.link && c.status == own_channel_status::not_member &&
+            course_id.value_or(c.course_id) == c.course_id && added++ < max_join_buttons)
         {
             const auto label =
                 tr.text(texts::say("Join “{channel}”"), {{"channel", truncate_text(c.title, 40)}});
@@ -136,7 +136,7 @@ void add_join_instructions(db::transaction& tx, const bot_context& ctx, const te
 {
     std::string text;
     for (const auto& c : list_own_channels(tx, n.user_id))
-        if (c.status == "outside" && n.course_id.value_or(c.course_id) == c.course_id)
+        if (c.status == own_channel_status::not_member && n.course_id.value_or(c.course_id) == c.course_id)
             text += tr.text(texts::say("Your Telegram channel: “{channel}”."),
                         {{"channel", prevent_autolinks(c.title)}}) +
                     "\n";

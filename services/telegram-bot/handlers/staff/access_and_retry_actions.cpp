@@ -212,25 +212,31 @@ async::task<response> show_request_status(
     if (!id)
         co_return response::edit_or_send(t, gateway_error_message(v, "not_found"));
     staff_api gateway(ctx.gateway, t.account->user_id);
-    const auto found = co_await gateway.fetch_request_state(*id);
+    const auto found = co_await gateway.fetch_request(*id);
     if (!found)
         co_return response::edit_or_send(t, gateway_error_message(v, found.error_code));
-    const bool moves = found->state == "pending" || found->state == "running";
+    const bool is_in_progress = !courses::is_finished(found->state);
     std::string when;
-    if (moves && found->kind == "grant" && found->user_id)
+    if (is_in_progress && found->kind == "grant" && found->user_id)
         when = co_await describe_unlock_condition(
             gateway, v, *found->user_id, found->course_id, found->lesson_id);
     message m;
-    if (found->state == "refused")
-        m.html =
-            "⚠️ " + v.text(say("Request rejected: {why}"), {{"why", escape_truncated(found->detail, 500)}});
-    else if (moves)
+    switch (found->state) {
+    case courses::request_state::pending:
+    case courses::request_state::running:
         m.html = "⏳ " + (when.empty() ? v.text(say("Still in progress.")) : when);
-    else
+        break;
+    case courses::request_state::done:
         m.html = found->kind == "revoke" ? "🔒 " + v.text(say("Done: the lesson is locked."))
                                          : "✅ " + v.text(say("Done: the lesson is unlocked."));
+        break;
+    case courses::request_state::refused:
+        m.html =
+            "⚠️ " + v.text(say("Request rejected: {why}"), {{"why", escape_truncated(found->detail, 500)}});
+        break;
+    }
     std::vector<button> buttons;
-    if (moves)
+    if (is_in_progress)
         buttons.push_back(check_status_button(v, *id));
     if (found->user_id)
         buttons.push_back(callback_button(v.text(say("Back")),

@@ -14,9 +14,17 @@ using texts::say;
 constexpr int max_search_results = 10;
 constexpr std::size_t max_grants = 5;
 
-std::string_view state_icon(const std::string& state)
+std::string_view state_icon(courses::display_state state)
 {
-    return state == "open" ? "✅" : state == "moving" ? "⏳" : "🔒";
+    switch (state) {
+    case courses::display_state::open:
+        return "✅";
+    case courses::display_state::unlocking:
+        return "⏳";
+    case courses::display_state::locked:
+        break;
+    }
+    return "🔒";
 }
 
 std::string screen_callback_data(std::string_view screen, const base::uuid& id)
@@ -40,8 +48,8 @@ message student_card(
     if (courses.empty())
         m.html += "\n\n" + v.text(say("Not enrolled in any of your courses on Stepik."));
     for (const auto& c : courses) {
-        const auto open = std::count_if(
-            c.lessons.begin(), c.lessons.end(), [](const student_lesson& l) { return l.state == "open"; });
+        const auto open = std::count_if(c.lessons.begin(), c.lessons.end(),
+            [](const student_lesson& l) { return l.state == courses::display_state::open; });
         m.html +=
             "\n\n" + escape_truncated(c.title, 80) + ": " +
             v.text(say("{open} of {all} lessons unlocked"),
@@ -76,17 +84,22 @@ std::string grant_status_text(const texts::localizer& v, const lesson_grant& g)
     const auto when = [&](const std::optional<base::time_point>& at) {
         return at ? v.format_time(*at) : std::string("?");
     };
-    if (g.state == "confirmed")
+    switch (g.state) {
+    case courses::grant_state::confirmed:
         return "✅ " + v.text(say("Unlocked in Boomstream {when}."), {{"when", when(g.confirmed_at)}});
-    if (g.state == "revoked")
+    case courses::grant_state::revoked:
         return locked_by_text(v, g.revoked_by, g.revoke_reason);
-    if (g.state == "failed")
+    case courses::grant_state::failed:
         return "⚠️ " +
                v.text(say("Boomstream rejected the request: {why}"),
                    {{"why", escape_truncated(g.provider_reason)}}) +
                " " +
                (g.next_attempt_at ? v.text(say("Next retry: {when}."), {{"when", when(g.next_attempt_at)}})
                                   : v.text(say("This needs manual review.")));
+    case courses::grant_state::pending:
+    case courses::grant_state::requested:
+        break;
+    }
     return "⏳ " + v.text(say("Waiting for Boomstream."));
 }
 
@@ -109,7 +122,7 @@ std::string access_details_text(const texts::localizer& v, const lesson_trail& w
                                                           {"why", escape_truncated(why.decided_because)}})
                                         : locked_by_text(v, why.decided_by, why.decided_because));
     for (std::size_t i = 0; i < std::min(why.grants.size(), max_grants); ++i)
-        if (why.decided_by.empty() || why.grants[i].state != "revoked")
+        if (why.decided_by.empty() || why.grants[i].state != courses::grant_state::revoked)
             out += "\n" + grant_status_text(v, why.grants[i]);
     for (std::size_t i = 0; i < std::min(why.problems.size(), max_grants); ++i)
         out += "\n⚠️ " + escape_truncated(why.problems[i], 300);

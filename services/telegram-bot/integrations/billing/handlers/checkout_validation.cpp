@@ -10,16 +10,20 @@ using texts::say;
 // Empty: the order may be paid.
 std::string_view checkout_rejection_reason(const payable_order& order, const payment& p)
 {
-    if (order.state.empty())
+    if (!order.state)
         return say("Order not found. You have not been charged.");
     if (!order.is_theirs)
         return say(
             "This order belongs to someone else. Place your own order to get access. You have not been "
             "charged.");
-    if (order.state == "paid")
+    switch (*order.state) {
+    case payable_state::paid:
         return say("This order is already paid. You do not need to pay again.");
-    if (order.state != "open")
+    case payable_state::over:
         return say("This order has expired. Please order again. You have not been charged.");
+    case payable_state::open:
+        break;
+    }
     if (p.currency != "XTR" || p.amount != order.stars)
         return say("The price has changed. Please order again. You have not been charged.");
     return {};

@@ -15,13 +15,20 @@ namespace {
 
 using texts::say;
 
-std::string_view order_status_text(const std::string& state)
+std::string_view order_status_text(order_state state)
 {
-    if (state == "paid")
+    switch (state) {
+    case order_state::open:
+        return say("The order is awaiting payment.");
+    case order_state::paid:
         return say("The order is paid.");
-    if (state == "refunded")
+    case order_state::refunded:
         return say("The order was refunded.");
-    return state == "open" ? say("The order is awaiting payment.") : say("The order was not paid.");
+    case order_state::expired:
+    case order_state::cancelled:
+        break;
+    }
+    return say("The order was not paid.");
 }
 
 // The contact stays tappable: it is what the person came for.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -27,12 +28,20 @@ struct star_product
 // By course; whole courses first, then the cheapest.
 std::vector<star_product> read_star_products(db::transaction& tx);
 
+// Column: billing.orders.state.
+BOOST_DEFINE_ENUM_CLASS(order_state, open, paid, expired, cancelled, refunded)
+
+constexpr order_state fallback_of(order_state)
+{
+    return order_state::expired;
+}
+
 struct support_order
 {
     base::uuid order_id{};
     std::int64_t number = 0;
     std::string title;
-    std::string state; // "open", "paid", "expired", "cancelled", "refunded"
+    order_state state = order_state::open;
     base::time_point created_at{};
     std::optional<std::int64_t> stars{}; // nullopt: the order is in another currency
     std::string seller;

@@ -9,7 +9,7 @@ namespace {
 
 // A buyer who has not linked Telegram may pay from any Telegram account that is not linked to another person.
 constexpr db::statement select_payable{"telegram.select_payable", R"(
-    select coalesce(payer.locale, '') as language, coalesce(o.state, '') as state, coalesce(o.stars, 0) as stars,
+    select coalesce(payer.locale, '') as language, o.state, coalesce(o.stars, 0) as stars,
       coalesce(payer.user_id = o.user_id, buyer.telegram_id is null) as is_theirs
     from (values ($1::uuid, $2::bigint)) as q (payment_id, telegram_id)
     left join accounts.v_students payer on payer.telegram_id = q.telegram_id
@@ -51,7 +51,7 @@ constexpr db::statement update_cursor{"telegram.update_cursor",
 payable_order find_payable_order(db::transaction& tx, const base::uuid& payment_id, std::int64_t telegram_id)
 {
     const auto r = tx.exec(select_payable, payment_id, telegram_id)[0];
-    return {db::get<std::string>(r, "language"), db::get<std::string>(r, "state"),
+    return {db::get<std::string>(r, "language"), db::get_optional<payable_state>(r, "state"),
         db::get<std::int64_t>(r, "stars"), db::get<bool>(r, "is_theirs")};
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -12,11 +13,20 @@
 
 namespace coursegate::telegram_bot {
 
+// As in billing.v_payable_orders.
+BOOST_DEFINE_ENUM_CLASS(payable_state, open, paid, over)
+
+// Nobody is charged for an order in an unknown state.
+constexpr payable_state fallback_of(payable_state)
+{
+    return payable_state::over;
+}
+
 // An order that somebody wants to pay, as billing has it at this moment.
 struct payable_order
 {
-    std::string language; // the payer's; empty: the payer is unknown
-    std::string state;    // "open", "paid", "over"; empty: there is no such order
+    std::string language;                 // the payer's; empty: the payer is unknown
+    std::optional<payable_state> state{}; // nullopt: there is no such order
     std::int64_t stars = 0;
     bool is_theirs = false; // no other person is known to have placed the order
 };

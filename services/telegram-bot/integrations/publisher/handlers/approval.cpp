@@ -5,6 +5,7 @@
 #include "integrations/publisher/storage/pending_posts.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/enums.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -14,6 +15,15 @@ namespace coursegate::telegram_bot {
 namespace {
 
 using texts::say;
+
+// API: Post.state.
+BOOST_DEFINE_ENUM_CLASS(post_state, draft, approved, held, done, cancelled)
+
+// No approval is offered for a post in an unknown state.
+constexpr post_state fallback_of(post_state)
+{
+    return post_state::approved;
+}
 
 // The response of GET /v1/posts/{id}/preview.
 struct post_preview
@@ -26,9 +36,10 @@ struct post_preview
         const auto& value = fetched.body.at(name);
         return value.is_string() ? value.get<std::string>() : std::string();
     }
+    post_state state() const { return *base::find_enum_or_fallback<post_state>(string_field("state")); }
     bool awaits_approval() const
     {
-        return fetched.is_ok() && (string_field("state") == "draft" || string_field("state") == "held");
+        return fetched.is_ok() && (state() == post_state::draft || state() == post_state::held);
     }
     bool is_published() const { return fetched.body.value("is_published", false); }
     std::string version_tag() const
@@ -90,7 +101,7 @@ message already_decided_message(const bot_context& ctx, const update_context& t,
     if (!preview.fetched.is_ok())
         return gateway_error_message(t.tr, preview.fetched.error_code());
     return post_status_message(ctx, t, preview,
-        translate_html(t.tr, preview.string_field("state") == "cancelled"
+        translate_html(t.tr, preview.state() == post_state::cancelled
                                  ? say("The post is cancelled.")
                                  : say("The post is already approved.")));
 }

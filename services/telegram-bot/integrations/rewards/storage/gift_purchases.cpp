@@ -120,19 +120,32 @@ void publish_gift_outcomes(db::transaction& tx, const pqxx::result& changed)
         outbox::add(tx, "telegram-bot", events::gift_status_changed{purchase_id});
 }
 
+// Column: telegram.gift_calls.state.
+BOOST_DEFINE_ENUM_CLASS(gift_call_state, waiting, requested, unknown, done, refused, not_completed)
+
 // False: the call is in none of the states `after`.
-bool store_gift_outcome(
-    db::transaction& tx, const base::uuid& id, const std::vector<std::string>& after, const gift_outcome& o)
+bool store_gift_outcome(db::transaction& tx, const base::uuid& id, const std::vector<gift_call_state>& after,
+    const gift_outcome& o)
 {
-    using kind = gift_outcome::kind;
     auto detail = o.detail;
     std::erase(detail, '\0');
-    if (o.status == kind::later)
-        return tx.exec(update_gift_paused, id, after, detail, o.pause.count()).affected_rows() > 0;
-    const auto* const state = o.status == kind::done ? "done" : "refused";
-    const auto changed = o.status == kind::unknown
-                             ? tx.exec(update_gift_unknown, id, after, detail)
-                             : tx.exec(update_gift_settled, id, after, state, o.reason, detail);
+    std::vector<std::string> expected;
+    for (const auto state : after)
+        expected.emplace_back(base::name_of(state));
+    pqxx::result changed;
+    switch (o.status) {
+    case gift_outcome::kind::later:
+        return tx.exec(update_gift_paused, id, expected, detail, o.pause.count()).affected_rows() > 0;
+    case gift_outcome::kind::unknown:
+        changed = tx.exec(update_gift_unknown, id, expected, detail);
+        break;
+    case gift_outcome::kind::done:
+        changed = tx.exec(update_gift_settled, id, expected, gift_call_state::done, o.reason, detail);
+        break;
+    case gift_outcome::kind::refused:
+        changed = tx.exec(update_gift_settled, id, expected, gift_call_state::refused, o.reason, detail);
+        break;
+    }
     publish_gift_outcomes(tx, changed);
     return !changed.empty();
 }
@@ -172,18 +185,18 @@ bool begin_gift_call(db::transaction& tx, const pending_gift& g, std::int64_t bo
 
 bool defer_or_reject_gift(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o)
 {
-    return store_gift_outcome(tx, purchase_id, {"waiting"}, o);
+    return store_gift_outcome(tx, purchase_id, {gift_call_state::waiting}, o);
 }
 
 void record_gift_call_result(db::transaction& tx, const base::uuid& purchase_id, const gift_outcome& o)
 {
     // A stalled process may bring its response after the call has expired. A final response still counts, but the call
     // never waits again: rewards has been notified that it is unknown.
-    std::vector<std::string> after{"requested"};
+    std::vector after{gift_call_state::requested};
     if (o.status == gift_outcome::kind::done || o.status == gift_outcome::kind::refused)
-        after.emplace_back("unknown");
+        after.push_back(gift_call_state::unknown);
     if (o.status == gift_outcome::kind::done)
-        after.emplace_back("not_completed");
+        after.push_back(gift_call_state::not_completed);
     store_gift_outcome(tx, purchase_id, after, o);
 }
 
