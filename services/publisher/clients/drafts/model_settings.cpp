@@ -1,5 +1,10 @@
 #include "clients/drafts/model_settings.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
 namespace coursegate::publisher {
 
 model_settings read_model_settings(runtime::environment& env)
@@ -24,8 +29,9 @@ model_settings read_model_settings(runtime::environment& env)
         "OpenAI-compatible API URL of the image model; empty: use MODEL_URL and MODEL_KEY", "");
     out.image.key = env.secret("MODEL_IMAGE_KEY", "API key for MODEL_IMAGE_URL", false);
 
-    if (kind != "openai" && kind != "anthropic")
-        env.add_error("MODEL_API_TYPE must be openai or anthropic");
+    constexpr std::array api_types{"openai", "anthropic"};
+    if (std::ranges::find(api_types, kind) == api_types.end())
+        env.add_error(fmt::format("MODEL_API_TYPE must be {}", fmt::join(api_types, " or ")));
     if (!out.text.url.empty() && out.text.name.empty())
         env.add_error("MODEL_NAME is required when MODEL_URL is set");
     if (out.text.url.empty() || out.image.name.empty()) {
