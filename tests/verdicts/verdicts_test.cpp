@@ -95,7 +95,8 @@ public:
             put_video(id);
             break;
         case 10:
-            course_.state = pick_random<std::string>({"connected", "paused"});
+            course_.state = pick_random<courses::course_state>(
+                {courses::course_state::connected, courses::course_state::paused});
             break;
         case 11:
             l.is_removed = !l.is_removed;
@@ -357,7 +358,7 @@ private:
                 if (held.lesson_id == l.id) {
                     auto& g = there.grants.emplace_back();
                     g.subscription_code = held.subscription;
-                    g.state = to_string(held.state);
+                    g.state = held.state;
                     g.has_group_code = held.covers.is_scope_open(boomstream_grant::whole_group);
                     g.videos = g.has_group_code ? held.covers.videos : held.covers.playable_scopes;
                     g.is_lent = !held.entitled_by.empty();

@@ -3,8 +3,6 @@
 #include "domain/grant_enums.hpp"
 #include "domain/synthetic_emails.hpp"
 
-#include "coursegate/base/enum_names.hpp"
-
 #include <stdexcept>
 #include <unordered_map>
 
@@ -27,14 +25,6 @@ finding make_finding(finding_kind kind, const local_buyer& b, std::string detail
 }
 
 } // namespace
-
-std::string_view to_string(finding_kind k)
-{
-    static constexpr base::enum_names<finding_kind, 4> all{
-        {{{finding_kind::missing, "missing"}, {finding_kind::extra, "extra"},
-            {finding_kind::wrong_expiry, "wrong_expiry"}, {finding_kind::used_up, "used_up"}}}};
-    return all.name_of(k);
-}
 
 std::vector<finding> compare_buyers(
     const std::vector<local_buyer>& ours, const std::vector<listed_buyer>& theirs)

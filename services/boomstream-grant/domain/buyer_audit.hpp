@@ -31,7 +31,7 @@ enum class finding_kind
     wrong_expiry, // the buyer's access at Boomstream ends earlier than the course
     used_up,      // the buyer has spent all activations: the student can't watch on another device
 };
-std::string_view to_string(finding_kind k);
+BOOST_DESCRIBE_ENUM(finding_kind, missing, extra, wrong_expiry, used_up)
 
 struct finding
 {

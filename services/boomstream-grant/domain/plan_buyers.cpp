@@ -61,7 +61,7 @@ void planner::fill_buyer_slots()
 bool planner::is_paused(std::int64_t course_id) const
 {
     const auto course = courses_.find(course_id);
-    return course != courses_.end() && course->second->state == "paused";
+    return course != courses_.end() && course->second->state == courses::course_state::paused;
 }
 
 bool planner::is_in_running_course(const planned_grant& g) const

@@ -149,7 +149,7 @@ private:
     void respond_to_grant(const grant_request& r, const lesson_key& key);
     void respond_to_revoke(const grant_request& r, const lesson_key& key);
     void respond_to_undone(const grant_request& r, const lesson_key& key);
-    void add_response(const grant_request& r, std::string state, std::string detail);
+    void add_response(const grant_request& r, request_state state, std::string detail);
 
     void schedule_recheck(base::time_point at);
     // For a change that has to wait until this plan is stored or a call has ended.

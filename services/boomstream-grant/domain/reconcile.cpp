@@ -458,11 +458,11 @@ void planner::respond_to_request(const grant_request& r)
 {
     const lesson_key key{r.course_id, r.lesson_id};
     if (!courses_.contains(r.course_id))
-        return add_response(r, "refused", "This course is not connected to this site.");
+        return add_response(r, request_state::refused, "This course is not connected to this site.");
     if (r.undone)
         return respond_to_undone(r, key);
     if (last_.at(key) != &r)
-        return add_response(r, "refused", "Superseded by a later request for the same lesson.");
+        return add_response(r, request_state::refused, "Superseded by a later request for the same lesson.");
     if (r.grant)
         respond_to_grant(r, key);
     else
@@ -473,9 +473,9 @@ void planner::respond_to_grant(const grant_request& r, const lesson_key& key)
 {
     const auto d = decided_.find(key);
     if (d == decided_.end())
-        return add_response(r, "pending", "");
+        return add_response(r, request_state::pending, "");
     if (d->second.lacks || d->second.why == reason::access_ended)
-        return add_response(r, "pending", "Saved; it takes effect later. " + d->second.detail);
+        return add_response(r, request_state::pending, "Saved; it takes effect later. " + d->second.detail);
     bool all = !d->second.open || !d->second.desired.empty(); // none while a subscription's type is unknown
     for (const auto i : grants_of(key.first, key.second)) {
         const auto& g = grants_[i];
@@ -485,10 +485,12 @@ void planner::respond_to_grant(const grant_request& r, const lesson_key& key)
         if (g.gone || (!is_desired && g.state == grant_state::revoked))
             continue;
         if (g.state == grant_state::failed && g.needs_manual_retry)
-            return add_response(r, "refused", "Boomstream rejected the request: " + g.provider_reason);
+            return add_response(
+                r, request_state::refused, "Boomstream rejected the request: " + g.provider_reason);
         all = all && g.state == grant_state::confirmed && !g.closing;
     }
-    add_response(r, all ? "done" : "pending", all ? "Open." : "Waiting for Boomstream.");
+    add_response(
+        r, all ? request_state::done : request_state::pending, all ? "Open." : "Waiting for Boomstream.");
 }
 
 void planner::respond_to_revoke(const grant_request& r, const lesson_key& key)
@@ -496,11 +498,11 @@ void planner::respond_to_revoke(const grant_request& r, const lesson_key& key)
     for (const auto i : grants_of(key.first, key.second)) {
         const auto& g = grants_[i];
         if (g.state == grant_state::requested)
-            return add_response(r, "pending", "Waiting for a Boomstream request in progress.");
+            return add_response(r, request_state::pending, "Waiting for a Boomstream request in progress.");
         if (g.closing || g.awaits_deletion)
-            return add_response(r, "pending", "Revoked in Coursegate; updating Boomstream.");
+            return add_response(r, request_state::pending, "Revoked in Coursegate; updating Boomstream.");
     }
-    add_response(r, "done", "Closed.");
+    add_response(r, request_state::done, "Closed.");
 }
 
 void planner::respond_to_undone(const grant_request& r, const lesson_key& key)
@@ -511,12 +513,12 @@ void planner::respond_to_undone(const grant_request& r, const lesson_key& key)
         moves = moves || (!g.gone && (g.closing || g.to_close || g.state == grant_state::pending ||
                                          g.state == grant_state::requested));
     }
-    add_response(r, moves ? "pending" : "refused", "The request was undone.");
+    add_response(r, moves ? request_state::pending : request_state::refused, "The request was undone.");
 }
 
-void planner::add_response(const grant_request& r, std::string state, std::string detail)
+void planner::add_response(const grant_request& r, request_state state, std::string detail)
 {
-    plan_.responses.push_back({r.request_id, std::move(state), std::move(detail)});
+    plan_.responses.push_back({r.request_id, state, std::move(detail)});
 }
 
 plan reconcile(const student& s, const std::map<std::int64_t, const course_settings*>& courses,

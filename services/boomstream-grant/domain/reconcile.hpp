@@ -189,7 +189,7 @@ struct plan
     struct response
     {
         base::uuid request_id{};
-        std::string state; // "done", "refused", "pending"
+        request_state state = request_state::pending; // never `running`
         std::string detail;
     };
     std::vector<decision> decisions; // only those that changed since the last run

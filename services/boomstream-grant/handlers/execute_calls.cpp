@@ -100,7 +100,7 @@ async::task<call_outcome> workers::send_call(call claimed)
     co_await throttle_after_call(result.made.course_id, result.error);
     if (result.error)
         log::debug("Boomstream request failed",
-            {{"buyer_id", result.made.buyer_id}, {"kind", to_string(result.made.kind)},
+            {{"buyer_id", result.made.buyer_id}, {"kind", base::name_of(result.made.kind)},
                 {"outcome", to_string(result.error->code)}, {"message", result.error->message}});
     co_return result;
 }

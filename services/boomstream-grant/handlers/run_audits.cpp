@@ -53,7 +53,7 @@ void repair_within_budget(db::transaction& tx, const audit_start& a, int max_rep
 
 nlohmann::json finding_json(const finding& f, const std::string& subscription, bool is_repaired)
 {
-    nlohmann::json j = {{"kind", to_string(f.kind)}, {"subscription", subscription}, {"detail", f.detail},
+    nlohmann::json j = {{"kind", base::name_of(f.kind)}, {"subscription", subscription}, {"detail", f.detail},
         {"repaired", is_repaired}};
     if (f.user_id)
         j["user_id"] = base::to_string(*f.user_id);

@@ -36,9 +36,9 @@ budget::settings call_limit_settings(const budget_settings& settings, const vide
     out.max_concurrent = settings.concurrency;
     out.reserved_for_urgent = settings.concurrency > 1 ? std::max(1, settings.concurrency / 4) : 0;
     out.priorities.resize(2); // in the order of the enum
-    out.priorities[0].name = to_string(call_priority::fresh);
+    out.priorities[0].name = base::name_of(call_priority::fresh);
     out.priorities[0].is_urgent = true;
-    out.priorities[1].name = to_string(call_priority::backfill);
+    out.priorities[1].name = base::name_of(call_priority::backfill);
     out.circuit = [&provider] { return provider.circuit_state(); };
     return out;
 }

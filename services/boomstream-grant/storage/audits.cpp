@@ -20,7 +20,7 @@
 namespace coursegate::boomstream_grant {
 
 BOOST_DESCRIBE_STRUCT(
-    local_buyer, (), (buyer_id, user_id, settled, ends_at, activations_left, max_activations))
+    local_buyer, (), (buyer_id, user_id, state, settled, ends_at, activations_left, max_activations))
 
 using db::get;
 
@@ -339,7 +339,6 @@ std::vector<local_buyer> load_local_buyers(db::transaction& tx, const base::keyr
         tx.exec(select_local_buyers, subscription, requested_at, course.course_id, course.ends_at))
     {
         auto b = db::read<local_buyer>(row);
-        b.state = parse_buyer_state(get<std::string>(row, "state"));
         auto hash = decrypt_access_code(keys, b.buyer_id, db::get_bytes(row, "hash_ciphertext"));
         if (!hash.has_value()) {
             ++unreadable;

@@ -49,7 +49,7 @@ bool add_buyer_request(db::transaction& tx, const buyer_request& r)
 void finish_buyer_request(
     db::transaction& tx, const base::uuid& request_id, bool is_done, const std::string& detail)
 {
-    tx.exec(end_request, request_id, is_done ? "done" : "refused", detail);
+    tx.exec(end_request, request_id, is_done ? request_state::done : request_state::refused, detail);
 }
 
 void finish_device_renewals(db::transaction& tx)

@@ -410,7 +410,7 @@ std::vector<base::uuid> settlement::reschedule_calls(const call_attempts& calls,
     missed.flip();
     for (const auto& row : tx_.exec(
              release_calls, calls.ids, calls.numbers, db::timestamp_array(due), rejected, missed, reasons))
-        if (parse_buyer_state(get<std::string>(row, "state")) == buyer_state::pending)
+        if (get<buyer_state>(row, "state") == buyer_state::pending)
             to_be_added.push_back(get<base::uuid>(row, "buyer_id"));
     return to_be_added;
 }

@@ -1,4 +1,3 @@
-#include "coursegate/base/enum_names.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/log/log.hpp"
 #include "storage/bulk_calls.hpp"
@@ -251,19 +250,27 @@ constexpr db::statement mark_grants_requested{"access.mark_grants_requested", R"
       and b.scope = any (g.scopes)
       and g.state in ('pending', 'failed'))"};
 
-std::string_view to_string(call_kind kind)
-{
-    static constexpr base::enum_names<call_kind, 3> all{
-        {{{call_kind::grant, "grant"}, {call_kind::extend, "extend"}, {call_kind::revoke, "revoke"}}}};
-    return all.name_of(kind);
-}
-
 std::string alias_email(const base::uuid& buyer_id)
 {
     return "student-" + base::to_string(buyer_id) + "@coursegate.invalid";
 }
 
 namespace {
+
+call_kind call_kind_for(buyer_state state)
+{
+    switch (state) {
+    case buyer_state::closing:
+        return call_kind::revoke;
+    case buyer_state::live:
+        return call_kind::extend;
+    case buyer_state::pending:
+    case buyer_state::requested:
+    case buyer_state::gone:
+        break;
+    }
+    return call_kind::grant;
+}
 
 // Keyed by whether a call is deferred, and by the time at which it became due.
 using due_order = std::multimap<std::pair<bool, base::time_point>, call>;
@@ -281,10 +288,7 @@ due_order read_due_calls(const pqxx::result& rows, call_priority priority)
         due_call.request.subscription = get<std::string>(row, "subscription_code");
         due_call.scope = get<std::string>(row, "scope");
         due_call.request.media = get<std::string>(row, "boom_media");
-        const auto state = parse_buyer_state(get<std::string>(row, "state"));
-        due_call.kind = state == buyer_state::closing ? call_kind::revoke
-                        : state == buyer_state::live  ? call_kind::extend
-                                                      : call_kind::grant;
+        due_call.kind = call_kind_for(get<buyer_state>(row, "state"));
         all.emplace(std::pair(get<bool>(row, "is_deferred"), get<base::time_point>(row, "due_at")),
             std::move(due_call));
     }
@@ -425,8 +429,8 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
     if (course_ids.empty() || limit <= 0)
         return {};
 
-    const auto due = read_due_calls(
-        tx.exec(select_due_calls, course_ids, connected, to_string(priority), limit), priority);
+    const auto due =
+        read_due_calls(tx.exec(select_due_calls, course_ids, connected, priority, limit), priority);
     if (due.empty())
         return {};
 
@@ -452,8 +456,8 @@ db::due_condition work_is_pending(call_priority priority)
 {
     const auto sql_for = [](call_priority queue) {
         return "(" +
-               boost::replace_all_copy(
-                   std::string(select_pending_work.sql), "$1", "'" + std::string(to_string(queue)) + "'") +
+               boost::replace_all_copy(std::string(select_pending_work.sql), "$1",
+                   "'" + std::string(base::name_of(queue)) + "'") +
                ")";
     };
     static const auto fresh = sql_for(call_priority::fresh), backfill = sql_for(call_priority::backfill);
@@ -462,7 +466,7 @@ db::due_condition work_is_pending(call_priority priority)
 
 bool has_pending_work(db::transaction& tx, call_priority priority)
 {
-    return get<bool>(tx.exec(select_pending_work, to_string(priority))[0], "any");
+    return get<bool>(tx.exec(select_pending_work, priority)[0], "any");
 }
 
 } // namespace coursegate::boomstream_grant

@@ -51,7 +51,7 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
 {
     auto out = std::make_shared<course_settings>();
     out->id = c.course_id;
-    out->state = c.connected ? "connected" : "paused";
+    out->state = c.connected ? courses::course_state::connected : courses::course_state::paused;
     out->default_subscription = c.default_subscription;
     out->ends_at = c.ends_at;
     if (c.ends_at != no_expiry_date())
@@ -149,7 +149,7 @@ loaded_settings settings_cache::get(
             // entry of another version.
             if (it != known_.end() && it->second.version == c.version &&
                 now - it->second.read_at < cache_ttl &&
-                (it->second.what->state == "connected") == c.connected &&
+                (it->second.what->state == courses::course_state::connected) == c.connected &&
                 it->second.what->ends_at == c.ends_at && it->second.what->reserved == c.reserved &&
                 it->second.what->default_subscription == c.default_subscription)
             {

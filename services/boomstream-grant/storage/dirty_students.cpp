@@ -181,7 +181,7 @@ std::string mark_passes_dirty(db::transaction& tx, const std::vector<dirty_pass>
     bool fresh = false, backfill = false;
     for (const auto& pass : passes) {
         ids.push_back(pass.stepik_user_id);
-        priorities.emplace_back(to_string(pass.priority));
+        priorities.emplace_back(base::name_of(pass.priority));
         (pass.priority == call_priority::fresh ? fresh : backfill) = true;
     }
     const auto marked = tx.exec(insert_dirty_by_stepik_id, ids, priorities);
@@ -204,7 +204,7 @@ int mark_users_dirty(db::transaction& tx, const std::vector<base::uuid>& user_id
 {
     if (user_ids.empty())
         return 0;
-    return wake_workers_if_marked(tx, tx.exec(insert_dirty_users, user_ids, to_string(priority)),
+    return wake_workers_if_marked(tx, tx.exec(insert_dirty_users, user_ids, priority),
         priority == call_priority::fresh, priority == call_priority::backfill);
 }
 
@@ -220,7 +220,7 @@ int mark_students_dirty(db::transaction& tx, const std::vector<dirty_student>& s
         }
         else {
             users.push_back(student.user_id);
-            priorities.emplace_back(to_string(student.priority));
+            priorities.emplace_back(base::name_of(student.priority));
         }
     return wake_workers_if_marked(
         tx, tx.exec(insert_dirty_students, users, priorities, courses, stepik_ids), true, true);

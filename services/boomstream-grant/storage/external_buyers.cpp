@@ -206,9 +206,9 @@ std::string import_external_buyer(
         const bool has_own = get<bool>(found[0], "has_own"); // then the external buyer is a duplicate
         const auto until = get_optional<base::time_point>(found[0], "ends_at").value_or(no_expiry_date());
         tx.exec(insert_imported, buyer_id, t.user_id, course.course_id, subscription, media,
-            has_own ? "closing" : "live", db::bytea_param(encrypt_access_code(keys, buyer_id, *hash)),
-            db::bytea_param(hmac), course.ends_at, until, get_optional<int>(found[0], "activations_left"),
-            scope);
+            has_own ? buyer_state::closing : buyer_state::live,
+            db::bytea_param(encrypt_access_code(keys, buyer_id, *hash)), db::bytea_param(hmac),
+            course.ends_at, until, get_optional<int>(found[0], "activations_left"), scope);
     }
     tx.exec(delete_external, std::vector<base::uuid>{t.external_buyer_id});
 

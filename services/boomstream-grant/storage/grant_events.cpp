@@ -77,7 +77,7 @@ void add_grant_revoked_event(event_list& to, const pqxx::row& row)
 confirmation read_confirmation_row(const pqxx::row& row)
 {
     confirmation out;
-    out.priority = parse_priority(get<std::string>(row, "priority"));
+    out.priority = get<call_priority>(row, "priority");
     if (const auto seen = get_optional<base::time_point>(row, "seen_at"))
         out.latency = get<base::time_point>(row, "confirmed_at") - *seen;
     return out;

@@ -451,7 +451,7 @@ public:
         append(restored_, p.restored);
         for (const auto& a : p.adopted) {
             adopted_.push_back(a.grant_id);
-            new_causes_.emplace_back(to_string(a.grant_cause));
+            new_causes_.emplace_back(base::name_of(a.grant_cause));
             newly_entitled_by_.push_back(a.entitled_by);
         }
         append(withdrawn_, p.withdrawn);
@@ -476,7 +476,7 @@ public:
         append(buyers_dropped_, p.buyers_to_drop);
         for (const auto& u : p.rescheduled) {
             rescheduled_.buyers.push_back(u.buyer_id);
-            rescheduled_.priorities.emplace_back(to_string(u.priority));
+            rescheduled_.priorities.emplace_back(base::name_of(u.priority));
             rescheduled_.media.push_back(u.boom_media);
             rescheduled_.now.push_back(u.now);
             out_.has_due_fresh_calls = out_.has_due_fresh_calls || u.priority == call_priority::fresh;
@@ -491,7 +491,7 @@ public:
         }
         for (const auto& r : p.responses) {
             responses_.ids.push_back(r.request_id);
-            responses_.states.push_back(r.state);
+            responses_.states.emplace_back(base::name_of(r.state));
             responses_.details.push_back(r.detail);
         }
         if (p.recheck_at != s.recheck_at)
@@ -539,7 +539,7 @@ private:
             coming_.codes.push_back(n.subscription);
             coming_.media.push_back(n.boom_media);
             coming_.scopes.push_back(n.scope);
-            coming_.priorities.emplace_back(to_string(n.priority));
+            coming_.priorities.emplace_back(base::name_of(n.priority));
             coming_.versions.push_back(s.who.boom_code_version);
             coming_.boxes.push_back(code.hash_ciphertext);
             coming_.hmacs.push_back(code.hash_hmac);
@@ -576,12 +576,12 @@ private:
             fresh_.codes.push_back(n.subscription);
             fresh_.media.push_back(n.boom_media);
             fresh_.stepik_ids.push_back(s.who.stepik_user_id.value_or(0));
-            fresh_.states.emplace_back(to_string(state));
-            fresh_.causes.emplace_back(to_string(n.grant_cause));
+            fresh_.states.emplace_back(base::name_of(state));
+            fresh_.causes.emplace_back(base::name_of(n.grant_cause));
             fresh_.entitled_by.push_back(n.entitled_by);
             fresh_.moves.push_back(n.moves);
             fresh_.covers.add(n.covers);
-            fresh_.priorities.emplace_back(to_string(n.priority));
+            fresh_.priorities.emplace_back(base::name_of(n.priority));
             fresh_.after.push_back(n.clocks ? n.clocks->after : std::nullopt);
             fresh_.before.push_back(n.clocks ? n.clocks->before : std::nullopt);
             fresh_.seen.push_back(n.clocks ? std::optional(n.clocks->seen_at) : std::nullopt);
@@ -618,9 +618,9 @@ private:
         if (!buyers_reopened_.empty())
             queue_statement(reopen_buyers, buyers_reopened_);
         if (!buyers_closed_.empty())
-            queue_statement(close_buyers, buyers_closed_, to_string(call_priority::fresh));
+            queue_statement(close_buyers, buyers_closed_, call_priority::fresh);
         if (!buyers_left_.empty())
-            queue_statement(close_buyers, buyers_left_, to_string(call_priority::backfill));
+            queue_statement(close_buyers, buyers_left_, call_priority::backfill);
         if (!rescheduled_.buyers.empty())
             queue_statement(reschedule_buyers, rescheduled_.buyers, rescheduled_.priorities,
                 rescheduled_.media, rescheduled_.now);

@@ -27,13 +27,7 @@
 
 namespace coursegate::boomstream_grant {
 
-enum class call_kind
-{
-    grant,
-    extend,
-    revoke,
-};
-std::string_view to_string(call_kind k);
+BOOST_DEFINE_ENUM_CLASS(call_kind, grant, extend, revoke)
 
 struct call
 {

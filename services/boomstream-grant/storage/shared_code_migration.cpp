@@ -140,6 +140,19 @@ constexpr db::statement delete_moves{"access.delete_moves", R"(
     from gone
     where o.buyer_id = gone.replaced_buyer_id and o.state = 'live')"};
 
+int max_moves_in(code_migration_state state, int limit)
+{
+    switch (state) {
+    case code_migration_state::trying:
+        return std::min(limit, 1);
+    case code_migration_state::going:
+        return limit;
+    case code_migration_state::stopped:
+        break;
+    }
+    return 0;
+}
+
 struct usable_courses
 {
     std::vector<std::int64_t> ids;
@@ -194,8 +207,8 @@ bool find_shared_codes(db::transaction& tx, const base::keyring& keys)
 
 void advance_code_migration(db::transaction& tx, const base::keyring& keys, int limit)
 {
-    const auto state = tx.exec(lock_moves);
-    if (state.empty())
+    const auto migration = tx.exec(lock_moves);
+    if (migration.empty())
         return;
     if (tx.exec(end_spare).affected_rows() > 0)
         tx.wake_after_commit(backfill_topic);
@@ -206,8 +219,7 @@ void advance_code_migration(db::transaction& tx, const base::keyring& keys, int 
         tx.exec(restart_migration);
         return;
     }
-    const auto how = get<std::string>(state[0], "state");
-    const int max_count = how == "going" ? limit : how == "trying" ? std::min(limit, 1) : 0;
+    const int max_count = max_moves_in(get<code_migration_state>(migration[0], "state"), limit);
     const int capacity = max_count - get<int>(tx.exec(count_moving)[0], "n");
     if (capacity <= 0)
         return;

@@ -24,6 +24,15 @@
 
 namespace coursegate::boomstream_grant {
 
+// Column: access.code_migrations.state.
+enum class code_migration_state
+{
+    trying, // one buyer at a time, until Boomstream's list has one
+    going,
+    stopped,
+};
+BOOST_DESCRIBE_ENUM(code_migration_state, trying, going, stopped)
+
 // The reason stored for a successful call whose outcome still counts as unknown.
 inline constexpr const char* awaiting_verification = "answered, and looked for in the list";
 

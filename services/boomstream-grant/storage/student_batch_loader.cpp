@@ -203,7 +203,7 @@ private:
         const std::vector<db::query> recheck_times{{lock_claimed_students, {}}, {select_courses, {}},
             {select_progress, {}}, {select_entitlements, {}}, {select_grants, {}}, {select_buyers, {}},
             {select_decisions, {}}, {select_requests, {}}, {select_student_expiries, {}}};
-        std::vector<db::query> all{{claim_dirty, {to_string(priority_), limit}}};
+        std::vector<db::query> all{{claim_dirty, {priority_, limit}}};
         for (const auto& q : recheck_times)
             all.push_back(q);
         auto found = db::exec_by_key(tx_, "access.take_students", all);
@@ -244,7 +244,7 @@ private:
         }
         out_.has_locked_students = !busy.empty();
         if (out_.has_locked_students)
-            tx_.exec(requeue_dirty, busy, db::timestamp_array(busy_since), to_string(priority_));
+            tx_.exec(requeue_dirty, busy, db::timestamp_array(busy_since), priority_);
     }
 
     void read_accounts(const pqxx::result& locked)
@@ -339,12 +339,13 @@ private:
             g.covers.videos = get<std::vector<std::string>>(row, "videos");
             g.covers.scopes = get<std::vector<std::string>>(row, "scopes");
             g.covers.playable_scopes = get<std::vector<std::string>>(row, "playable_scopes");
-            g.state = parse_grant_state(get<std::string>(row, "state"));
+            // The fallback is for readers. A state of a later version must not be planned as if it were pending.
+            g.state = base::find_enum<grant_state>(get<std::string>(row, "state")).value();
             g.closing = get<bool>(row, "closing");
             g.is_manual = get<bool>(row, "by_hand");
             g.is_entitled = get<bool>(row, "is_entitled");
             g.entitled_by = get<std::string>(row, "entitled_by");
-            g.priority = parse_priority(get<std::string>(row, "priority"));
+            g.priority = get<call_priority>(row, "priority");
             g.next_attempt_at = optional_time(row, "next_attempt_at");
             g.failed_at = optional_time(row, "failed_at");
             g.queued_at = get<base::time_point>(row, "queued_at");
@@ -368,8 +369,8 @@ private:
             b.subscription = get<std::string>(row, "subscription_code");
             b.boom_media = get<std::string>(row, "boom_media");
             b.scope = get<std::string>(row, "scope");
-            b.state = parse_buyer_state(get<std::string>(row, "state"));
-            b.priority = parse_priority(get<std::string>(row, "priority"));
+            b.state = get<buyer_state>(row, "state");
+            b.priority = get<call_priority>(row, "priority");
             b.boom_code_version = get<int>(row, "boom_code_version");
             b.in_flight = get<bool>(row, "in_flight");
             b.needs_manual_retry = get<bool>(row, "waits");

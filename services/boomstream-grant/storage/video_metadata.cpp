@@ -245,10 +245,8 @@ void save_video_metadata(db::transaction& tx, const videos_due& asked, const std
         const auto details = found == known.end()
                                  ? video_info{.media = video.boom_media, .poster_url = video.poster_url}
                                  : *found;
-        const auto status =
-            video.status ? std::optional<std::string>(to_string(*video.status)) : std::nullopt;
         for (const auto& row : tx.exec(record_video_check, asked.course_id, video.boom_media,
-                 video.subscription_code, details.seconds, status, details.poster_url, details.title))
+                 video.subscription_code, details.seconds, video.status, details.poster_url, details.title))
         {
             has_changed |= db::get<bool>(row, "has_changed");
             completes_replacement |= db::get<bool>(row, "completes_replacement");

@@ -37,7 +37,7 @@ std::vector<std::string> finding_kinds(const std::vector<finding>& all)
 {
     std::vector<std::string> out;
     for (const auto& f : all)
-        out.push_back(std::string(to_string(f.kind)) + (f.can_repair ? "!" : ""));
+        out.push_back(std::string(base::name_of(f.kind)) + (f.can_repair ? "!" : ""));
     return out;
 }
 

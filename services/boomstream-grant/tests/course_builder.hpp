@@ -18,7 +18,7 @@ struct authored_course : course_settings
     explicit authored_course(std::int64_t course_id)
     {
         id = course_id;
-        state = "connected";
+        state = courses::course_state::connected;
         ends_at = no_expiry_date();
     }
 

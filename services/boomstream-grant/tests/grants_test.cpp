@@ -17,7 +17,7 @@ TEST_CASE("a grant allows only valid state transitions")
         {failed, confirmed}, {failed, revoked}, {confirmed, revoked}, {revoked, pending}};
     for (const auto from : {pending, requested, confirmed, failed, revoked})
         for (const auto to : {pending, requested, confirmed, failed, revoked}) {
-            CAPTURE(to_string(from), to_string(to));
+            CAPTURE(coursegate::base::name_of(from), coursegate::base::name_of(to));
             CHECK(is_valid_transition(from, to) == transitions.contains({from, to}));
         }
 }
@@ -53,14 +53,4 @@ TEST_CASE("a rejected key is distinguished from a rejected student")
     CHECK_FALSE(is_api_key_error("Something went wrong"));
     CHECK_FALSE(needs_manual_fix("Something went wrong"));
     CHECK_FALSE(needs_manual_fix("Method not found"));
-}
-
-TEST_CASE("enum values round-trip through their strings")
-{
-    for (const auto v : {call_priority::fresh, call_priority::backfill})
-        CHECK(parse_priority(to_string(v)) == v);
-    for (const auto v : {buyer_state::pending, buyer_state::requested, buyer_state::live,
-             buyer_state::closing, buyer_state::gone})
-        CHECK(parse_buyer_state(to_string(v)) == v);
-    CHECK_THROWS_AS(parse_grant_state("open"), std::invalid_argument);
 }

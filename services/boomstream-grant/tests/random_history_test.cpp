@@ -121,7 +121,7 @@ public:
             std::set<std::pair<std::int64_t, std::string>> confirmed;
             std::set<std::string> subscriptions;
             for (const auto& g : one.grants) {
-                CAPTURE(g.lesson_id, g.subscription, to_string(g.state));
+                CAPTURE(g.lesson_id, g.subscription, base::name_of(g.state));
                 CHECK((g.state == grant_state::confirmed || g.state == grant_state::revoked));
                 CHECK_FALSE(g.closing);
                 CHECK(g.issued == g.confirmed); // one grant_issued each time it became confirmed
@@ -392,7 +392,7 @@ private:
     {
         if (g.state == to)
             return;
-        CAPTURE(to_string(g.state), to_string(to));
+        CAPTURE(base::name_of(g.state), base::name_of(to));
         CHECK(is_valid_transition(g.state, to));
         g.state = to;
         if (to == grant_state::confirmed) {
@@ -502,7 +502,7 @@ private:
         for (const auto& a : p.responses)
             for (auto& o : one.requests)
                 if (o.request_id == a.request_id)
-                    o.pending = a.state == "pending";
+                    o.pending = a.state == request_state::pending;
 
         for (const auto& code : {"SHARED", "SUB1", "SUB2", "SUB3", "SUB4", "SUB5", "SUB6"}) {
             int live = 0, coming = 0;
