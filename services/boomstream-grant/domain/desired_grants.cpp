@@ -109,7 +109,7 @@ private:
             courses::lesson_status status;
             status.passed = done_.passed.contains(lesson.lesson_id);
             if (const auto h = held_.find(lesson.lesson_id); h != held_.end()) {
-                status.granted = h->second.is_asked;
+                status.granted = h->second.is_granted;
                 status.lent = h->second.is_entitlement_only;
                 status.lapsed = h->second.has_lapsed;
                 status.confirmed = h->second.confirmed;

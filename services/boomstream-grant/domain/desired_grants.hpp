@@ -89,10 +89,10 @@ struct existing_access
 {
     bool confirmed = false;
     base::time_point since{};
-    bool is_asked = true;                     // confirmed, or a request to Boomstream is in flight
-    bool is_entitlement_only = false;         // like is_asked, but only through an entitlement
+    bool is_granted = true;                   // confirmed, or a request to Boomstream is in flight
+    bool is_entitlement_only = false;         // like is_granted, but only through an entitlement
     bool has_lapsed = false;                  // closed because the entitlement ended
-    std::map<std::string, coverage> grants{}; // confirmed or asked ones, by subscription
+    std::map<std::string, coverage> grants{}; // confirmed or requested ones, by subscription
 };
 
 // The last manual request for a lesson. A revoked grant also yields one, because a revoke is sticky.

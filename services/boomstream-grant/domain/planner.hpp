@@ -46,7 +46,7 @@ struct buyer_slot
     std::string scope;
     std::vector<planned_grant*> grants;
     const buyer* live = nullptr;
-    const buyer* pending = nullptr; // wanted or asked
+    const buyer* pending = nullptr; // pending or requested
     std::vector<const buyer*> closing;
     bool is_busy = false; // a new buyer's call would have to wait for another call
 

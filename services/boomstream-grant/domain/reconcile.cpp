@@ -122,7 +122,7 @@ void planner::plan_course(const course_settings& course)
         // A grant whose revoke was undone counts as unlocked: it is unlocked, or is being reopened.
         else if ((undone && !undone->grant) || g.state == grant_state::confirmed ||
                  g.state == grant_state::requested)
-            (g.entitled_by.empty() ? it->second.is_asked : it->second.is_entitlement_only) = true;
+            (g.entitled_by.empty() ? it->second.is_granted : it->second.is_entitlement_only) = true;
         if (g.state == grant_state::confirmed || g.state == grant_state::requested)
             it->second.grants.emplace(g.subscription, g.covers);
         it->second.since = std::min(it->second.since, g.queued_at);
@@ -249,7 +249,7 @@ void planner::revoke_lapsed_grants(std::int64_t course_id, const lesson_decision
         auto& g = grants_[i];
         if (!g.gone && (g.state == grant_state::pending || g.state == grant_state::failed))
             withdraw_grant(g);
-        else if (g.state == grant_state::confirmed && !g.closing) { // an asked grant waits for its call
+        else if (g.state == grant_state::confirmed && !g.closing) { // a requested grant waits for its call
             g.to_close = true;
             g.actor = student_.grants[i].entitled_by;
             g.why = g.actor == rules_source ? "No access rule unlocks the lesson."

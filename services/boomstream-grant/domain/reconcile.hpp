@@ -55,9 +55,9 @@ struct buyer
     int boom_code_version = 0;       // the student's code version at creation; 0: an external buyer
     bool is_shared = false;          // other projects know its code: deleted once a replacement works
     bool in_flight = false;          // a call is in flight, or its outcome is unknown
-    bool needs_manual_retry = false; // wanted, and waits for manual action (no next try)
+    bool needs_manual_retry = false; // pending, and waits for manual action (no next try)
     bool is_spare = false;           // closing, but only after the student has watched with the new code
-    bool is_uncertain = false; // wanted or closing, but a call of unknown outcome may have done that already
+    bool is_uncertain = false; // pending or closing, but a call of unknown outcome may have done that already
     bool needs_migration_from_group = false; // see plan::move_change
     base::time_point ends_at{};              // access expiry, as sent or to be sent to Boomstream
 };
@@ -152,7 +152,7 @@ struct plan
         base::uuid buyer_id{};
         bool needs_migration_from_group = false;
     };
-    struct confirmation // wanted or failed → confirmed without a call
+    struct confirmation // pending or failed → confirmed without a call
     {
         base::uuid grant_id{};
         base::uuid buyer_id{};
@@ -194,14 +194,14 @@ struct plan
     };
     std::vector<decision> decisions; // only those that changed since the last run
     std::vector<new_grant> grants;
-    std::vector<base::uuid> retried;     // failed → wanted: staff fixed the cause
-    std::vector<base::uuid> prioritized; // wanted or failed, backfill → fresh: a new pass needs the grant
-    std::vector<base::uuid> regranted;   // revoked → wanted, cause manual
-    std::vector<base::uuid> restored;    // revoked → wanted with the old cause: the revoke was undone
+    std::vector<base::uuid> retried;     // failed → pending: staff fixed the cause
+    std::vector<base::uuid> prioritized; // pending or failed, backfill → fresh: a new pass needs the grant
+    std::vector<base::uuid> regranted;   // revoked → pending, cause manual
+    std::vector<base::uuid> restored;    // revoked → pending with the old cause: the revoke was undone
     std::vector<coverage_change> coverages;
     std::vector<cause_change> adopted;
-    std::vector<media_change> media_changes; // wanted or failed grants whose video changed
-    // Grants to delete: Boomstream was not asked yet and nothing needs the grant any more; or the grant is closed and
+    std::vector<media_change> media_changes; // pending or failed grants whose video changed
+    // Grants to delete: Boomstream was not called yet and nothing needs the grant any more; or the grant is closed and
     // the request that unlocked it was undone; or the lesson has left the subscription.
     std::vector<base::uuid> withdrawn;
     std::vector<confirmation> confirmed; // existing and new grants alike, after the changes above
@@ -215,7 +215,7 @@ struct plan
     // many students at once, and new passes come first.
     std::vector<base::uuid> buyers_to_leave;
     std::vector<base::uuid> buyers_to_reopen; // closing → live
-    std::vector<base::uuid> buyers_to_drop;   // wanted → gone; never sent to Boomstream
+    std::vector<base::uuid> buyers_to_drop;   // pending → gone; never sent to Boomstream
     std::vector<move_change> move_changes;
     std::vector<reschedule> rescheduled;
     std::vector<course_change> course_changes;

@@ -48,7 +48,7 @@ void planner::inherit_moved_videos(
                 {
                     auto& access =
                         held.try_emplace(lesson_id, existing_access{false, g.queued_at, false}).first->second;
-                    (g.entitled_by.empty() ? access.is_asked : access.is_entitlement_only) = true;
+                    (g.entitled_by.empty() ? access.is_granted : access.is_entitlement_only) = true;
                 }
         }
 }

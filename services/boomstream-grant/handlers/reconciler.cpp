@@ -89,7 +89,7 @@ batch_plan plan_batch(
             auto slot = limiter.try_acquire(added.course_id, added.priority);
             if (api_key.empty() || !slot)
                 continue;
-            stored.is_asked = true;
+            stored.is_requested = true;
             out.calls.push_back(first_call_of(loaded, learner, added, course, api_key, std::move(code.code)));
             out.calls.back().slot = std::move(slot);
         }

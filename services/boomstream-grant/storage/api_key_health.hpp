@@ -46,7 +46,7 @@ struct grant_backlog
 {
     int fresh = 0, backfill = 0; // grants not confirmed yet
     int bad_courses = 0;
-    // How long the oldest fresh grant has been wanted. Counts only grants that we or Boomstream delay, not those
+    // How long the oldest fresh grant has waited. Counts only grants that we or Boomstream delay, not those
     // behind a rejected key or a pause.
     std::chrono::seconds oldest{0};
 };

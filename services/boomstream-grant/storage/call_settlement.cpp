@@ -188,16 +188,16 @@ constexpr db::statement reassign_grants{"access.reassign_grants", R"(
 // If the end has moved again since the call went out, or the buyer was closed meanwhile, another call follows.
 constexpr db::statement end_extensions{"access.end_extensions", R"(
     update buyers b
-    set end_date = coalesce(t.ends_at, t.asked),
-        extend = b.ends_at <> t.asked,
+    set end_date = coalesce(t.ends_at, t.sent_end),
+        extend = b.ends_at <> t.sent_end,
         request_deadline = null,
-        due_at = case when b.state = 'closing' then b.due_at when b.ends_at <> t.asked then now() end,
+        due_at = case when b.state = 'closing' then b.due_at when b.ends_at <> t.sent_end then now() end,
         failures = 0,
         unsent_count = 0,
         reason = null,
         settled_at = now()
     from unnest($1::uuid[], $2::bigint[], $3::timestamptz[], $4::timestamptz[])
-      as t (buyer_id, call_number, asked, ends_at)
+      as t (buyer_id, call_number, sent_end, ends_at)
     where b.buyer_id = t.buyer_id
       and b.call_number = t.call_number
       and b.state in ('live', 'closing')

@@ -135,12 +135,12 @@ std::vector<course_row> parse_course_rows(const pqxx::result& rows)
 }
 
 loaded_settings settings_cache::get(
-    db::transaction& tx, const std::vector<course_row>& courses, const std::set<std::int64_t>& wanted)
+    db::transaction& tx, const std::vector<course_row>& courses, const std::set<std::int64_t>& course_ids)
 {
     loaded_settings out;
     const auto now = std::chrono::steady_clock::now();
     for (const auto& c : courses) {
-        if (!wanted.contains(c.course_id))
+        if (!course_ids.contains(c.course_id))
             continue;
         {
             const std::lock_guard lock(mutex_);

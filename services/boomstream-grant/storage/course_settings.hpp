@@ -66,9 +66,9 @@ struct loaded_settings
 class settings_cache
 {
 public:
-    // The settings of each course in `pending`. Writes media_first_seen for videos seen for the first time.
-    loaded_settings get(
-        db::transaction& tx, const std::vector<course_row>& courses, const std::set<std::int64_t>& wanted);
+    // The settings of each course in `course_ids`. Writes media_first_seen for videos seen for the first time.
+    loaded_settings get(db::transaction& tx, const std::vector<course_row>& courses,
+        const std::set<std::int64_t>& course_ids);
 
     // Call only after the commit: a rollback would undo get()'s writes and invalidate the settings read with
     // them.

@@ -237,19 +237,20 @@ constexpr db::statement insert_buyers{"access.insert_buyers", R"(
       boom_code_version, hash_ciphertext, hash_hmac, ends_at, due_at, call_number, requested_at,
       request_deadline, is_deferred, scope)
     select t.buyer_id, t.user_id, t.course_id, t.code, t.media,
-      case when t.asked then 'requested' else 'pending' end,
+      case when t.is_requested then 'requested' else 'pending' end,
       t.priority, t.boom_code_version, t.hash_ciphertext, t.hash_hmac, t.ends_at,
       case
-        when not t.asked then now() - (cardinality($1::uuid[]) - t.ordinal) * interval '1 microsecond'
+        when not t.is_requested
+          then now() - (cardinality($1::uuid[]) - t.ordinal) * interval '1 microsecond'
       end,
-      case when t.asked then 1 else 0 end,
-      case when t.asked then clock_timestamp() end,
-      case when t.asked then now() + $12::bigint * interval '1 millisecond' end,
+      case when t.is_requested then 1 else 0 end,
+      case when t.is_requested then clock_timestamp() end,
+      case when t.is_requested then now() + $12::bigint * interval '1 millisecond' end,
       t.is_deferred, t.scope
     from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::bigint[],
       $8::bytea[], $9::bytea[], $10::timestamptz[], $11::boolean[], $13::boolean[], $14::text[])
       with ordinality as t (buyer_id, user_id, course_id, code, media, priority, boom_code_version,
-        hash_ciphertext, hash_hmac, ends_at, asked, is_deferred, scope, ordinal))"};
+        hash_ciphertext, hash_hmac, ends_at, is_requested, is_deferred, scope, ordinal))"};
 
 constexpr db::statement change_moves{"access.change_moves", R"(
     update buyers b
@@ -296,7 +297,7 @@ constexpr db::statement reopen_buyers{"access.reopen_buyers", R"(
         settled_at = now()
     where buyer_id = any($1::uuid[]) and state = 'closing' and request_deadline is null)"};
 
-// Drops buyers that were never asked for, or whose calls are known to have had no effect.
+// Drops buyers that were never sent to Boomstream, or whose calls are known to have had no effect.
 constexpr db::statement drop_buyers{"access.drop_buyers", R"(
     delete from buyers
     where buyer_id = any($1::uuid[]) and state = 'pending' and request_deadline is null)"};
@@ -382,7 +383,7 @@ struct buyer_columns
     std::vector<std::int64_t> courses, versions;
     std::vector<std::string> codes, media, scopes, priorities, boxes, hmacs;
     std::vector<std::optional<base::time_point>> ends;
-    std::vector<bool> asked, is_deferred;
+    std::vector<bool> is_requested, is_deferred;
 };
 
 struct decision_columns
@@ -530,7 +531,7 @@ private:
     // Returns the buyers whose call goes out right after the commit.
     std::vector<const new_buyer*> add_buyers(const student& s, const plan& p)
     {
-        std::vector<const new_buyer*> asked;
+        std::vector<const new_buyer*> requested;
         for (const auto& n : p.buyers) {
             const auto& code = codes_.at(n.id);
             coming_.ids.push_back(n.id);
@@ -544,30 +545,30 @@ private:
             coming_.boxes.push_back(code.hash_ciphertext);
             coming_.hmacs.push_back(code.hash_hmac);
             coming_.ends.emplace_back(n.ends_at);
-            coming_.asked.push_back(code.is_asked);
+            coming_.is_requested.push_back(code.is_requested);
             coming_.is_deferred.push_back(n.is_deferred);
-            if (code.is_asked)
-                asked.push_back(&n);
+            if (code.is_requested)
+                requested.push_back(&n);
             else {
                 out_.has_due_calls = true;
                 out_.has_due_fresh_calls = out_.has_due_fresh_calls || n.priority == call_priority::fresh;
             }
         }
-        return asked;
+        return requested;
     }
 
-    void add_grants(const student& s, const plan& p, const std::vector<const new_buyer*>& asked)
+    void add_grants(const student& s, const plan& p, const std::vector<const new_buyer*>& requested)
     {
         std::unordered_map<base::uuid, base::uuid> confirmed;
         for (const auto& c : p.confirmed)
             confirmed.emplace(c.grant_id, c.buyer_id);
         for (const auto& n : p.grants) {
             const auto c = confirmed.find(n.id);
-            const bool is_asked = std::ranges::any_of(asked, [&](const new_buyer* b) {
+            const bool is_requested = std::ranges::any_of(requested, [&](const new_buyer* b) {
                 return b->subscription == n.subscription && n.covers.needs_scope(b->scope);
             });
             const auto state = c != confirmed.end() ? grant_state::confirmed
-                               : is_asked           ? grant_state::requested
+                               : is_requested       ? grant_state::requested
                                                     : grant_state::pending;
             fresh_.ids.push_back(n.id);
             fresh_.users.push_back(s.who.user_id);
@@ -594,11 +595,11 @@ private:
             confirmed_with_.push_back(buyer_id);
         }
         // Existing grants may wait for the same calls.
-        for (const auto* b : asked)
+        for (const auto* b : requested)
             if (std::ranges::any_of(s.grants, [&](const grant& g) {
                     return g.subscription == b->subscription && g.state != grant_state::confirmed;
                 }))
-                asked_buyers_.push_back(b->id);
+                requested_buyers_.push_back(b->id);
     }
 
     // Queues a statement. The statements run together, in this order, so none may need another's result.
@@ -631,7 +632,7 @@ private:
         if (!coming_.ids.empty())
             queue_statement(insert_buyers, coming_.ids, coming_.users, coming_.courses, coming_.codes,
                 coming_.media, coming_.priorities, coming_.versions, db::bytea_array_param(coming_.boxes),
-                db::bytea_array_param(coming_.hmacs), db::timestamp_array(coming_.ends), coming_.asked,
+                db::bytea_array_param(coming_.hmacs), db::timestamp_array(coming_.ends), coming_.is_requested,
                 claim_ms_, coming_.is_deferred, coming_.scopes);
         if (!move_of_.empty())
             queue_statement(change_moves, move_of_, must_move_);
@@ -658,8 +659,8 @@ private:
         if (!coverage_of_.empty())
             queue_statement(change_coverage, coverage_of_, coverages_.videos, coverages_.scopes,
                 coverages_.playable_scopes);
-        if (!asked_buyers_.empty())
-            queue_statement(mark_grants_requested, asked_buyers_);
+        if (!requested_buyers_.empty())
+            queue_statement(mark_grants_requested, requested_buyers_);
         if (!fresh_.ids.empty())
             issuing_.push_back(queue_statement(insert_grants, fresh_.ids, fresh_.users, fresh_.courses,
                 fresh_.lessons, fresh_.codes, fresh_.media, fresh_.stepik_ids, fresh_.states, fresh_.causes,
@@ -704,7 +705,7 @@ private:
     std::vector<base::uuid> retried_, prioritized_, regranted_, restored_, adopted_, withdrawn_, reopened_;
     std::vector<std::string> new_causes_, newly_entitled_by_;
     std::vector<base::uuid> confirmed_, confirmed_with_;
-    std::vector<base::uuid> media_of_, asked_buyers_, coverage_of_, move_of_, course_of_;
+    std::vector<base::uuid> media_of_, requested_buyers_, coverage_of_, move_of_, course_of_;
     std::vector<std::int64_t> new_courses_;
     std::vector<std::string> new_media_;
     coverage_columns coverages_;

@@ -16,14 +16,14 @@ struct new_buyer_code
 {
     std::string hash_ciphertext;
     std::string hash_hmac;
-    bool is_asked = false; // the call goes out right after the commit
+    bool is_requested = false; // the call goes out right after the commit
 };
 
 struct write_result
 {
     std::vector<confirmation> confirmed;
     int revoked = 0;
-    bool has_due_calls = false;       // buyers that are due and were not asked here
+    bool has_due_calls = false;       // buyers whose call is due, and was not claimed here
     bool has_due_fresh_calls = false; // some of them in the fresh queue
 };
 

@@ -5,11 +5,9 @@
 // problem (`codes_shared` in access.v_audit_findings); it begins again, with one buyer, after an operator has paused and
 // resumed writes.
 //
-//   live, shared   →  a second buyer is wanted, in the backfill queue; it gets no call while new passes wait
-//   asked          →  after a success the list decides; until then pages use the old code
-//   there          →  the new buyer is live; the old buyer stays until the student has watched with the new
-//                     code, or for 30 days
-//   gone
+//   pending    a second buyer is planned, in the backfill queue; it gets no call while new passes wait
+//   requested  after a success the list decides; until then pages use the old code
+//   live       the old buyer is closing. It stays until the student has watched with the new code, or for 30 days.
 //
 // Crash before a commit: nothing has happened, and the next step finds the same buyers. Crash after a call, before its
 // response is stored: request_deadline passes and the call is retried, like all calls. Crash after the switch: the old

@@ -184,7 +184,7 @@ public:
         read_accounts(found[0]);
         for (const auto& c : out_.courses)
             if (c.opens_to_all)
-                wanted_.insert(c.course_id);
+                course_ids_.insert(c.course_id);
         read_progress(found[2]);
         read_entitlements(found[3]);
         read_grants(found[4]);
@@ -192,7 +192,7 @@ public:
         read_decisions(found[6]);
         read_requests(found[7]);
         read_student_expiries(found[8]);
-        out_.settings = known.get(tx_, out_.courses, wanted_);
+        out_.settings = known.get(tx_, out_.courses, course_ids_);
         return std::move(out_);
     }
 
@@ -280,7 +280,7 @@ private:
                 const auto course_id = get<std::int64_t>(row, "course_id");
                 s->done[course_id].entitlements =
                     courses::parse_entitlements(get<std::string>(row, "entitlements"));
-                wanted_.insert(course_id);
+                course_ids_.insert(course_id);
             }
     }
 
@@ -301,7 +301,7 @@ private:
         for (const auto& row : rows) {
             const auto course_id = get<std::int64_t>(row, "course_id");
             const auto lesson = get_optional<std::int64_t>(row, "lesson_id");
-            wanted_.insert(course_id);
+            course_ids_.insert(course_id);
             enrollment e;
             e.joined_at = get<base::time_point>(row, "joined_at");
             e.seen_at = get<base::time_point>(row, "first_seen_at");
@@ -353,7 +353,7 @@ private:
             g.revoked_by = get<std::string>(row, "revoked_by");
             g.revoke_reason = get<std::string>(row, "revoke_reason");
             g.revoked_at = optional_time(row, "revoked_at");
-            wanted_.insert(g.course_id);
+            course_ids_.insert(g.course_id);
         }
     }
 
@@ -405,7 +405,7 @@ private:
             r.reason = get<std::string>(row, "reason");
             r.at = get<base::time_point>(row, "requested_at");
             r.pending = get<bool>(row, "pending");
-            wanted_.insert(r.course_id);
+            course_ids_.insert(r.course_id);
         }
     }
 
@@ -430,7 +430,7 @@ private:
     call_priority priority_;
     batch out_;
     std::unordered_map<base::uuid, std::size_t> indexes_; // indexes into the batch's students
-    std::set<std::int64_t> wanted_;                       // courses that concern a student of the batch
+    std::set<std::int64_t> course_ids_;                   // courses that concern a student of the batch
 };
 
 } // namespace

@@ -237,27 +237,27 @@ std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyr
     return out;
 }
 
-void save_video_metadata(db::transaction& tx, const videos_due& asked, const std::vector<video_info>& known)
+void save_video_metadata(db::transaction& tx, const videos_due& checked, const std::vector<video_info>& known)
 {
     bool has_changed = false, completes_replacement = false;
-    for (const auto& video : asked.videos) {
+    for (const auto& video : checked.videos) {
         const auto found = std::ranges::find(known, video.boom_media, &video_info::media);
         const auto details = found == known.end()
                                  ? video_info{.media = video.boom_media, .poster_url = video.poster_url}
                                  : *found;
-        for (const auto& row : tx.exec(record_video_check, asked.course_id, video.boom_media,
+        for (const auto& row : tx.exec(record_video_check, checked.course_id, video.boom_media,
                  video.subscription_code, details.seconds, video.status, details.poster_url, details.title))
         {
             has_changed |= db::get<bool>(row, "has_changed");
             completes_replacement |= db::get<bool>(row, "completes_replacement");
             if (db::get<bool>(row, "has_become_ready"))
-                tx.exec(resume_calls_of_video, asked.course_id, video.boom_media);
+                tx.exec(resume_calls_of_video, checked.course_id, video.boom_media);
         }
     }
     if (has_changed)
-        tx.exec(bump_media_version, asked.course_id);
+        tx.exec(bump_media_version, checked.course_id);
     if (completes_replacement)
-        mark_course_dirty(tx, asked.course_id);
+        mark_course_dirty(tx, checked.course_id);
 }
 
 void request_video_checks(db::transaction& tx, std::int64_t course_id, std::optional<std::int64_t> lesson_id)

@@ -35,7 +35,8 @@ struct videos_due
 std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyring& keys);
 
 // When a video has become ready, the calls that failed meanwhile become due.
-void save_video_metadata(db::transaction& tx, const videos_due& asked, const std::vector<video_info>& known);
+void save_video_metadata(
+    db::transaction& tx, const videos_due& checked, const std::vector<video_info>& known);
 
 // Makes videos due, but no sooner than ten seconds after their last check. Without a lesson: all of the course.
 void request_video_checks(

@@ -168,13 +168,13 @@ const std::vector<table_row> table{
             w.held[12] = {true, t0 - 10h};
         },
         12, true, reason::stays_open},
-    {"what is not asked for yet follows the rule",
+    {"a pending grant follows the rule",
         [](world& w) {
             w.course.add_rule("lesson", 12, courses::rule_kind::manual);
             w.held[12] = {false, t0 - 10h, false};
         },
         12, false, reason::waits_for_author},
-    {"what is being asked for stays wanted",
+    {"a requested grant stays desired",
         [](world& w) {
             w.course.add_rule("lesson", 12, courses::rule_kind::manual);
             w.held[12] = {false, t0 - 10h};

@@ -426,12 +426,12 @@ public:
                             << dump_table("buyers") << "\nrequests: " << dump_table("requests"));
         REQUIRE(came);
     }
-    async::task<void> wait_for_grant_state(base::uuid user, std::int64_t lesson, std::string wanted)
+    async::task<void> wait_for_grant_state(base::uuid user, std::int64_t lesson, std::string expected)
     {
-        const std::function<bool()> reached = [this, user, lesson, wanted] {
-            return grant_states_of(user, lesson) == wanted;
+        const std::function<bool()> reached = [this, user, lesson, expected] {
+            return grant_states_of(user, lesson) == expected;
         };
-        co_await until("lesson " + std::to_string(lesson) + " " + wanted, reached);
+        co_await until("lesson " + std::to_string(lesson) + " " + expected, reached);
     }
     std::string dump_table(const std::string& table)
     {

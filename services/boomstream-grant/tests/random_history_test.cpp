@@ -38,7 +38,7 @@ struct model_buyer : buyer
 struct model_grant : grant
 {
     base::uuid buyer_id{};
-    int issued = 0;    // grant_issued events since it was last wanted
+    int issued = 0;    // grant_issued events since it was last pending
     int confirmed = 0; // times it became confirmed
 };
 
