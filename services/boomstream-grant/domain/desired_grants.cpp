@@ -148,11 +148,11 @@ private:
             return unlock_origin(ruling, lesson, previous);
         if (const auto m = manual_.find(lesson.lesson_id); m != manual_.end() && m->second.open)
             return {cause::manual, m->second.at, false, {}}; // outlasts the entitlement
-        const auto& e = done_.entitlements[*ruling.entitlement];
+        const auto& entitlement = done_.entitlements[*ruling.entitlement];
         auto out = unlock_origin(ruling, lesson, previous);
-        if (e.since > out.since) // the entitlement was the last condition met
-            out = {out.grant_cause, e.since, false, {}};
-        out.entitled_by = e.source == canary_source ? e.source : e.slice;
+        if (entitlement.since > out.since) // the entitlement was the last condition met
+            out = {out.grant_cause, entitlement.since, false, {}};
+        out.entitled_by = entitlement.source == canary_source ? entitlement.source : entitlement.slice;
         return out;
     }
 
@@ -196,11 +196,11 @@ private:
     const std::string* former_group_subscription(
         const courses::media_part& part, const std::string& single) const
     {
-        const auto h = held_.find(part.lesson_id);
-        if (h == held_.end() || course_.subscription_type_of(single) != subscription_type::single)
+        const auto access = held_.find(part.lesson_id);
+        if (access == held_.end() || course_.subscription_type_of(single) != subscription_type::single)
             return nullptr;
         const std::string* out = nullptr;
-        for (const auto& [code, covers] : h->second.grants) {
+        for (const auto& [code, covers] : access->second.grants) {
             if (code == single && covers.is_scope_open(part.boom_media))
                 return nullptr;
             if (course_.subscription_type_of(code) == subscription_type::group &&

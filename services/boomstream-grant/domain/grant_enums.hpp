@@ -42,6 +42,27 @@ enum class buyer_state
 };
 BOOST_DESCRIBE_ENUM(buyer_state, pending, requested, live, closing, gone)
 
+// No call for the grant is in flight or has succeeded, and the grant is not revoked.
+constexpr bool awaits_request(grant_state state)
+{
+    switch (state) {
+    case grant_state::pending:
+    case grant_state::failed:
+        return true;
+    case grant_state::requested:
+    case grant_state::confirmed:
+    case grant_state::revoked:
+        break;
+    }
+    return false;
+}
+
+// Boomstream has the grant, or may have it.
+constexpr bool is_sent(grant_state state)
+{
+    return !awaits_request(state) && state != grant_state::revoked;
+}
+
 // The higher of two priorities.
 inline call_priority higher_priority(call_priority a, call_priority b)
 {

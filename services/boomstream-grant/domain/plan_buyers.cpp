@@ -9,8 +9,8 @@ namespace {
 
 bool needs_migration(const buyer_slot& slot)
 {
-    return std::ranges::any_of(
-        slot.grants, [](const planned_grant* g) { return g->active() && g->is_leaving; });
+    return std::ranges::any_of(slot.grants,
+        [](const planned_grant* planned) { return planned->is_active() && planned->is_leaving; });
 }
 
 } // namespace
@@ -21,16 +21,16 @@ void planner::plan_buyers()
     for (auto& [key, slot] : slots_)
         if (slot.is_needed())
             reuse_buyer(slot);
-    for (auto& g : grants_)
-        confirm_or_reopen_grant(g);
+    for (auto& planned : grants_)
+        confirm_or_reopen_grant(planned);
     leave_former_subscriptions(); // needs the grants confirmed above
     for (auto& [key, slot] : slots_)
         if (slot.is_needed())
             ensure_slot_buyer(slot);
         else
             remove_slot_buyers(slot);
-    for (auto& g : grants_)
-        finish_closing(g);
+    for (auto& planned : grants_)
+        finish_closing(planned);
 }
 
 buyer_slot& planner::slot_of(const std::string& subscription, const std::string& scope)
@@ -43,18 +43,18 @@ buyer_slot& planner::slot_of(const std::string& subscription, const std::string&
 
 void planner::fill_buyer_slots()
 {
-    for (auto& g : grants_)
-        for (const auto& scope : g.covers.scopes)
-            slot_of(g.subscription, scope).grants.push_back(&g);
-    for (const auto& b : student_.buyers) {
-        auto& slot = slot_of(b.subscription, b.scope);
-        slot.is_busy = slot.is_busy || b.in_flight || b.is_uncertain;
-        if (b.state == buyer_state::live)
-            slot.live = &b;
-        else if (b.state == buyer_state::closing)
-            slot.closing.push_back(&b);
+    for (auto& planned : grants_)
+        for (const auto& scope : planned.covers.scopes)
+            slot_of(planned.subscription, scope).grants.push_back(&planned);
+    for (const auto& existing : student_.buyers) {
+        auto& slot = slot_of(existing.subscription, existing.scope);
+        slot.is_busy = slot.is_busy || existing.in_flight || existing.is_uncertain;
+        if (existing.state == buyer_state::live)
+            slot.live = &existing;
+        else if (existing.state == buyer_state::closing)
+            slot.closing.push_back(&existing);
         else
-            slot.pending = &b;
+            slot.pending = &existing;
     }
 }
 
@@ -64,23 +64,25 @@ bool planner::is_paused(std::int64_t course_id) const
     return course != courses_.end() && course->second->state == courses::course_state::paused;
 }
 
-bool planner::is_in_running_course(const planned_grant& g) const
+bool planner::is_in_running_course(const planned_grant& planned) const
 {
-    const auto end = lesson_expiry(g);
-    return g.active() && courses_.contains(g.course_id) && !is_paused(g.course_id) && (!end || *end > now_);
+    const auto end = lesson_expiry(planned);
+    return planned.is_active() && courses_.contains(planned.course_id) && !is_paused(planned.course_id) &&
+           (!end || *end > now_);
 }
 
 bool planner::serves_running_course(const buyer_slot& slot) const
 {
-    return std::ranges::any_of(slot.grants, [&](const planned_grant* g) { return is_in_running_course(*g); });
+    return std::ranges::any_of(
+        slot.grants, [&](const planned_grant* planned) { return is_in_running_course(*planned); });
 }
 
 void planner::move_to_running_course(const buyer_slot& slot)
 {
     std::vector<std::int64_t> running;
-    for (const auto* g : slot.grants)
-        if (is_in_running_course(*g))
-            running.push_back(g->course_id);
+    for (const auto* planned : slot.grants)
+        if (is_in_running_course(*planned))
+            running.push_back(planned->course_id);
     if (running.empty() || std::ranges::count(running, slot.live->course_id) > 0)
         return;
     if (slot.live->in_flight)
@@ -101,9 +103,9 @@ void planner::reuse_buyer(buyer_slot& slot)
         discard_pending_buyer(slot);
     if (slot.live || (slot.pending && (!slot.awaits_call() || slot.pending->is_uncertain)))
         return;
-    const auto kept = std::ranges::find_if(slot.closing, [&](const buyer* b) {
-        return !b->in_flight && !b->is_uncertain && !b->is_shared &&
-               b->boom_code_version == who.boom_code_version;
+    const auto kept = std::ranges::find_if(slot.closing, [&](const buyer* existing) {
+        return !existing->in_flight && !existing->is_uncertain && !existing->is_shared &&
+               existing->boom_code_version == who.boom_code_version;
     });
     if (kept == slot.closing.end())
         return;
@@ -125,32 +127,32 @@ void planner::discard_pending_buyer(buyer_slot& slot)
     slot.pending = nullptr;
 }
 
-void planner::confirm_or_reopen_grant(planned_grant& g)
+void planner::confirm_or_reopen_grant(planned_grant& planned)
 {
     std::vector<std::string> open;
     const buyer* live = nullptr;
     bool is_being_deleted = false;
-    for (const auto& scope : g.covers.scopes) {
-        const auto& slot = slot_of(g.subscription, scope);
+    for (const auto& scope : planned.covers.scopes) {
+        const auto& slot = slot_of(planned.subscription, scope);
         is_being_deleted = is_being_deleted || !slot.closing.empty();
         if (slot.live) {
             live = slot.live;
             open.push_back(scope);
         }
     }
-    if (g.needs_buyer() && live && open == g.covers.scopes) {
-        g.state = grant_state::confirmed;
-        plan_.confirmed.push_back({g.id, live->id});
+    if (planned.needs_buyer() && live && open == planned.covers.scopes) {
+        planned.state = grant_state::confirmed;
+        plan_.confirmed.push_back({planned.id, live->id});
     }
-    else if (g.wants_reopen && (live || !is_being_deleted)) {
-        g.closing = false;
-        plan_.reopened.push_back(g.id);
+    else if (planned.closing == closing_step::reopening && (live || !is_being_deleted)) {
+        planned.closing = closing_step::reopened;
+        plan_.reopened.push_back(planned.id);
     }
-    if (!g.active() || g.state != grant_state::confirmed)
+    if (!planned.is_active() || planned.state != grant_state::confirmed)
         open.clear();
-    if (open != g.covers.playable_scopes && std::ranges::any_of(grants_, &planned_grant::is_leaving))
+    if (open != planned.covers.playable_scopes && std::ranges::any_of(grants_, &planned_grant::is_leaving))
         recheck_soon(); // this may complete a move
-    g.covers.playable_scopes = std::move(open);
+    planned.covers.playable_scopes = std::move(open);
 }
 
 void planner::ensure_slot_buyer(buyer_slot& slot)
@@ -163,45 +165,48 @@ void planner::ensure_slot_buyer(buyer_slot& slot)
         reschedule_buyer(*slot.pending, slot.grants, outdated);
     if (slot.live)
         move_to_running_course(slot);
-    for (const auto* b : {slot.live, slot.pending}) {
-        update_expiry(b, slot.grants);
-        if (b && b->needs_migration_from_group != needs_migration(slot))
-            plan_.move_changes.push_back({b->id, !b->needs_migration_from_group});
+    for (const auto* existing : {slot.live, slot.pending}) {
+        update_expiry(existing, slot.grants);
+        if (existing && existing->needs_migration_from_group != needs_migration(slot))
+            plan_.move_changes.push_back({existing->id, !existing->needs_migration_from_group});
     }
     // With a live buyer that another lesson needs, closing a lesson needs no call to Boomstream.
-    for (auto* g : slot.grants)
-        g->awaits_deletion = g->awaits_deletion || (!slot.live && !slot.closing.empty());
+    for (auto* planned : slot.grants)
+        planned->awaits_deletion = planned->awaits_deletion || (!slot.live && !slot.closing.empty());
 }
 
 void planner::remove_slot_buyers(buyer_slot& slot)
 {
-    const bool is_requested =
-        std::ranges::any_of(slot.grants, [](const planned_grant* g) { return g->to_close || g->closing; });
+    const bool is_closing = std::ranges::any_of(slot.grants, [](const planned_grant* planned) {
+        return planned->closing == closing_step::starting || planned->is_closing();
+    });
     if (slot.live)
-        (is_requested ? plan_.buyers_to_close : plan_.buyers_to_leave).push_back(slot.live->id);
-    for (const auto* b : slot.closing)
-        if (b->is_spare)
-            plan_.buyers_to_close.push_back(b->id);
+        (is_closing ? plan_.buyers_to_close : plan_.buyers_to_leave).push_back(slot.live->id);
+    for (const auto* existing : slot.closing)
+        if (existing->is_spare)
+            plan_.buyers_to_close.push_back(existing->id);
     if (slot.awaits_call())
         discard_pending_buyer(slot);
     else if (slot.pending)
         recheck_soon(); // its call is in flight
-    for (auto* g : slot.grants)
-        g->awaits_deletion = g->awaits_deletion || slot.live || slot.pending || !slot.closing.empty();
+    for (auto* planned : slot.grants)
+        planned->awaits_deletion =
+            planned->awaits_deletion || slot.live || slot.pending || !slot.closing.empty();
 }
 
-void planner::finish_closing(planned_grant& g)
+void planner::finish_closing(planned_grant& planned)
 {
-    if (!g.to_close && (!g.closing || g.wants_reopen))
+    if (planned.closing != closing_step::starting && planned.closing != closing_step::in_progress)
         return;
-    if (!g.awaits_deletion) {
-        g.state = grant_state::revoked;
-        plan_.revoked.push_back({g.id, g.actor, g.why});
+    if (!planned.awaits_deletion) {
+        planned.state = grant_state::revoked;
+        planned.closing = closing_step::none;
+        plan_.revoked.push_back({planned.id, planned.revoked_by, planned.revoke_reason});
     }
-    else if (g.to_close)
-        plan_.closings.push_back({g.id, g.actor, g.why});
-    g.closing = g.awaits_deletion;
-    g.to_close = false;
+    else if (planned.closing == closing_step::starting) {
+        planned.closing = closing_step::in_progress;
+        plan_.closings.push_back({planned.id, planned.revoked_by, planned.revoke_reason});
+    }
 }
 
 void planner::add_buyer(const buyer_slot& slot, call_priority priority)
@@ -215,16 +220,17 @@ void planner::add_buyer(const buyer_slot& slot, call_priority priority)
     out.replaces = slot.live || !slot.closing.empty() ||
                    std::ranges::count(slot.grants, grant_state::confirmed, &planned_grant::state) > 0;
     const planned_grant* first = nullptr;
-    for (const auto* g : slot.grants) {
-        if (g->needs_buyer())
-            out.priority = higher_priority(out.priority, g->priority);
-        if (is_paused(g->course_id) && serves_running_course(slot))
+    for (const auto* planned : slot.grants) {
+        if (planned->needs_buyer())
+            out.priority = higher_priority(out.priority, planned->priority);
+        if (is_paused(planned->course_id) && serves_running_course(slot))
             continue;
         // Never call Boomstream for a lesson whose access has ended.
-        const auto end = lesson_expiry(*g);
+        const auto end = lesson_expiry(*planned);
         const bool has_ended = end && *end <= now_;
-        if (g->active() && !has_ended && (!first || (!first->needs_buyer() && g->needs_buyer())))
-            first = g;
+        if (planned->is_active() && !has_ended &&
+            (!first || (!first->needs_buyer() && planned->needs_buyer())))
+            first = planned;
     }
     if (!first)
         return;
@@ -239,73 +245,80 @@ void planner::add_buyer(const buyer_slot& slot, call_priority priority)
     plan_.buyers.push_back(std::move(out));
 }
 
-std::optional<base::time_point> planner::lesson_expiry(const planned_grant& g) const
+std::optional<base::time_point> planner::lesson_expiry(const planned_grant& planned) const
 {
-    const auto lesson = decided_.find({g.course_id, g.lesson_id});
+    const auto lesson = decided_.find({planned.course_id, planned.lesson_id});
     return lesson == decided_.end() ? std::nullopt : lesson->second.ends_at;
 }
 
 std::optional<base::time_point> planner::latest_expiry(const std::vector<planned_grant*>& grants) const
 {
     std::optional<base::time_point> out;
-    for (const auto* g : grants)
-        if (const auto course = courses_.find(g->course_id); g->active() && course != courses_.end()) {
+    for (const auto* planned : grants)
+        if (const auto course = courses_.find(planned->course_id);
+            planned->is_active() && course != courses_.end())
+        {
             const auto latest = course->second->ends_at;
-            out = std::max(out, std::optional(std::min(latest, lesson_expiry(*g).value_or(latest))));
+            out = std::max(out, std::optional(std::min(latest, lesson_expiry(*planned).value_or(latest))));
         }
     return out;
 }
 
-void planner::update_expiry(const buyer* b, const std::vector<planned_grant*>& grants)
+void planner::update_expiry(const buyer* existing, const std::vector<planned_grant*>& grants)
 {
-    if (b == nullptr)
+    if (existing == nullptr)
         return;
-    if (const auto end = latest_expiry(grants); end && *end != b->ends_at)
-        plan_.expiry_changes.push_back({b->id, *end});
+    if (const auto end = latest_expiry(grants); end && *end != existing->ends_at)
+        plan_.expiry_changes.push_back({existing->id, *end});
 }
 
 void planner::sort_new_buyers()
 {
-    const auto first_grant = [&](const new_buyer& b) {
-        return std::find_if(new_.begin(), new_.end(), [&](const new_grant& g) {
-            return g.subscription == b.subscription && g.covers.needs_scope(b.scope);
+    const auto first_grant = [&](const new_buyer& added) {
+        return std::find_if(new_grants_.begin(), new_grants_.end(), [&](const new_grant& needing) {
+            return needing.subscription == added.subscription && needing.covers.needs_scope(added.scope);
         });
     };
     std::stable_sort(plan_.buyers.begin(), plan_.buyers.end(),
         [&](const new_buyer& a, const new_buyer& b) { return first_grant(a) < first_grant(b); });
     std::map<std::int64_t, std::int64_t> first_lessons; // by course
-    for (auto& b : plan_.buyers)
-        if (const auto g = first_grant(b);
-            g != new_.end() && g->grant_cause == cause::entitled && b.priority == call_priority::fresh)
-            b.is_deferred =
-                first_lessons.try_emplace(b.course_id, g->lesson_id).first->second != g->lesson_id;
+    for (auto& added : plan_.buyers) {
+        const auto needing = first_grant(added);
+        const bool is_entitled = needing != new_grants_.end() && needing->grant_cause == cause::entitled;
+        if (!is_entitled || added.priority != call_priority::fresh)
+            continue;
+        const auto first_lesson =
+            first_lessons.try_emplace(added.course_id, needing->lesson_id).first->second;
+        added.is_deferred = first_lesson != needing->lesson_id;
+    }
 }
 
-void planner::reschedule_buyer(const buyer& b, const std::vector<planned_grant*>& grants, bool outdated)
+void planner::reschedule_buyer(
+    const buyer& existing, const std::vector<planned_grant*>& grants, bool outdated)
 {
     plan::reschedule out;
-    out.buyer_id = b.id;
-    out.priority = b.priority;
-    out.boom_media = b.boom_media;
+    out.buyer_id = existing.id;
+    out.priority = existing.priority;
+    out.boom_media = existing.boom_media;
     const planned_grant* chosen = nullptr;
-    for (const auto* g : grants) {
-        if (!g->needs_buyer())
+    for (const auto* planned : grants) {
+        if (!planned->needs_buyer())
             continue;
-        out.priority = higher_priority(out.priority, g->priority);
-        if (g->is_new || g->retried) {
-            out.now = out.now || g->retried || b.needs_manual_retry;
-            chosen = chosen ? chosen : g;
+        out.priority = higher_priority(out.priority, planned->priority);
+        if (planned->is_new() || planned->retry == retry_mode::now) {
+            out.now = out.now || planned->retry == retry_mode::now || existing.needs_manual_retry;
+            chosen = chosen ? chosen : planned;
         }
     }
-    if (chosen && b.scope == whole_group)
+    if (chosen && existing.scope == whole_group)
         out.boom_media = chosen->boom_media;
     if (outdated)
         out.priority = call_priority::fresh;
     if (out.now)
-        for (auto* g : grants)
-            if (g->active() && g->state == grant_state::failed)
-                retry_grant(*g);
-    if (out.now || out.priority != b.priority || out.boom_media != b.boom_media)
+        for (auto* planned : grants)
+            if (planned->is_active() && planned->state == grant_state::failed)
+                retry_grant(*planned);
+    if (out.now || out.priority != existing.priority || out.boom_media != existing.boom_media)
         plan_.rescheduled.push_back(std::move(out));
 }
 

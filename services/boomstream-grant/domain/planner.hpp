@@ -6,6 +6,31 @@
 
 namespace coursegate::boomstream_grant {
 
+// What the plan does with a grant's row.
+enum class row_change
+{
+    keep,
+    insert,
+    withdraw, // deletes it
+};
+
+// A confirmed grant is revoked only when Boomstream has deleted its buyers. These are the steps of that.
+enum class closing_step
+{
+    none,
+    starting,    // this plan closes the grant
+    in_progress, // an earlier plan has closed it
+    reopening,   // the same, but the lesson is unlocked again; its buyers decide whether the grant can stay
+    reopened,    // they can
+};
+
+enum class retry_mode
+{
+    automatic, // after the backoff, if the call fails
+    manual,    // the grant has failed, and no retry is scheduled
+    now,       // a person has changed something, so a retry may succeed
+};
+
 // A grant as it will be when the plan is carried out.
 struct planned_grant
 {
@@ -14,26 +39,49 @@ struct planned_grant
     std::int64_t lesson_id = 0;
     std::string subscription;
     std::string boom_media;
-    coverage covers;
+    coverage covers{};
     grant_state state = grant_state::pending;
-    bool closing = false;
     call_priority priority = call_priority::fresh;
-    bool gone = false;    // withdrawn
-    bool is_new = false;  // inserted by this plan
-    bool retried = false; // a person changed something, so a retry may succeed
-    bool wants_reopen = false;
+    row_change row = row_change::keep;
+    closing_step closing = closing_step::none;
+    retry_mode retry = retry_mode::automatic;
     bool is_leaving = false;      // as in `desired_grant`
     bool awaits_deletion = false; // Boomstream still has a buyer that closing this grant deletes
-    bool to_close = false;        // confirmed, and a person closed it just now
-    std::string actor, why;       // who closed the grant, and why
-    std::string provider_reason;
-    bool needs_manual_retry = false;             // failed, with no retry scheduled
+    std::string revoked_by{};
+    std::string revoke_reason{};
+    std::string provider_reason{};
     std::optional<plan::cause_change> adopted{}; // applied once the grant is not closing
 
-    bool active() const { return !gone && !closing && !to_close && state != grant_state::revoked; }
-    bool needs_buyer() const
+    bool is_new() const { return row == row_change::insert; }
+    bool is_withdrawn() const { return row == row_change::withdraw; }
+    // As the column `closing`.
+    bool is_closing() const
     {
-        return active() && (state == grant_state::pending || state == grant_state::failed);
+        return closing == closing_step::in_progress || closing == closing_step::reopening;
+    }
+    bool is_unlocked_again() const
+    {
+        return closing == closing_step::reopening || closing == closing_step::reopened;
+    }
+    bool is_active() const
+    {
+        return !is_withdrawn() && state != grant_state::revoked &&
+               (closing == closing_step::none || closing == closing_step::reopened);
+    }
+    bool needs_buyer() const { return is_active() && awaits_request(state); }
+};
+
+// What a student's grants and requests in one course add to its rules. Both maps are by lesson.
+struct access_history
+{
+    std::map<std::int64_t, existing_access> held;
+    std::map<std::int64_t, manual_decision> manual;
+
+    // The entry of `lesson_id`. A new one unlocks nothing, and dates from `stored`.
+    existing_access& access_to(std::int64_t lesson_id, const grant& stored)
+    {
+        const existing_access nothing{.since = stored.queued_at, .is_granted = false};
+        return held.try_emplace(lesson_id, nothing).first->second;
     }
 };
 
@@ -52,8 +100,9 @@ struct buyer_slot
 
     bool is_needed() const
     {
-        return std::ranges::any_of(
-            grants, [](const planned_grant* g) { return g->active() || g->wants_reopen; });
+        return std::ranges::any_of(grants, [](const planned_grant* planned) {
+            return planned->is_active() || planned->is_unlocked_again();
+        });
     }
     bool awaits_call() const
     {
@@ -64,7 +113,7 @@ struct buyer_slot
 class planner
 {
 public:
-    planner(const student& s, const std::map<std::int64_t, const course_settings*>& courses,
+    planner(const student& learner, const std::map<std::int64_t, const course_settings*>& courses,
         base::time_point now, const std::function<base::uuid()>& new_id);
     plan build_plan();
 
@@ -72,18 +121,26 @@ private:
     // --- Grants, lesson by lesson ---
 
     void plan_course(const course_settings& course);
+    // Also carries out undone requests: restores what they had revoked, and withdraws what they had granted.
+    void review_stored_grant(const grant& stored, planned_grant& planned, access_history& history);
+    void add_manual_decisions(std::int64_t course_id, access_history& history) const;
+    const progress& progress_in(std::int64_t course_id) const;
+    void recheck_when_access_changes(const progress& done);
+    void plan_lesson(std::int64_t course_id, const lesson_decision& decision, const access_history& history);
     // The lesson's last request if all of its requests were undone; otherwise null.
     const grant_request* undone_request(const lesson_key& key) const;
-    void restore_grant(planned_grant& g);
-    void withdraw_grant(planned_grant& g);
+    void restore_grant(planned_grant& planned);
+    void withdraw_grant(planned_grant& planned);
     // Closes the grants that only an undone request had unlocked. If a rule unlocks the lesson by now, the rule
     // becomes the grant's cause.
-    void undo_manual_unlock(std::int64_t course_id, const grant_request& r, const lesson_decision& d);
-    void record_decision(std::int64_t course_id, const lesson_decision& d);
+    void undo_manual_unlock(
+        std::int64_t course_id, const grant_request& request, const lesson_decision& decision);
+    void record_decision(std::int64_t course_id, const lesson_decision& decision);
     std::vector<std::size_t> grants_of(std::int64_t course_id, std::int64_t lesson_id) const;
-    void lock_lesson(std::int64_t course_id, const manual_decision& h, const lesson_decision& d);
-    void revoke_lapsed_grants(std::int64_t course_id, const lesson_decision& d);
-    void unlock_lesson(std::int64_t course_id, const manual_decision* h, const lesson_decision& d);
+    void lock_lesson(std::int64_t course_id, const manual_decision& manual, const lesson_decision& decision);
+    void revoke_lapsed_grants(std::int64_t course_id, const lesson_decision& decision);
+    void unlock_lesson(
+        std::int64_t course_id, const manual_decision* manual, const lesson_decision& decision);
 
     // If a lesson's videos have moved to another subscription, withdraws the old grant as soon as the new grant is
     // confirmed: the old subscription may unlock lessons that are locked.
@@ -92,22 +149,22 @@ private:
     // A new pass, an after_days date and an entitlement keep their own priority, whichever queue the student was
     // marked in. The other rules unlock a lesson to many students at once when the author changes something; such
     // students are marked in the backfill queue.
-    call_priority priority_of(const desired_grant& w) const;
-    void add_grant(std::int64_t course_id, const lesson_decision& d, const desired_grant& w);
-    void update_grant(
-        planned_grant& g, const desired_grant& w, const manual_decision* h, const grant& before);
+    call_priority priority_of(const desired_grant& desired) const;
+    void add_grant(std::int64_t course_id, const lesson_decision& decision, const desired_grant& desired);
+    void update_grant(planned_grant& planned, const desired_grant& desired, const manual_decision* manual,
+        const grant& before);
     // Updates the grant's cause. A grant that a slice unlocked becomes permanent as soon as anything else unlocks the
     // lesson. A grant that has not been sent to Boomstream yet takes the current cause.
     static void update_cause(
-        planned_grant& g, cause because, const std::string& entitled_by, const grant& before);
-    void retry_grant(planned_grant& g);
+        planned_grant& planned, cause because, const std::string& entitled_by, const grant& before);
+    void retry_grant(planned_grant& planned);
     // Gives the grant the videos that its lesson has in its subscription now.
-    void sync_grant_videos(planned_grant& g);
+    void sync_grant_videos(planned_grant& planned);
 
     // video_changes.cpp
-    void inherit_moved_videos(const course_settings& course, std::map<std::int64_t, existing_access>& held);
+    void inherit_moved_videos(const course_settings& course, access_history& history);
     bool has_video_in_lesson(const course_settings& course, const courses::media_part& part) const;
-    void keep_outgoing_videos(const planned_grant& g, coverage& next) const;
+    void keep_outgoing_videos(const planned_grant& planned, coverage& next) const;
 
     void record_coverage_changes();
 
@@ -117,39 +174,39 @@ private:
     buyer_slot& slot_of(const std::string& subscription, const std::string& scope);
     void fill_buyer_slots();
     // Keeps a buyer that was about to be deleted, and discards a pending one whose code is outdated.
-    void reuse_buyer(buyer_slot& s);
-    void discard_pending_buyer(buyer_slot& s);
+    void reuse_buyer(buyer_slot& slot);
+    void discard_pending_buyer(buyer_slot& slot);
     bool is_paused(std::int64_t course_id) const;
-    bool is_in_running_course(const planned_grant& g) const;
+    bool is_in_running_course(const planned_grant& planned) const;
     // Nobody maintains the key of a paused or ended course, so its live buyer goes to a running course that needs it.
-    void move_to_running_course(const buyer_slot& s);
+    void move_to_running_course(const buyer_slot& slot);
     // Whether a course that is not paused needs the slot's buyer.
-    bool serves_running_course(const buyer_slot& s) const;
+    bool serves_running_course(const buyer_slot& slot) const;
     // Confirms or reopens the grant if its buyers allow that.
-    void confirm_or_reopen_grant(planned_grant& g);
-    void ensure_slot_buyer(buyer_slot& s);
-    void remove_slot_buyers(buyer_slot& s);
-    void finish_closing(planned_grant& g);
-    void add_buyer(const buyer_slot& s, call_priority priority);
+    void confirm_or_reopen_grant(planned_grant& planned);
+    void ensure_slot_buyer(buyer_slot& slot);
+    void remove_slot_buyers(buyer_slot& slot);
+    void finish_closing(planned_grant& planned);
+    void add_buyer(const buyer_slot& slot, call_priority priority);
     // When access to the grant's lesson ends for this student. Empty: never.
-    std::optional<base::time_point> lesson_expiry(const planned_grant& g) const;
+    std::optional<base::time_point> lesson_expiry(const planned_grant& planned) const;
     // Lessons and courses may share a subscription: its buyer stays until the last of them ends.
-    std::optional<base::time_point> latest_expiry(const std::vector<planned_grant*>& mine) const;
-    void update_expiry(const buyer* b, const std::vector<planned_grant*>& mine);
+    std::optional<base::time_point> latest_expiry(const std::vector<planned_grant*>& grants) const;
+    void update_expiry(const buyer* existing, const std::vector<planned_grant*>& grants);
 
     // Sorts new buyers in course order. Of those needed by entitlements, all but the first lesson's are deferred.
     void sort_new_buyers();
 
     // Updates the priority, media and retry time of a buyer that waits for its call or for manual action.
-    void reschedule_buyer(const buyer& b, const std::vector<planned_grant*>& mine, bool outdated);
+    void reschedule_buyer(const buyer& existing, const std::vector<planned_grant*>& grants, bool outdated);
 
     // --- Responses to requests ---
 
-    void respond_to_request(const grant_request& r);
-    void respond_to_grant(const grant_request& r, const lesson_key& key);
-    void respond_to_revoke(const grant_request& r, const lesson_key& key);
-    void respond_to_undone(const grant_request& r, const lesson_key& key);
-    void add_response(const grant_request& r, request_state state, std::string detail);
+    void respond_to_request(const grant_request& request);
+    void respond_to_grant(const grant_request& request, const lesson_key& key);
+    void respond_to_revoke(const grant_request& request, const lesson_key& key);
+    void respond_to_undone(const grant_request& request, const lesson_key& key);
+    void add_response(const grant_request& request, request_state state, std::string detail);
 
     void schedule_recheck(base::time_point at);
     // For a change that has to wait until this plan is stored or a call has ended.
@@ -159,10 +216,10 @@ private:
     const std::map<std::int64_t, const course_settings*>& courses_;
     base::time_point now_;
     const std::function<base::uuid()>& new_id_;
-    std::map<lesson_key, const grant_request*> last_;
-    std::map<lesson_key, const grant_request*> undone_;
+    std::map<lesson_key, const grant_request*> last_requests_;
+    std::map<lesson_key, const grant_request*> undone_requests_;
     std::vector<planned_grant> grants_; // existing grants in their order, then new grants
-    std::vector<new_grant> new_;
+    std::vector<new_grant> new_grants_;
     std::map<lesson_key, lesson_decision> decided_;
     std::map<std::pair<std::string, std::string>, buyer_slot> slots_; // by subscription and scope
     plan plan_;

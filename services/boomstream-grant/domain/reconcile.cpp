@@ -7,23 +7,44 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-planned_grant to_planned_grant(const grant& g)
+planned_grant to_planned_grant(const grant& stored)
 {
-    planned_grant w;
-    w.id = g.id;
-    w.course_id = g.course_id;
-    w.lesson_id = g.lesson_id;
-    w.subscription = g.subscription;
-    w.boom_media = g.boom_media;
-    w.covers = g.covers;
-    w.state = g.state;
-    w.closing = g.closing;
-    w.priority = g.priority;
-    w.actor = g.revoked_by;
-    w.why = g.revoke_reason;
-    w.provider_reason = g.provider_reason;
-    w.needs_manual_retry = g.state == grant_state::failed && !g.next_attempt_at;
-    return w;
+    const bool needs_manual_retry = stored.state == grant_state::failed && !stored.next_attempt_at;
+    return {
+        .id = stored.id,
+        .course_id = stored.course_id,
+        .lesson_id = stored.lesson_id,
+        .subscription = stored.subscription,
+        .boom_media = stored.boom_media,
+        .covers = stored.covers,
+        .state = stored.state,
+        .priority = stored.priority,
+        .closing = stored.closing ? closing_step::in_progress : closing_step::none,
+        .retry = needs_manual_retry ? retry_mode::manual : retry_mode::automatic,
+        .revoked_by = stored.revoked_by,
+        .revoke_reason = stored.revoke_reason,
+        .provider_reason = stored.provider_reason,
+    };
+}
+
+// Null if the lesson should not be unlocked through this subscription.
+const desired_grant* find_desired(const lesson_decision& decision, const std::string& subscription)
+{
+    const auto found = std::ranges::find(decision.desired, subscription, &desired_grant::subscription);
+    return found == decision.desired.end() ? nullptr : &*found;
+}
+
+// A grant whose revoke was undone counts as unlocked: it is unlocked, or is being reopened.
+void add_existing_access(existing_access& access, const grant& stored, bool is_revoke_undone)
+{
+    access.confirmed = access.confirmed || stored.state == grant_state::confirmed;
+    access.since = std::min(access.since, stored.queued_at);
+    if (stored.entitled_by == rules_source)
+        access.has_lapsed = true;
+    else if (is_revoke_undone || is_sent(stored.state))
+        (stored.entitled_by.empty() ? access.is_granted : access.is_entitlement_only) = true;
+    if (is_sent(stored.state))
+        access.grants.emplace(stored.subscription, stored.covers);
 }
 
 // The last request for each lesson, by the time the person made it. `undone` selects the undone requests or
@@ -32,12 +53,12 @@ std::map<lesson_key, const grant_request*> last_request_per_lesson(
     const std::vector<grant_request>& all, bool undone)
 {
     std::map<lesson_key, const grant_request*> out;
-    for (const auto& r : all) {
-        if (r.undone != undone)
+    for (const auto& request : all) {
+        if (request.undone != undone)
             continue;
-        auto& last = out[{r.course_id, r.lesson_id}];
-        if (!last || std::tie(last->at, last->request_id) < std::tie(r.at, r.request_id))
-            last = &r;
+        auto& last = out[{request.course_id, request.lesson_id}];
+        if (!last || std::tie(last->at, last->request_id) < std::tie(request.at, request.request_id))
+            last = &request;
     }
     return out;
 }
@@ -55,103 +76,113 @@ bool has_left_subscription(const course_settings& course, const std::string& sub
 
 } // namespace
 
-planner::planner(const student& s, const std::map<std::int64_t, const course_settings*>& courses,
+planner::planner(const student& learner, const std::map<std::int64_t, const course_settings*>& courses,
     base::time_point now, const std::function<base::uuid()>& new_id)
-    : student_(s), courses_(courses), now_(now), new_id_(new_id),
-      last_(last_request_per_lesson(s.requests, false)), undone_(last_request_per_lesson(s.requests, true))
+    : student_(learner), courses_(courses), now_(now), new_id_(new_id),
+      last_requests_(last_request_per_lesson(learner.requests, false)),
+      undone_requests_(last_request_per_lesson(learner.requests, true))
 {
-    grants_.reserve(s.grants.size() + 8);
-    for (const auto& g : s.grants)
-        grants_.push_back(to_planned_grant(g));
+    grants_.reserve(learner.grants.size() + 8);
+    for (const auto& stored : learner.grants)
+        grants_.push_back(to_planned_grant(stored));
 }
 
 plan planner::build_plan()
 {
     for (const auto& [id, course] : courses_)
         plan_course(*course);
-    for (auto& g : grants_)
-        sync_grant_videos(g);
+    for (auto& planned : grants_)
+        sync_grant_videos(planned);
     plan_buyers();
     record_coverage_changes();
-    for (const auto& g : grants_)
-        if (g.adopted && !g.closing)
-            plan_.adopted.push_back(*g.adopted);
+    for (const auto& planned : grants_)
+        if (planned.adopted && !planned.is_closing())
+            plan_.adopted.push_back(*planned.adopted);
     sort_new_buyers();
-    plan_.grants = std::move(new_);
-    for (const auto& r : student_.requests)
-        if (r.pending)
-            respond_to_request(r);
+    plan_.grants = std::move(new_grants_);
+    for (const auto& request : student_.requests)
+        if (request.pending)
+            respond_to_request(request);
     return std::move(plan_);
 }
 
 void planner::plan_course(const course_settings& course)
 {
-    std::map<std::int64_t, existing_access> held;
-    std::map<std::int64_t, manual_decision> manual;
-    for (std::size_t i = 0; i < student_.grants.size(); ++i) {
-        const auto& g = student_.grants[i];
-        if (g.course_id != course.id)
-            continue;
-        if (g.has_lapsed()) {
-            auto& closed =
-                held.try_emplace(g.lesson_id, existing_access{false, g.queued_at, false}).first->second;
-            closed.has_lapsed = true;
-            continue;
-        }
-        const bool is_closed = g.state == grant_state::revoked || g.closing;
-        const auto* undone = undone_request({course.id, g.lesson_id});
-        if (undone && g.is_manual) {
-            if (g.state == grant_state::revoked)
-                withdraw_grant(grants_[i]);
-            continue; // the request that unlocked it was undone
-        }
-        if (is_closed && undone)
-            restore_grant(grants_[i]);
-        else if (is_closed) {
-            // A revoke is sticky: the lesson stays closed until a person makes a later request.
-            auto& h = manual[g.lesson_id];
-            h.open = false;
-            h.actor = g.revoked_by;
-            h.reason = g.revoke_reason;
-            continue;
-        }
-        auto [it, first] = held.try_emplace(g.lesson_id, existing_access{false, g.queued_at, false});
-        it->second.confirmed = it->second.confirmed || g.state == grant_state::confirmed;
-        if (g.entitled_by == rules_source)
-            it->second.has_lapsed = true;
-        // A grant whose revoke was undone counts as unlocked: it is unlocked, or is being reopened.
-        else if ((undone && !undone->grant) || g.state == grant_state::confirmed ||
-                 g.state == grant_state::requested)
-            (g.entitled_by.empty() ? it->second.is_granted : it->second.is_entitlement_only) = true;
-        if (g.state == grant_state::confirmed || g.state == grant_state::requested)
-            it->second.grants.emplace(g.subscription, g.covers);
-        it->second.since = std::min(it->second.since, g.queued_at);
-    }
-    inherit_moved_videos(course, held);
-    for (const auto& [key, r] : last_)
-        if (key.first == course.id)
-            manual[key.second] = manual_decision{r->grant, r->actor, r->reason, r->at};
+    access_history history;
+    for (std::size_t i = 0; i < student_.grants.size(); ++i)
+        if (student_.grants[i].course_id == course.id)
+            review_stored_grant(student_.grants[i], grants_[i], history);
+    inherit_moved_videos(course, history);
+    add_manual_decisions(course.id, history);
 
-    static const progress nothing;
-    const auto found = student_.done.find(course.id);
-    const auto& done = found == student_.done.end() ? nothing : found->second;
-    for (const auto& e : done.entitlements)
-        schedule_recheck(e.since > now_ ? e.since : e.until.value_or(now_));
-    schedule_recheck(done.own_end.value_or(now_));
-    for (const auto& d : decide_lesson_access(course, &student_.who, done, held, manual, now_)) {
-        record_decision(course.id, d);
-        schedule_recheck(d.opens_at.value_or(now_));
-        const auto h = manual.find(d.lesson_id);
-        if (d.why == reason::locked_manually)
-            lock_lesson(course.id, h->second, d);
-        else if (d.has_lapsed)
-            revoke_lapsed_grants(course.id, d);
-        else
-            unlock_lesson(course.id, h == manual.end() ? nullptr : &h->second, d);
-        if (const auto* undone = undone_request({course.id, d.lesson_id}))
-            undo_manual_unlock(course.id, *undone, d);
-        decided_.emplace(lesson_key{course.id, d.lesson_id}, d);
+    const auto& done = progress_in(course.id);
+    recheck_when_access_changes(done);
+    for (const auto& decision :
+        decide_lesson_access(course, &student_.who, done, history.held, history.manual, now_))
+        plan_lesson(course.id, decision, history);
+}
+
+void planner::review_stored_grant(const grant& stored, planned_grant& planned, access_history& history)
+{
+    if (stored.has_lapsed()) {
+        history.access_to(stored.lesson_id, stored).has_lapsed = true;
+        return;
     }
+    const auto* undone = undone_request({stored.course_id, stored.lesson_id});
+    if (undone && stored.is_manual) { // the request that unlocked it was undone
+        if (stored.state == grant_state::revoked)
+            withdraw_grant(planned);
+        return;
+    }
+    const bool is_closed = stored.state == grant_state::revoked || stored.closing;
+    if (is_closed && !undone) {
+        // A revoke is sticky: the lesson stays closed until a person makes a later request.
+        history.manual[stored.lesson_id] = {
+            .open = false, .actor = stored.revoked_by, .reason = stored.revoke_reason};
+        return;
+    }
+    if (is_closed)
+        restore_grant(planned);
+    add_existing_access(history.access_to(stored.lesson_id, stored), stored, undone && !undone->grant);
+}
+
+void planner::add_manual_decisions(std::int64_t course_id, access_history& history) const
+{
+    for (const auto& [key, request] : last_requests_)
+        if (key.first == course_id)
+            history.manual[key.second] = {request->grant, request->actor, request->reason, request->at};
+}
+
+const progress& planner::progress_in(std::int64_t course_id) const
+{
+    static const progress nothing;
+    const auto found = student_.done.find(course_id);
+    return found == student_.done.end() ? nothing : found->second;
+}
+
+void planner::recheck_when_access_changes(const progress& done)
+{
+    for (const auto& entitlement : done.entitlements)
+        schedule_recheck(entitlement.since > now_ ? entitlement.since : entitlement.until.value_or(now_));
+    schedule_recheck(done.own_end.value_or(now_));
+}
+
+void planner::plan_lesson(
+    std::int64_t course_id, const lesson_decision& decision, const access_history& history)
+{
+    const lesson_key key{course_id, decision.lesson_id};
+    record_decision(course_id, decision);
+    schedule_recheck(decision.opens_at.value_or(now_));
+    const auto manual = history.manual.find(decision.lesson_id);
+    if (decision.why == reason::locked_manually)
+        lock_lesson(course_id, manual->second, decision);
+    else if (decision.has_lapsed)
+        revoke_lapsed_grants(course_id, decision);
+    else
+        unlock_lesson(course_id, manual == history.manual.end() ? nullptr : &manual->second, decision);
+    if (const auto* undone = undone_request(key))
+        undo_manual_unlock(course_id, *undone, decision);
+    decided_.emplace(key, decision);
 }
 
 void planner::schedule_recheck(base::time_point at)
@@ -162,57 +193,56 @@ void planner::schedule_recheck(base::time_point at)
 
 const grant_request* planner::undone_request(const lesson_key& key) const
 {
-    const auto found = undone_.find(key);
-    return found == undone_.end() || last_.contains(key) ? nullptr : found->second;
+    const auto found = undone_requests_.find(key);
+    return found == undone_requests_.end() || last_requests_.contains(key) ? nullptr : found->second;
 }
 
-void planner::restore_grant(planned_grant& g)
+void planner::restore_grant(planned_grant& planned)
 {
-    if (g.closing) {
-        g.wants_reopen = true;
+    if (planned.is_closing()) {
+        planned.closing = closing_step::reopening;
         return;
     }
-    g.state = grant_state::pending;
-    g.priority = call_priority::fresh;
-    g.retried = true;
-    plan_.restored.push_back(g.id);
+    planned.state = grant_state::pending;
+    planned.priority = call_priority::fresh;
+    planned.retry = retry_mode::now;
+    plan_.restored.push_back(planned.id);
 }
 
-void planner::withdraw_grant(planned_grant& g)
+void planner::withdraw_grant(planned_grant& planned)
 {
-    g.gone = true;
-    plan_.withdrawn.push_back(g.id);
+    planned.row = row_change::withdraw;
+    plan_.withdrawn.push_back(planned.id);
 }
 
-void planner::undo_manual_unlock(std::int64_t course_id, const grant_request& r, const lesson_decision& d)
+void planner::undo_manual_unlock(
+    std::int64_t course_id, const grant_request& request, const lesson_decision& decision)
 {
-    for (const auto i : grants_of(course_id, d.lesson_id)) {
-        auto& g = grants_[i];
-        if (g.is_new || g.gone || !student_.grants[i].is_manual)
+    for (const auto i : grants_of(course_id, decision.lesson_id)) {
+        auto& planned = grants_[i];
+        if (planned.is_new() || planned.is_withdrawn() || !student_.grants[i].is_manual)
             continue;
-        const auto w = std::find_if(d.desired.begin(), d.desired.end(),
-            [&](const desired_grant& one) { return one.subscription == g.subscription; });
-        if (w != d.desired.end())
-            plan_.adopted.push_back({g.id, w->grant_cause, w->entitled_by});
-        else if (d.lacks || g.state == grant_state::requested || g.closing)
+        if (const auto* desired = find_desired(decision, planned.subscription))
+            plan_.adopted.push_back({planned.id, desired->grant_cause, desired->entitled_by});
+        else if (decision.lacks || planned.state == grant_state::requested || planned.is_closing())
             continue; // a rule will unlock it once nothing is missing, or a call must end first
-        else if (g.state == grant_state::confirmed) {
-            g.to_close = true;
-            g.actor = r.actor;
-            g.why = "The request that granted access was undone.";
+        else if (planned.state == grant_state::confirmed) {
+            planned.closing = closing_step::starting;
+            planned.revoked_by = request.actor;
+            planned.revoke_reason = "The request that granted access was undone.";
         }
         else
-            withdraw_grant(g);
+            withdraw_grant(planned);
     }
 }
 
-void planner::record_decision(std::int64_t course_id, const lesson_decision& d)
+void planner::record_decision(std::int64_t course_id, const lesson_decision& decision)
 {
-    published_verdict now{d.open, std::string(to_string(d.why)), d.detail};
-    const auto before = student_.decisions.find({course_id, d.lesson_id});
+    published_verdict now{decision.open, std::string(to_string(decision.why)), decision.detail};
+    const auto before = student_.decisions.find({course_id, decision.lesson_id});
     if (before != student_.decisions.end() && before->second == now)
         return;
-    plan_.decisions.push_back({course_id, d.lesson_id, std::move(now)});
+    plan_.decisions.push_back({course_id, decision.lesson_id, std::move(now)});
 }
 
 std::vector<std::size_t> planner::grants_of(std::int64_t course_id, std::int64_t lesson_id) const
@@ -224,307 +254,316 @@ std::vector<std::size_t> planner::grants_of(std::int64_t course_id, std::int64_t
     return out;
 }
 
-void planner::lock_lesson(std::int64_t course_id, const manual_decision& h, const lesson_decision& d)
+void planner::lock_lesson(
+    std::int64_t course_id, const manual_decision& manual, const lesson_decision& decision)
 {
-    for (const auto i : grants_of(course_id, d.lesson_id)) {
-        auto& g = grants_[i];
-        if (g.state == grant_state::revoked || g.closing)
+    for (const auto i : grants_of(course_id, decision.lesson_id)) {
+        auto& planned = grants_[i];
+        if (planned.state == grant_state::revoked || planned.is_closing())
             continue;
-        if (g.state == grant_state::requested)
+        if (planned.state == grant_state::requested)
             continue; // wait for the call in flight; its outcome marks the student dirty again
-        g.actor = h.actor;
-        g.why = h.reason;
-        if (g.state == grant_state::confirmed)
-            g.to_close = true;
+        planned.revoked_by = manual.actor;
+        planned.revoke_reason = manual.reason;
+        if (planned.state == grant_state::confirmed)
+            planned.closing = closing_step::starting;
         else {
-            g.state = grant_state::revoked;
-            plan_.revoked.push_back({g.id, h.actor, h.reason});
+            planned.state = grant_state::revoked;
+            plan_.revoked.push_back({planned.id, manual.actor, manual.reason});
         }
     }
 }
 
-void planner::revoke_lapsed_grants(std::int64_t course_id, const lesson_decision& d)
+// A requested grant waits for its call.
+void planner::revoke_lapsed_grants(std::int64_t course_id, const lesson_decision& decision)
 {
-    for (const auto i : grants_of(course_id, d.lesson_id)) {
-        auto& g = grants_[i];
-        if (!g.gone && (g.state == grant_state::pending || g.state == grant_state::failed))
-            withdraw_grant(g);
-        else if (g.state == grant_state::confirmed && !g.closing) { // a requested grant waits for its call
-            g.to_close = true;
-            g.actor = student_.grants[i].entitled_by;
-            g.why = g.actor == rules_source ? "No access rule unlocks the lesson."
-                                            : "The entitlement that granted access has ended.";
+    for (const auto i : grants_of(course_id, decision.lesson_id)) {
+        auto& planned = grants_[i];
+        if (!planned.is_withdrawn() && awaits_request(planned.state))
+            withdraw_grant(planned);
+        else if (planned.state == grant_state::confirmed && !planned.is_closing()) {
+            planned.closing = closing_step::starting;
+            planned.revoked_by = student_.grants[i].entitled_by;
+            planned.revoke_reason = planned.revoked_by == rules_source
+                                        ? "No access rule unlocks the lesson."
+                                        : "The entitlement that granted access has ended.";
         }
     }
 }
 
-void planner::unlock_lesson(std::int64_t course_id, const manual_decision* h, const lesson_decision& d)
+void planner::unlock_lesson(
+    std::int64_t course_id, const manual_decision* manual, const lesson_decision& decision)
 {
-    const auto mine = grants_of(course_id, d.lesson_id);
-    for (const auto& w : d.desired) {
-        auto it = std::find_if(mine.begin(), mine.end(),
-            [&](std::size_t i) { return !grants_[i].gone && grants_[i].subscription == w.subscription; });
-        if (it != mine.end() && grants_[*it].state == grant_state::revoked &&
-            student_.grants[*it].has_lapsed())
+    const auto of_lesson = grants_of(course_id, decision.lesson_id);
+    for (const auto& desired : decision.desired) {
+        auto existing = std::find_if(of_lesson.begin(), of_lesson.end(), [&](std::size_t i) {
+            return !grants_[i].is_withdrawn() && grants_[i].subscription == desired.subscription;
+        });
+        if (existing != of_lesson.end() && grants_[*existing].state == grant_state::revoked &&
+            student_.grants[*existing].has_lapsed())
         {
-            withdraw_grant(grants_[*it]); // a new grant replaces the lapsed grant
-            it = mine.end();
+            withdraw_grant(grants_[*existing]); // a new grant replaces the lapsed grant
+            existing = of_lesson.end();
         }
-        if (it == mine.end())
-            add_grant(course_id, d, w);
+        if (existing == of_lesson.end())
+            add_grant(course_id, decision, desired);
         else
-            update_grant(grants_[*it], w, h, student_.grants[*it]);
+            update_grant(grants_[*existing], desired, manual, student_.grants[*existing]);
     }
 
-    if (d.lacks)
-        for (const auto i : mine)
-            update_cause(grants_[i], d.grant_cause, d.entitled_by, student_.grants[i]);
+    if (decision.lacks)
+        for (const auto i : of_lesson)
+            update_cause(grants_[i], decision.grant_cause, decision.entitled_by, student_.grants[i]);
 
     // Any other missing prerequisite may still arrive, so keep the waiting grants.
-    if (d.lacks && d.lacks != reason::no_video && d.lacks != reason::no_subscription)
+    if (decision.lacks && decision.lacks != reason::no_video && decision.lacks != reason::no_subscription)
         return;
-    for (const auto i : mine) {
-        auto& g = grants_[i];
-        const bool desired = std::any_of(d.desired.begin(), d.desired.end(),
-            [&](const desired_grant& w) { return w.subscription == g.subscription; });
-        if (!desired && !g.gone && (g.state == grant_state::pending || g.state == grant_state::failed))
-            withdraw_grant(g);
+    for (const auto i : of_lesson) {
+        auto& planned = grants_[i];
+        if (!find_desired(decision, planned.subscription) && !planned.is_withdrawn() &&
+            awaits_request(planned.state))
+            withdraw_grant(planned);
     }
 }
 
 void planner::leave_former_subscriptions()
 {
-    for (const auto& [key, d] : decided_) {
-        const auto mine = grants_of(key.first, key.second);
-        const auto is_open_in = [&](const desired_grant& w) {
-            return std::any_of(mine.begin(), mine.end(), [&](std::size_t i) {
-                const auto& g = grants_[i];
-                return g.subscription == w.subscription && g.active() && g.state == grant_state::confirmed &&
-                       g.covers.playable_scopes == g.covers.scopes;
+    for (const auto& [key, decision] : decided_) {
+        const auto of_lesson = grants_of(key.first, key.second);
+        const auto is_open_in = [&](const desired_grant& desired) {
+            return std::any_of(of_lesson.begin(), of_lesson.end(), [&](std::size_t i) {
+                const auto& planned = grants_[i];
+                return planned.subscription == desired.subscription && planned.is_active() &&
+                       planned.state == grant_state::confirmed &&
+                       planned.covers.playable_scopes == planned.covers.scopes;
             });
         };
-        if (d.desired.empty() || !std::all_of(d.desired.begin(), d.desired.end(), is_open_in) ||
+        if (decision.desired.empty() ||
+            !std::all_of(decision.desired.begin(), decision.desired.end(), is_open_in) ||
             std::ranges::any_of(
                 courses_.at(key.first)->media.at(key.second), &courses::media_part::awaits_replacement))
             continue;
-        for (const auto i : mine) {
-            auto& g = grants_[i];
-            const bool desired = std::any_of(d.desired.begin(), d.desired.end(),
-                [&](const desired_grant& w) { return w.subscription == g.subscription; });
-            if (!desired && g.active() && g.state == grant_state::confirmed)
-                withdraw_grant(g);
+        for (const auto i : of_lesson) {
+            auto& planned = grants_[i];
+            if (!find_desired(decision, planned.subscription) && planned.is_active() &&
+                planned.state == grant_state::confirmed)
+                withdraw_grant(planned);
         }
     }
 }
 
-call_priority planner::priority_of(const desired_grant& w) const
+call_priority planner::priority_of(const desired_grant& desired) const
 {
-    if (w.grant_cause == cause::on_pass || w.grant_cause == cause::after_days ||
-        w.grant_cause == cause::entitled)
-        return w.priority;
-    return student_.priority == call_priority::backfill ? call_priority::backfill : w.priority;
+    if (desired.grant_cause == cause::on_pass || desired.grant_cause == cause::after_days ||
+        desired.grant_cause == cause::entitled)
+        return desired.priority;
+    return student_.priority == call_priority::backfill ? call_priority::backfill : desired.priority;
 }
 
-void planner::add_grant(std::int64_t course_id, const lesson_decision& d, const desired_grant& w)
+void planner::add_grant(std::int64_t course_id, const lesson_decision& decision, const desired_grant& desired)
 {
-    planned_grant g;
-    g.id = new_id_();
-    g.course_id = course_id;
-    g.lesson_id = d.lesson_id;
-    g.subscription = w.subscription;
-    g.boom_media = w.boom_media;
-    g.priority = priority_of(w);
-    g.is_new = true;
-    grants_.push_back(g);
-    new_grant out;
-    out.id = g.id;
-    out.course_id = course_id;
-    out.lesson_id = d.lesson_id;
-    out.subscription = w.subscription;
-    out.boom_media = w.boom_media;
-    out.grant_cause = w.grant_cause;
-    out.entitled_by = w.entitled_by;
-    out.priority = g.priority;
-    out.moves = w.moves;
-    if (!w.moves)
-        out.clocks = d.clocks;
-    new_.push_back(std::move(out));
+    const auto id = new_id_();
+    const auto priority = priority_of(desired);
+    grants_.push_back({
+        .id = id,
+        .course_id = course_id,
+        .lesson_id = decision.lesson_id,
+        .subscription = desired.subscription,
+        .boom_media = desired.boom_media,
+        .priority = priority,
+        .row = row_change::insert,
+    });
+    new_grants_.push_back({
+        .id = id,
+        .course_id = course_id,
+        .lesson_id = decision.lesson_id,
+        .subscription = desired.subscription,
+        .boom_media = desired.boom_media,
+        .covers = {}, // set by record_coverage_changes()
+        .grant_cause = desired.grant_cause,
+        .entitled_by = desired.entitled_by,
+        .priority = priority,
+        .clocks = desired.moves ? std::nullopt : decision.clocks,
+        .moves = desired.moves,
+    });
 }
 
 void planner::update_cause(
-    planned_grant& g, cause because, const std::string& entitled_by, const grant& before)
+    planned_grant& planned, cause because, const std::string& entitled_by, const grant& before)
 {
-    const bool is_settled = g.state == grant_state::confirmed || g.state == grant_state::requested;
-    if (g.state != grant_state::revoked && before.entitled_by != entitled_by &&
-        (before.is_entitled || !before.entitled_by.empty() || !is_settled))
-        g.adopted = {g.id, because, entitled_by};
+    if (planned.state != grant_state::revoked && before.entitled_by != entitled_by &&
+        (before.is_entitled || !before.entitled_by.empty() || !is_sent(planned.state)))
+        planned.adopted = {planned.id, because, entitled_by};
 }
 
 void planner::update_grant(
-    planned_grant& g, const desired_grant& w, const manual_decision* h, const grant& before)
+    planned_grant& planned, const desired_grant& desired, const manual_decision* manual, const grant& before)
 {
-    update_cause(g, w.grant_cause, w.entitled_by, before);
-    switch (g.state) {
+    update_cause(planned, desired.grant_cause, desired.entitled_by, before);
+    switch (planned.state) {
     case grant_state::confirmed:
-        g.wants_reopen = g.closing;
+        if (planned.is_closing())
+            planned.closing = closing_step::reopening;
         return;
     case grant_state::requested:
         return;
     case grant_state::revoked:
         // Reached only if a person's last request unlocks the lesson; otherwise the verdict is locked_manually.
-        g.state = grant_state::pending;
-        g.priority = call_priority::fresh;
-        g.boom_media = w.boom_media;
-        g.retried = true;
-        plan_.regranted.push_back(g.id);
-        if (before.boom_media != w.boom_media)
-            plan_.media_changes.push_back({g.id, w.boom_media});
+        planned.state = grant_state::pending;
+        planned.priority = call_priority::fresh;
+        planned.boom_media = desired.boom_media;
+        planned.retry = retry_mode::now;
+        plan_.regranted.push_back(planned.id);
+        if (before.boom_media != desired.boom_media)
+            plan_.media_changes.push_back({planned.id, desired.boom_media});
         return;
     case grant_state::pending:
     case grant_state::failed:
         break;
     }
-    if (g.priority == call_priority::backfill && priority_of(w) == call_priority::fresh) {
-        g.priority = call_priority::fresh;
-        plan_.prioritized.push_back(g.id);
+    if (planned.priority == call_priority::backfill && priority_of(desired) == call_priority::fresh) {
+        planned.priority = call_priority::fresh;
+        plan_.prioritized.push_back(planned.id);
     }
-    const bool other_video = g.boom_media != w.boom_media;
+    const bool other_video = planned.boom_media != desired.boom_media;
     if (other_video) {
-        g.boom_media = w.boom_media;
-        plan_.media_changes.push_back({g.id, w.boom_media});
+        planned.boom_media = desired.boom_media;
+        plan_.media_changes.push_back({planned.id, desired.boom_media});
     }
-    const bool requested_since = h && h->open && before.failed_at && h->at > *before.failed_at;
-    if (g.state == grant_state::failed && (other_video || requested_since))
-        retry_grant(g);
+    const bool requested_since = manual && manual->open && before.failed_at && manual->at > *before.failed_at;
+    if (planned.state == grant_state::failed && (other_video || requested_since))
+        retry_grant(planned);
 }
 
-void planner::retry_grant(planned_grant& g)
+void planner::retry_grant(planned_grant& planned)
 {
-    g.state = grant_state::pending;
-    g.retried = true;
-    g.needs_manual_retry = false;
-    plan_.retried.push_back(g.id);
+    planned.state = grant_state::pending;
+    planned.retry = retry_mode::now;
+    plan_.retried.push_back(planned.id);
 }
 
-void planner::sync_grant_videos(planned_grant& g)
+void planner::sync_grant_videos(planned_grant& planned)
 {
-    const auto d = decided_.find({g.course_id, g.lesson_id});
-    if (d == decided_.end() || !(g.active() || g.wants_reopen))
+    const auto decision = decided_.find({planned.course_id, planned.lesson_id});
+    if (decision == decided_.end() || !(planned.is_active() || planned.is_unlocked_again()))
         return;
-    const auto& course = *courses_.at(g.course_id);
-    const auto& desired = d->second.desired;
-    auto next = g.covers;
-    if (const auto w = std::ranges::find(desired, g.subscription, &desired_grant::subscription);
-        w != desired.end())
-    {
-        next.videos = w->covers.videos;
-        next.scopes = w->covers.scopes;
-        g.is_leaving = w->is_leaving;
+    const auto& course = *courses_.at(planned.course_id);
+    auto next = planned.covers;
+    if (const auto* desired = find_desired(decision->second, planned.subscription)) {
+        next.videos = desired->covers.videos;
+        next.scopes = desired->covers.scopes;
+        planned.is_leaving = desired->is_leaving;
     }
     else {
         // The grant stays, but a video that has left its lesson may belong to a locked lesson by now.
-        const auto parts = course.media.find(g.lesson_id);
+        const auto parts = course.media.find(planned.lesson_id);
         std::erase_if(next.videos, [&](const std::string& video) {
             return parts == course.media.end() ||
                    std::ranges::count(parts->second, video, &courses::media_part::boom_media) == 0;
         });
         if (!next.needs_scope(whole_group) ||
-            course.subscription_type_of(g.subscription) == subscription_type::single ||
-            (next.videos.empty() && has_left_subscription(course, g.subscription)))
+            course.subscription_type_of(planned.subscription) == subscription_type::single ||
+            (next.videos.empty() && has_left_subscription(course, planned.subscription)))
             next.scopes = next.videos;
     }
-    keep_outgoing_videos(g, next);
-    if (g.state == grant_state::requested && next.scopes != g.covers.scopes)
+    keep_outgoing_videos(planned, next);
+    if (planned.state == grant_state::requested && next.scopes != planned.covers.scopes)
         recheck_soon(); // the call in flight finds its grant by these scopes
     else
-        g.covers = std::move(next);
+        planned.covers = std::move(next);
 }
 
 void planner::record_coverage_changes()
 {
     const auto stored = student_.grants.size();
     for (std::size_t i = 0; i < grants_.size(); ++i) {
-        const auto& g = grants_[i];
-        if (g.is_new)
-            new_[i - stored].covers = g.covers;
-        else if (!g.gone && g.covers != student_.grants[i].covers)
-            plan_.coverages.push_back({g.id, g.covers});
+        const auto& planned = grants_[i];
+        if (planned.is_new())
+            new_grants_[i - stored].covers = planned.covers;
+        else if (!planned.is_withdrawn() && planned.covers != student_.grants[i].covers)
+            plan_.coverages.push_back({planned.id, planned.covers});
     }
 }
 
 // --- Responses to requests ---------------------------------------------------------------------------------
 
-void planner::respond_to_request(const grant_request& r)
+void planner::respond_to_request(const grant_request& request)
 {
-    const lesson_key key{r.course_id, r.lesson_id};
-    if (!courses_.contains(r.course_id))
-        return add_response(r, request_state::refused, "This course is not connected to this site.");
-    if (r.undone)
-        return respond_to_undone(r, key);
-    if (last_.at(key) != &r)
-        return add_response(r, request_state::refused, "Superseded by a later request for the same lesson.");
-    if (r.grant)
-        respond_to_grant(r, key);
+    const lesson_key key{request.course_id, request.lesson_id};
+    if (!courses_.contains(request.course_id))
+        return add_response(request, request_state::refused, "This course is not connected to this site.");
+    if (request.undone)
+        return respond_to_undone(request, key);
+    if (last_requests_.at(key) != &request)
+        return add_response(
+            request, request_state::refused, "Superseded by a later request for the same lesson.");
+    if (request.grant)
+        respond_to_grant(request, key);
     else
-        respond_to_revoke(r, key);
+        respond_to_revoke(request, key);
 }
 
-void planner::respond_to_grant(const grant_request& r, const lesson_key& key)
+void planner::respond_to_grant(const grant_request& request, const lesson_key& key)
 {
-    const auto d = decided_.find(key);
-    if (d == decided_.end())
-        return add_response(r, request_state::pending, "");
-    if (d->second.lacks || d->second.why == reason::access_ended)
-        return add_response(r, request_state::pending, "Saved; it takes effect later. " + d->second.detail);
-    bool all = !d->second.open || !d->second.desired.empty(); // none while a subscription's type is unknown
+    const auto decision = decided_.find(key);
+    if (decision == decided_.end())
+        return add_response(request, request_state::pending, "");
+    if (decision->second.lacks || decision->second.why == reason::access_ended)
+        return add_response(
+            request, request_state::pending, "Saved; it takes effect later. " + decision->second.detail);
+    bool is_done = !decision->second.open ||
+                   !decision->second.desired.empty(); // none while a subscription's type is unknown
     for (const auto i : grants_of(key.first, key.second)) {
-        const auto& g = grants_[i];
-        const bool is_desired = std::any_of(d->second.desired.begin(), d->second.desired.end(),
-            [&](const desired_grant& w) { return w.subscription == g.subscription; });
+        const auto& planned = grants_[i];
         // A grant revoked in a subscription that the lesson has left stays revoked.
-        if (g.gone || (!is_desired && g.state == grant_state::revoked))
+        if (planned.is_withdrawn() ||
+            (!find_desired(decision->second, planned.subscription) && planned.state == grant_state::revoked))
             continue;
-        if (g.state == grant_state::failed && g.needs_manual_retry)
+        if (planned.state == grant_state::failed && planned.retry == retry_mode::manual)
+            return add_response(request, request_state::refused,
+                "Boomstream rejected the request: " + planned.provider_reason);
+        is_done = is_done && planned.state == grant_state::confirmed && !planned.is_closing();
+    }
+    add_response(request, is_done ? request_state::done : request_state::pending,
+        is_done ? "Open." : "Waiting for Boomstream.");
+}
+
+void planner::respond_to_revoke(const grant_request& request, const lesson_key& key)
+{
+    for (const auto i : grants_of(key.first, key.second)) {
+        const auto& planned = grants_[i];
+        if (planned.state == grant_state::requested)
             return add_response(
-                r, request_state::refused, "Boomstream rejected the request: " + g.provider_reason);
-        all = all && g.state == grant_state::confirmed && !g.closing;
+                request, request_state::pending, "Waiting for a Boomstream request in progress.");
+        if (planned.is_closing() || planned.awaits_deletion)
+            return add_response(
+                request, request_state::pending, "Revoked in Coursegate; updating Boomstream.");
     }
+    add_response(request, request_state::done, "Closed.");
+}
+
+void planner::respond_to_undone(const grant_request& request, const lesson_key& key)
+{
+    const bool is_changing = std::ranges::any_of(grants_of(key.first, key.second), [&](std::size_t i) {
+        const auto& planned = grants_[i];
+        const bool is_closing = planned.is_closing() || planned.closing == closing_step::starting;
+        const bool is_opening =
+            planned.state == grant_state::pending || planned.state == grant_state::requested;
+        return !planned.is_withdrawn() && (is_closing || is_opening);
+    });
     add_response(
-        r, all ? request_state::done : request_state::pending, all ? "Open." : "Waiting for Boomstream.");
+        request, is_changing ? request_state::pending : request_state::refused, "The request was undone.");
 }
 
-void planner::respond_to_revoke(const grant_request& r, const lesson_key& key)
+void planner::add_response(const grant_request& request, request_state state, std::string detail)
 {
-    for (const auto i : grants_of(key.first, key.second)) {
-        const auto& g = grants_[i];
-        if (g.state == grant_state::requested)
-            return add_response(r, request_state::pending, "Waiting for a Boomstream request in progress.");
-        if (g.closing || g.awaits_deletion)
-            return add_response(r, request_state::pending, "Revoked in Coursegate; updating Boomstream.");
-    }
-    add_response(r, request_state::done, "Closed.");
+    plan_.responses.push_back({request.request_id, state, std::move(detail)});
 }
 
-void planner::respond_to_undone(const grant_request& r, const lesson_key& key)
-{
-    bool moves = false;
-    for (const auto i : grants_of(key.first, key.second)) {
-        const auto& g = grants_[i];
-        moves = moves || (!g.gone && (g.closing || g.to_close || g.state == grant_state::pending ||
-                                         g.state == grant_state::requested));
-    }
-    add_response(r, moves ? request_state::pending : request_state::refused, "The request was undone.");
-}
-
-void planner::add_response(const grant_request& r, request_state state, std::string detail)
-{
-    plan_.responses.push_back({r.request_id, state, std::move(detail)});
-}
-
-plan reconcile(const student& s, const std::map<std::int64_t, const course_settings*>& courses,
+plan reconcile(const student& learner, const std::map<std::int64_t, const course_settings*>& courses,
     base::time_point now, const std::function<base::uuid()>& new_id)
 {
-    return planner(s, courses, now, new_id).build_plan();
+    return planner(learner, courses, now, new_id).build_plan();
 }
 
 } // namespace coursegate::boomstream_grant

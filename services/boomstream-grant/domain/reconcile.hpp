@@ -226,7 +226,7 @@ struct plan
 };
 
 // `courses` has every course that concerns the student. `new_id` makes ids for rows.
-plan reconcile(const student& s, const std::map<std::int64_t, const course_settings*>& courses,
+plan reconcile(const student& learner, const std::map<std::int64_t, const course_settings*>& courses,
     base::time_point now, const std::function<base::uuid()>& new_id);
 
 } // namespace coursegate::boomstream_grant

@@ -26,58 +26,58 @@ bool was_moved_from(const courses::media_part& part, std::int64_t lesson_id)
 bool planner::has_video_in_lesson(const course_settings& course, const courses::media_part& part) const
 {
     const auto& subscription = part.subscription_code ? part.subscription_code : course.default_subscription;
-    return std::ranges::any_of(student_.grants, [&](const grant& g) {
-        return g.course_id == course.id && g.lesson_id == part.lesson_id && g.subscription == subscription &&
-               (g.covers.is_scope_open(part.boom_media) || g.covers.is_scope_open(whole_group));
+    return std::ranges::any_of(student_.grants, [&](const grant& stored) {
+        return stored.course_id == course.id && stored.lesson_id == part.lesson_id &&
+               stored.subscription == subscription &&
+               (stored.covers.is_scope_open(part.boom_media) || stored.covers.is_scope_open(whole_group));
     });
 }
 
 // This happens once for each student, because the former lesson's grant then gives the video up.
-void planner::inherit_moved_videos(
-    const course_settings& course, std::map<std::int64_t, existing_access>& held)
+void planner::inherit_moved_videos(const course_settings& course, access_history& history)
 {
     for (const auto& [lesson_id, parts] : course.media)
         for (const auto& part : parts) {
             if (part.former_lesson_ids.empty() || has_video_in_lesson(course, part))
                 continue;
-            for (const auto& g : student_.grants)
-                if (g.course_id == course.id && was_moved_from(part, g.lesson_id) &&
-                    std::ranges::any_of(g.covers.videos, [&](const std::string& video) {
-                        return is_version_of(part, video) && plays_video(g.covers, video);
+            for (const auto& stored : student_.grants)
+                if (stored.course_id == course.id && was_moved_from(part, stored.lesson_id) &&
+                    std::ranges::any_of(stored.covers.videos, [&](const std::string& video) {
+                        return is_version_of(part, video) && plays_video(stored.covers, video);
                     }))
                 {
-                    auto& access =
-                        held.try_emplace(lesson_id, existing_access{false, g.queued_at, false}).first->second;
-                    (g.entitled_by.empty() ? access.is_granted : access.is_entitlement_only) = true;
+                    auto& access = history.access_to(lesson_id, stored);
+                    (stored.entitled_by.empty() ? access.is_granted : access.is_entitlement_only) = true;
                 }
         }
 }
 
-void planner::keep_outgoing_videos(const planned_grant& g, coverage& next) const
+void planner::keep_outgoing_videos(const planned_grant& planned, coverage& next) const
 {
-    const auto& course = *courses_.at(g.course_id);
+    const auto& course = *courses_.at(planned.course_id);
     const auto keep = [&](const std::string& video) {
-        const bool has_own_buyer =
-            plays_video(g.covers, video) ? g.covers.is_scope_open(video) : g.covers.needs_scope(video);
+        const bool has_own_buyer = plays_video(planned.covers, video) ? planned.covers.is_scope_open(video)
+                                                                      : planned.covers.needs_scope(video);
         const auto scope = has_own_buyer ? video : whole_group;
         if (!next.needs_scope(scope))
             next.scopes.push_back(scope);
         next.videos.push_back(video);
     };
-    for (const auto& video : g.covers.videos) {
+    for (const auto& video : planned.covers.videos) {
         if (next.has_video(video))
             continue;
         for (const auto& [lesson_id, parts] : course.media)
             for (const auto& part : parts) {
                 const bool is_replaced =
-                    lesson_id == g.lesson_id && std::ranges::count(part.previous_videos, video) > 0;
+                    lesson_id == planned.lesson_id && std::ranges::count(part.previous_videos, video) > 0;
                 // It was kept beside its replacement, and stays while a lost buyer is being added again.
-                const bool was_kept = is_replaced && g.active() && g.state == grant_state::confirmed &&
-                                      g.covers.has_video(part.boom_media) &&
-                                      (g.covers.needs_scope(video) || g.covers.needs_scope(whole_group));
-                if (!was_kept && !plays_video(g.covers, video))
+                const bool was_kept =
+                    is_replaced && planned.is_active() && planned.state == grant_state::confirmed &&
+                    planned.covers.has_video(part.boom_media) &&
+                    (planned.covers.needs_scope(video) || planned.covers.needs_scope(whole_group));
+                if (!was_kept && !plays_video(planned.covers, video))
                     continue;
-                const bool is_moved = was_moved_from(part, g.lesson_id) && is_version_of(part, video) &&
+                const bool is_moved = was_moved_from(part, planned.lesson_id) && is_version_of(part, video) &&
                                       decided_.at({course.id, lesson_id}).why != reason::locked_manually;
                 if ((is_replaced && !part.was_ready) ||
                     ((is_replaced || is_moved) && !has_video_in_lesson(course, part)))

@@ -47,23 +47,23 @@ void read_subscriptions(db::transaction& tx, course_settings& course)
     }
 }
 
-std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx, const course_row& c)
+std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx, const course_row& course)
 {
     auto out = std::make_shared<course_settings>();
-    out->id = c.course_id;
-    out->state = c.connected ? courses::course_state::connected : courses::course_state::paused;
-    out->default_subscription = c.default_subscription;
-    out->ends_at = c.ends_at;
-    if (c.ends_at != no_expiry_date())
-        out->access_until = c.ends_at;
-    out->reserved = c.reserved;
-    const auto media = courses::load_course_media(tx, c.course_id);
+    out->id = course.course_id;
+    out->state = course.connected ? courses::course_state::connected : courses::course_state::paused;
+    out->default_subscription = course.default_subscription;
+    out->ends_at = course.ends_at;
+    if (course.ends_at != no_expiry_date())
+        out->access_until = course.ends_at;
+    out->reserved = course.reserved;
+    const auto media = courses::load_course_media(tx, course.course_id);
     read_subscriptions(tx, *out); // after the videos, so that a subscription that they name has its row
-    out->terms = unlock_conditions_of(
-        courses::load_course_lessons(tx, c.course_id), courses::load_access_rules(tx, c.course_id), media);
+    out->terms = unlock_conditions_of(courses::load_course_lessons(tx, course.course_id),
+        courses::load_access_rules(tx, course.course_id), media);
     for (const auto& part : media)
         out->media[part.lesson_id].push_back(part);
-    for (const auto& row : tx.exec(select_media_first_seen, c.course_id))
+    for (const auto& row : tx.exec(select_media_first_seen, course.course_id))
         out->media_first_seen.emplace(
             std::pair{get<std::int64_t>(row, "lesson_id"), get<std::string>(row, "subscription_code")},
             get<base::time_point>(row, "since"));
@@ -71,7 +71,8 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
     std::set<std::pair<std::int64_t, std::string>> fresh;
     for (const auto& [lesson_id, parts] : out->media)
         for (const auto& part : parts)
-            if (const auto& code = part.subscription_code ? part.subscription_code : c.default_subscription)
+            if (const auto& code =
+                    part.subscription_code ? part.subscription_code : course.default_subscription)
                 if (!out->media_first_seen.contains({lesson_id, *code}))
                     fresh.emplace(lesson_id, *code);
     if (!fresh.empty()) {
@@ -81,8 +82,8 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
             lessons.push_back(lesson_id);
             codes.push_back(code);
         }
-        tx.exec(insert_media_first_seen, c.course_id, lessons, codes);
-        for (const auto& row : tx.exec(select_media_first_seen, c.course_id))
+        tx.exec(insert_media_first_seen, course.course_id, lessons, codes);
+        for (const auto& row : tx.exec(select_media_first_seen, course.course_id))
             out->media_first_seen.emplace(
                 std::pair{get<std::int64_t>(row, "lesson_id"), get<std::string>(row, "subscription_code")},
                 get<base::time_point>(row, "since"));
@@ -139,27 +140,27 @@ loaded_settings settings_cache::get(
 {
     loaded_settings out;
     const auto now = std::chrono::steady_clock::now();
-    for (const auto& c : courses) {
-        if (!course_ids.contains(c.course_id))
+    for (const auto& course : courses) {
+        if (!course_ids.contains(course.course_id))
             continue;
         {
             const std::lock_guard lock(mutex_);
-            const auto it = known_.find(c.course_id);
+            const auto it = known_.find(course.course_id);
             // The course's row is read each time. A cache entry that differs from the row is stale, like an
             // entry of another version.
-            if (it != known_.end() && it->second.version == c.version &&
+            if (it != known_.end() && it->second.version == course.version &&
                 now - it->second.read_at < cache_ttl &&
-                (it->second.what->state == courses::course_state::connected) == c.connected &&
-                it->second.what->ends_at == c.ends_at && it->second.what->reserved == c.reserved &&
-                it->second.what->default_subscription == c.default_subscription)
+                (it->second.what->state == courses::course_state::connected) == course.connected &&
+                it->second.what->ends_at == course.ends_at && it->second.what->reserved == course.reserved &&
+                it->second.what->default_subscription == course.default_subscription)
             {
-                out.all.emplace(c.course_id, it->second.what);
+                out.all.emplace(course.course_id, it->second.what);
                 continue;
             }
         }
-        auto what = load_course_settings(tx, c);
-        out.all.emplace(c.course_id, what);
-        out.fresh.push_back({std::move(what), c.version, now});
+        auto what = load_course_settings(tx, course);
+        out.all.emplace(course.course_id, what);
+        out.fresh.push_back({std::move(what), course.version, now});
     }
     return out;
 }

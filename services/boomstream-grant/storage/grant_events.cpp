@@ -17,21 +17,21 @@ namespace {
 template <class E>
 E make_grant_event(const pqxx::row& row)
 {
-    E e;
-    e.grant_id = get<base::uuid>(row, "grant_id");
-    e.user_id = get<base::uuid>(row, "user_id");
-    e.stepik_user_id = get_optional<std::int64_t>(row, "stepik_user_id");
-    e.course_id = get<std::int64_t>(row, "course_id");
-    e.lesson_id = get<std::int64_t>(row, "lesson_id");
-    e.subscription_code = get<std::string>(row, "subscription_code");
-    return e;
+    E event;
+    event.grant_id = get<base::uuid>(row, "grant_id");
+    event.user_id = get<base::uuid>(row, "user_id");
+    event.stepik_user_id = get_optional<std::int64_t>(row, "stepik_user_id");
+    event.course_id = get<std::int64_t>(row, "course_id");
+    event.lesson_id = get<std::int64_t>(row, "lesson_id");
+    event.subscription_code = get<std::string>(row, "subscription_code");
+    return event;
 }
 
 template <class E>
-void add_event_unless_canary(event_list& to, const pqxx::row& row, const E& e)
+void add_event_unless_canary(event_list& to, const pqxx::row& row, const E& event)
 {
     if (get_optional<std::string>(row, "entitled_by") != canary_source)
-        to.push_back(events::wrap(service_name, e));
+        to.push_back(events::wrap(service_name, event));
 }
 
 } // namespace
@@ -40,38 +40,38 @@ void add_grant_issued_event(event_list& to, const pqxx::row& row)
 {
     if (get<bool>(row, "is_migration"))
         return;
-    auto e = make_grant_event<events::grant_issued>(row);
-    e.cause = get<std::string>(row, "cause");
-    e.priority = get<std::string>(row, "priority");
-    e.earliest_passed_at = get_optional<base::time_point>(row, "earliest_passed_at");
-    e.latest_passed_at = get_optional<base::time_point>(row, "latest_passed_at");
-    e.seen_at = get_optional<base::time_point>(row, "seen_at");
-    e.queued_at = get<base::time_point>(row, "queued_at");
-    e.requested_at = get_optional<base::time_point>(row, "requested_at");
-    e.confirmed_at = get<base::time_point>(row, "confirmed_at");
-    add_event_unless_canary(to, row, e);
+    auto event = make_grant_event<events::grant_issued>(row);
+    event.cause = get<std::string>(row, "cause");
+    event.priority = get<std::string>(row, "priority");
+    event.earliest_passed_at = get_optional<base::time_point>(row, "earliest_passed_at");
+    event.latest_passed_at = get_optional<base::time_point>(row, "latest_passed_at");
+    event.seen_at = get_optional<base::time_point>(row, "seen_at");
+    event.queued_at = get<base::time_point>(row, "queued_at");
+    event.requested_at = get_optional<base::time_point>(row, "requested_at");
+    event.confirmed_at = get<base::time_point>(row, "confirmed_at");
+    add_event_unless_canary(to, row, event);
 }
 
 void add_grant_failed_event(event_list& to, const pqxx::row& row)
 {
     if (get<bool>(row, "is_migration"))
         return;
-    auto e = make_grant_event<events::grant_failed>(row);
-    e.reason = get<std::string>(row, "provider_reason");
-    e.attempts = get<int>(row, "attempts");
-    e.next_attempt_at = get_optional<base::time_point>(row, "next_attempt_at");
-    e.failed_at = get<base::time_point>(row, "failed_at");
-    add_event_unless_canary(to, row, e);
+    auto event = make_grant_event<events::grant_failed>(row);
+    event.reason = get<std::string>(row, "provider_reason");
+    event.attempts = get<int>(row, "attempts");
+    event.next_attempt_at = get_optional<base::time_point>(row, "next_attempt_at");
+    event.failed_at = get<base::time_point>(row, "failed_at");
+    add_event_unless_canary(to, row, event);
 }
 
 void add_grant_revoked_event(event_list& to, const pqxx::row& row)
 {
-    auto e = make_grant_event<events::grant_revoked>(row);
-    e.actor = get<std::string>(row, "revoked_by");
-    e.reason = get<std::string>(row, "revoke_reason");
-    e.message_to_student = get_optional<std::string>(row, "message_to_student");
-    e.revoked_at = get<base::time_point>(row, "revoked_at");
-    add_event_unless_canary(to, row, e);
+    auto event = make_grant_event<events::grant_revoked>(row);
+    event.actor = get<std::string>(row, "revoked_by");
+    event.reason = get<std::string>(row, "revoke_reason");
+    event.message_to_student = get_optional<std::string>(row, "message_to_student");
+    event.revoked_at = get<base::time_point>(row, "revoked_at");
+    add_event_unless_canary(to, row, event);
 }
 
 confirmation read_confirmation_row(const pqxx::row& row)

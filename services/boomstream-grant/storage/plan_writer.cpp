@@ -435,74 +435,74 @@ public:
         : codes_(codes), claim_ms_(claim_duration.count())
     {}
 
-    void add(const student& s, const plan& p)
+    void add(const student& learner, const plan& changes)
     {
-        for (const auto& d : p.decisions) {
-            decisions_.users.push_back(s.who.user_id);
+        for (const auto& d : changes.decisions) {
+            decisions_.users.push_back(learner.who.user_id);
             decisions_.courses.push_back(d.course_id);
             decisions_.lessons.push_back(d.lesson_id);
             decisions_.open.push_back(d.verdict.open);
             decisions_.reasons.push_back(d.verdict.why);
             decisions_.details.push_back(d.verdict.detail);
         }
-        add_grants(s, p, add_buyers(s, p));
-        append(retried_, p.retried);
-        append(prioritized_, p.prioritized);
-        append(regranted_, p.regranted);
-        append(restored_, p.restored);
-        for (const auto& a : p.adopted) {
+        add_grants(learner, changes, add_buyers(learner, changes));
+        append(retried_, changes.retried);
+        append(prioritized_, changes.prioritized);
+        append(regranted_, changes.regranted);
+        append(restored_, changes.restored);
+        for (const auto& a : changes.adopted) {
             adopted_.push_back(a.grant_id);
             new_causes_.emplace_back(base::name_of(a.grant_cause));
             newly_entitled_by_.push_back(a.entitled_by);
         }
-        append(withdrawn_, p.withdrawn);
-        append(reopened_, p.reopened);
-        for (const auto& r : p.media_changes) {
+        append(withdrawn_, changes.withdrawn);
+        append(reopened_, changes.reopened);
+        for (const auto& r : changes.media_changes) {
             media_of_.push_back(r.grant_id);
             new_media_.push_back(r.boom_media);
         }
-        for (const auto& c : p.coverages) {
-            coverage_of_.push_back(c.grant_id);
-            coverages_.add(c.covers);
+        for (const auto& change : changes.coverages) {
+            coverage_of_.push_back(change.grant_id);
+            coverages_.add(change.covers);
         }
-        for (const auto& m : p.move_changes) {
+        for (const auto& m : changes.move_changes) {
             move_of_.push_back(m.buyer_id);
             must_move_.push_back(m.needs_migration_from_group);
         }
-        revoked_.add(p.revoked);
-        closing_.add(p.closings);
-        append(buyers_closed_, p.buyers_to_close);
-        append(buyers_left_, p.buyers_to_leave);
-        append(buyers_reopened_, p.buyers_to_reopen);
-        append(buyers_dropped_, p.buyers_to_drop);
-        for (const auto& u : p.rescheduled) {
+        revoked_.add(changes.revoked);
+        closing_.add(changes.closings);
+        append(buyers_closed_, changes.buyers_to_close);
+        append(buyers_left_, changes.buyers_to_leave);
+        append(buyers_reopened_, changes.buyers_to_reopen);
+        append(buyers_dropped_, changes.buyers_to_drop);
+        for (const auto& u : changes.rescheduled) {
             rescheduled_.buyers.push_back(u.buyer_id);
             rescheduled_.priorities.emplace_back(base::name_of(u.priority));
             rescheduled_.media.push_back(u.boom_media);
             rescheduled_.now.push_back(u.now);
             out_.has_due_fresh_calls = out_.has_due_fresh_calls || u.priority == call_priority::fresh;
         }
-        for (const auto& c : p.course_changes) {
-            course_of_.push_back(c.buyer_id);
-            new_courses_.push_back(c.course_id);
+        for (const auto& change : changes.course_changes) {
+            course_of_.push_back(change.buyer_id);
+            new_courses_.push_back(change.course_id);
         }
-        for (const auto& m : p.expiry_changes) {
-            moved_.push_back(m.buyer_id);
-            moved_to_.emplace_back(m.ends_at);
+        for (const auto& m : changes.expiry_changes) {
+            expiry_of_.push_back(m.buyer_id);
+            new_expiries_.emplace_back(m.ends_at);
         }
-        for (const auto& r : p.responses) {
+        for (const auto& r : changes.responses) {
             responses_.ids.push_back(r.request_id);
             responses_.states.emplace_back(base::name_of(r.state));
             responses_.details.push_back(r.detail);
         }
-        if (p.recheck_at != s.recheck_at)
-            reconciled_.add(s, p.recheck_at);
+        if (changes.recheck_at != learner.recheck_at)
+            reconciled_.add(learner, changes.recheck_at);
     }
 
     write_result write_changes(db::transaction& tx)
     {
         out_.has_due_calls = out_.has_due_calls || !buyers_closed_.empty() || !buyers_left_.empty() ||
-                             !rescheduled_.buyers.empty() || !moved_.empty();
+                             !rescheduled_.buyers.empty() || !expiry_of_.empty();
         out_.has_due_fresh_calls = out_.has_due_fresh_calls || !buyers_closed_.empty();
         // Buyers first: confirming a grant needs its buyer's row.
         write_buyers();
@@ -512,8 +512,8 @@ public:
                 decisions_.open, decisions_.reasons, decisions_.details);
         if (!responses_.ids.empty())
             queue_statement(update_requests, responses_.ids, responses_.states, responses_.details);
-        if (!all_.empty()) {
-            const auto results = tx.exec_batch("access.write_plans", all_);
+        if (!statements_.empty()) {
+            const auto results = tx.exec_batch("access.write_plans", statements_);
             for (const auto i : issuing_)
                 add_issued_events(results[i]);
             if (revoking_)
@@ -529,66 +529,67 @@ public:
 
 private:
     // Returns the buyers whose call goes out right after the commit.
-    std::vector<const new_buyer*> add_buyers(const student& s, const plan& p)
+    std::vector<const new_buyer*> add_buyers(const student& learner, const plan& changes)
     {
         std::vector<const new_buyer*> requested;
-        for (const auto& n : p.buyers) {
-            const auto& code = codes_.at(n.id);
-            coming_.ids.push_back(n.id);
-            coming_.users.push_back(s.who.user_id);
-            coming_.courses.push_back(n.course_id);
-            coming_.codes.push_back(n.subscription);
-            coming_.media.push_back(n.boom_media);
-            coming_.scopes.push_back(n.scope);
-            coming_.priorities.emplace_back(base::name_of(n.priority));
-            coming_.versions.push_back(s.who.boom_code_version);
-            coming_.boxes.push_back(code.hash_ciphertext);
-            coming_.hmacs.push_back(code.hash_hmac);
-            coming_.ends.emplace_back(n.ends_at);
-            coming_.is_requested.push_back(code.is_requested);
-            coming_.is_deferred.push_back(n.is_deferred);
+        for (const auto& added : changes.buyers) {
+            const auto& code = codes_.at(added.id);
+            new_buyers_.ids.push_back(added.id);
+            new_buyers_.users.push_back(learner.who.user_id);
+            new_buyers_.courses.push_back(added.course_id);
+            new_buyers_.codes.push_back(added.subscription);
+            new_buyers_.media.push_back(added.boom_media);
+            new_buyers_.scopes.push_back(added.scope);
+            new_buyers_.priorities.emplace_back(base::name_of(added.priority));
+            new_buyers_.versions.push_back(learner.who.boom_code_version);
+            new_buyers_.boxes.push_back(code.hash_ciphertext);
+            new_buyers_.hmacs.push_back(code.hash_hmac);
+            new_buyers_.ends.emplace_back(added.ends_at);
+            new_buyers_.is_requested.push_back(code.is_requested);
+            new_buyers_.is_deferred.push_back(added.is_deferred);
             if (code.is_requested)
-                requested.push_back(&n);
+                requested.push_back(&added);
             else {
                 out_.has_due_calls = true;
-                out_.has_due_fresh_calls = out_.has_due_fresh_calls || n.priority == call_priority::fresh;
+                out_.has_due_fresh_calls = out_.has_due_fresh_calls || added.priority == call_priority::fresh;
             }
         }
         return requested;
     }
 
-    void add_grants(const student& s, const plan& p, const std::vector<const new_buyer*>& requested)
+    void add_grants(
+        const student& learner, const plan& changes, const std::vector<const new_buyer*>& requested)
     {
         std::unordered_map<base::uuid, base::uuid> confirmed;
-        for (const auto& c : p.confirmed)
-            confirmed.emplace(c.grant_id, c.buyer_id);
-        for (const auto& n : p.grants) {
-            const auto c = confirmed.find(n.id);
+        for (const auto& confirming : changes.confirmed)
+            confirmed.emplace(confirming.grant_id, confirming.buyer_id);
+        for (const auto& added : changes.grants) {
+            const auto confirming = confirmed.find(added.id);
             const bool is_requested = std::ranges::any_of(requested, [&](const new_buyer* b) {
-                return b->subscription == n.subscription && n.covers.needs_scope(b->scope);
+                return b->subscription == added.subscription && added.covers.needs_scope(b->scope);
             });
-            const auto state = c != confirmed.end() ? grant_state::confirmed
-                               : is_requested       ? grant_state::requested
-                                                    : grant_state::pending;
-            fresh_.ids.push_back(n.id);
-            fresh_.users.push_back(s.who.user_id);
-            fresh_.courses.push_back(n.course_id);
-            fresh_.lessons.push_back(n.lesson_id);
-            fresh_.codes.push_back(n.subscription);
-            fresh_.media.push_back(n.boom_media);
-            fresh_.stepik_ids.push_back(s.who.stepik_user_id.value_or(0));
-            fresh_.states.emplace_back(base::name_of(state));
-            fresh_.causes.emplace_back(base::name_of(n.grant_cause));
-            fresh_.entitled_by.push_back(n.entitled_by);
-            fresh_.moves.push_back(n.moves);
-            fresh_.covers.add(n.covers);
-            fresh_.priorities.emplace_back(base::name_of(n.priority));
-            fresh_.after.push_back(n.clocks ? n.clocks->after : std::nullopt);
-            fresh_.before.push_back(n.clocks ? n.clocks->before : std::nullopt);
-            fresh_.seen.push_back(n.clocks ? std::optional(n.clocks->seen_at) : std::nullopt);
-            fresh_.buyers.push_back(c != confirmed.end() ? c->second : base::uuid{});
-            if (c != confirmed.end())
-                confirmed.erase(c);
+            const auto state = confirming != confirmed.end() ? grant_state::confirmed
+                               : is_requested                ? grant_state::requested
+                                                             : grant_state::pending;
+            new_grants_.ids.push_back(added.id);
+            new_grants_.users.push_back(learner.who.user_id);
+            new_grants_.courses.push_back(added.course_id);
+            new_grants_.lessons.push_back(added.lesson_id);
+            new_grants_.codes.push_back(added.subscription);
+            new_grants_.media.push_back(added.boom_media);
+            new_grants_.stepik_ids.push_back(learner.who.stepik_user_id.value_or(0));
+            new_grants_.states.emplace_back(base::name_of(state));
+            new_grants_.causes.emplace_back(base::name_of(added.grant_cause));
+            new_grants_.entitled_by.push_back(added.entitled_by);
+            new_grants_.moves.push_back(added.moves);
+            new_grants_.covers.add(added.covers);
+            new_grants_.priorities.emplace_back(base::name_of(added.priority));
+            new_grants_.after.push_back(added.clocks ? added.clocks->after : std::nullopt);
+            new_grants_.before.push_back(added.clocks ? added.clocks->before : std::nullopt);
+            new_grants_.seen.push_back(added.clocks ? std::optional(added.clocks->seen_at) : std::nullopt);
+            new_grants_.buyers.push_back(confirming != confirmed.end() ? confirming->second : base::uuid{});
+            if (confirming != confirmed.end())
+                confirmed.erase(confirming);
         }
         for (const auto& [grant_id, buyer_id] : confirmed) {
             confirmed_.push_back(grant_id);
@@ -596,7 +597,7 @@ private:
         }
         // Existing grants may wait for the same calls.
         for (const auto* b : requested)
-            if (std::ranges::any_of(s.grants, [&](const grant& g) {
+            if (std::ranges::any_of(learner.grants, [&](const grant& g) {
                     return g.subscription == b->subscription && g.state != grant_state::confirmed;
                 }))
                 requested_buyers_.push_back(b->id);
@@ -607,8 +608,8 @@ private:
     template <class... P>
     std::size_t queue_statement(const db::statement& what, const P&... params)
     {
-        all_.push_back({what, {db::param(params)...}});
-        return all_.size() - 1;
+        statements_.push_back({what, {db::param(params)...}});
+        return statements_.size() - 1;
     }
 
     // Drops come first: a dropped buyer makes room for a new buyer.
@@ -627,13 +628,14 @@ private:
                 rescheduled_.media, rescheduled_.now);
         if (!course_of_.empty())
             queue_statement(change_buyer_courses, course_of_, new_courses_);
-        if (!moved_.empty())
-            queue_statement(update_expiries, moved_, db::timestamp_array(moved_to_));
-        if (!coming_.ids.empty())
-            queue_statement(insert_buyers, coming_.ids, coming_.users, coming_.courses, coming_.codes,
-                coming_.media, coming_.priorities, coming_.versions, db::bytea_array_param(coming_.boxes),
-                db::bytea_array_param(coming_.hmacs), db::timestamp_array(coming_.ends), coming_.is_requested,
-                claim_ms_, coming_.is_deferred, coming_.scopes);
+        if (!expiry_of_.empty())
+            queue_statement(update_expiries, expiry_of_, db::timestamp_array(new_expiries_));
+        if (!new_buyers_.ids.empty())
+            queue_statement(insert_buyers, new_buyers_.ids, new_buyers_.users, new_buyers_.courses,
+                new_buyers_.codes, new_buyers_.media, new_buyers_.priorities, new_buyers_.versions,
+                db::bytea_array_param(new_buyers_.boxes), db::bytea_array_param(new_buyers_.hmacs),
+                db::timestamp_array(new_buyers_.ends), new_buyers_.is_requested, claim_ms_,
+                new_buyers_.is_deferred, new_buyers_.scopes);
         if (!move_of_.empty())
             queue_statement(change_moves, move_of_, must_move_);
     }
@@ -661,12 +663,14 @@ private:
                 coverages_.playable_scopes);
         if (!requested_buyers_.empty())
             queue_statement(mark_grants_requested, requested_buyers_);
-        if (!fresh_.ids.empty())
-            issuing_.push_back(queue_statement(insert_grants, fresh_.ids, fresh_.users, fresh_.courses,
-                fresh_.lessons, fresh_.codes, fresh_.media, fresh_.stepik_ids, fresh_.states, fresh_.causes,
-                fresh_.priorities, db::timestamp_array(fresh_.after), db::timestamp_array(fresh_.before),
-                db::timestamp_array(fresh_.seen), fresh_.buyers, claim_ms_, fresh_.entitled_by, fresh_.moves,
-                fresh_.covers.videos, fresh_.covers.scopes, fresh_.covers.playable_scopes));
+        if (!new_grants_.ids.empty())
+            issuing_.push_back(queue_statement(insert_grants, new_grants_.ids, new_grants_.users,
+                new_grants_.courses, new_grants_.lessons, new_grants_.codes, new_grants_.media,
+                new_grants_.stepik_ids, new_grants_.states, new_grants_.causes, new_grants_.priorities,
+                db::timestamp_array(new_grants_.after), db::timestamp_array(new_grants_.before),
+                db::timestamp_array(new_grants_.seen), new_grants_.buyers, claim_ms_, new_grants_.entitled_by,
+                new_grants_.moves, new_grants_.covers.videos, new_grants_.covers.scopes,
+                new_grants_.covers.playable_scopes));
         if (!confirmed_.empty())
             issuing_.push_back(queue_statement(confirm_grants, confirmed_, confirmed_with_));
         if (!closing_.ids.empty()) {
@@ -689,18 +693,18 @@ private:
     std::int64_t claim_ms_;
     write_result out_;
     event_list envelopes_;
-    std::vector<db::query> all_;
+    std::vector<db::query> statements_;
     std::vector<std::size_t> issuing_; // indexes of the statements that return confirmed grants
     std::optional<std::size_t> revoking_;
 
     decision_columns decisions_;
     response_columns responses_;
     reconciled_students reconciled_;
-    buyer_columns coming_;
+    buyer_columns new_buyers_;
     reschedule_columns rescheduled_;
-    std::vector<base::uuid> buyers_closed_, buyers_left_, buyers_reopened_, buyers_dropped_, moved_;
-    std::vector<std::optional<base::time_point>> moved_to_; // the new ends of the buyers in moved_
-    grant_columns fresh_;
+    std::vector<base::uuid> buyers_closed_, buyers_left_, buyers_reopened_, buyers_dropped_, expiry_of_;
+    std::vector<std::optional<base::time_point>> new_expiries_;
+    grant_columns new_grants_;
     closing_columns revoked_, closing_;
     std::vector<base::uuid> retried_, prioritized_, regranted_, restored_, adopted_, withdrawn_, reopened_;
     std::vector<std::string> new_causes_, newly_entitled_by_;
@@ -713,28 +717,28 @@ private:
 };
 
 // Refuses requests for user ids without an account.
-void reject_unknown_users(db::transaction& tx, const batch& b)
+void reject_unknown_users(db::transaction& tx, const batch& loaded)
 {
-    if (b.students.size() == b.dirty_ids.size())
+    if (loaded.students.size() == loaded.dirty_ids.size())
         return;
     std::set<base::uuid> known;
-    for (const auto& s : b.students)
+    for (const auto& s : loaded.students)
         known.insert(s.who.user_id);
-    auto strangers = b.dirty_ids;
+    auto strangers = loaded.dirty_ids;
     std::erase_if(strangers, [&](const base::uuid& id) { return known.contains(id); });
     tx.exec(refuse_requests, strangers);
 }
 
 } // namespace
 
-write_result write_plans(db::transaction& tx, const batch& b, const std::vector<plan>& plans,
+write_result write_plans(db::transaction& tx, const batch& loaded, const std::vector<plan>& plans,
     const std::map<base::uuid, new_buyer_code>& codes, std::chrono::milliseconds claim_duration)
 {
-    plan_writer w(codes, claim_duration);
+    plan_writer writer(codes, claim_duration);
     for (std::size_t i = 0; i < plans.size(); ++i)
-        w.add(b.students[i], plans[i]);
-    reject_unknown_users(tx, b);
-    return w.write_changes(tx);
+        writer.add(loaded.students[i], plans[i]);
+    reject_unknown_users(tx, loaded);
+    return writer.write_changes(tx);
 }
 
 } // namespace coursegate::boomstream_grant

@@ -30,7 +30,7 @@ struct write_result
 // Carries out the plans and takes the students off the dirty list. `codes` has each new buyer's code;
 // `claim_duration` is the length of the claim on buyers whose call goes out now. Adds grant_issued and
 // grant_revoked to the outbox.
-write_result write_plans(db::transaction& tx, const batch& b, const std::vector<plan>& plans,
+write_result write_plans(db::transaction& tx, const batch& loaded, const std::vector<plan>& plans,
     const std::map<base::uuid, new_buyer_code>& codes, std::chrono::milliseconds claim_duration);
 
 } // namespace coursegate::boomstream_grant

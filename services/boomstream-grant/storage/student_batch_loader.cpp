@@ -200,11 +200,11 @@ private:
     // Locks the students' rows and reads their data. The results are in the order that read_batch() expects.
     std::vector<pqxx::result> lock_and_load(int limit)
     {
-        const std::vector<db::query> recheck_times{{lock_claimed_students, {}}, {select_courses, {}},
+        const std::vector<db::query> reads{{lock_claimed_students, {}}, {select_courses, {}},
             {select_progress, {}}, {select_entitlements, {}}, {select_grants, {}}, {select_buyers, {}},
             {select_decisions, {}}, {select_requests, {}}, {select_student_expiries, {}}};
         std::vector<db::query> all{{claim_dirty, {priority_, limit}}};
-        for (const auto& q : recheck_times)
+        for (const auto& q : reads)
             all.push_back(q);
         auto found = db::exec_by_key(tx_, "access.take_students", all);
         std::unordered_map<base::uuid, base::time_point> since;
@@ -220,7 +220,7 @@ private:
         // the dirty mark inserts the row. Read again, because data read before the row was locked may be
         // stale.
         tx_.exec(insert_students, out_.dirty_ids);
-        found = db::exec_by_key(tx_, "access.read_students", recheck_times);
+        found = db::exec_by_key(tx_, "access.read_students", reads);
         requeue_locked(found[0], since);
         return found;
     }
@@ -229,14 +229,14 @@ private:
     void requeue_locked(
         const pqxx::result& locked, const std::unordered_map<base::uuid, base::time_point>& since)
     {
-        std::set<base::uuid> mine;
+        std::set<base::uuid> locked_here;
         for (const auto& row : locked)
-            mine.insert(get<base::uuid>(row, "user_id"));
+            locked_here.insert(get<base::uuid>(row, "user_id"));
         std::vector<base::uuid> busy;
         std::vector<std::optional<base::time_point>> busy_since;
         for (const auto& row : tx_.exec(select_known_students, out_.dirty_ids)) {
             const auto id = get<base::uuid>(row, "user_id");
-            if (mine.contains(id))
+            if (locked_here.contains(id))
                 continue;
             busy.push_back(id);
             busy_since.emplace_back(since.at(id));
@@ -253,22 +253,22 @@ private:
         for (const auto& row : locked) {
             if (row["email"].is_null())
                 continue; // no account
-            auto& s = out_.students.emplace_back();
-            s.who.user_id = get<base::uuid>(row, "user_id");
-            s.who.stepik_user_id = get_optional<std::int64_t>(row, "stepik_user_id");
-            s.who.has_code = get<bool>(row, "has_code");
-            s.who.boom_code_version = get<int>(row, "boom_code_version");
-            s.priority = priority_;
+            auto& learner = out_.students.emplace_back();
+            learner.who.user_id = get<base::uuid>(row, "user_id");
+            learner.who.stepik_user_id = get_optional<std::int64_t>(row, "stepik_user_id");
+            learner.who.has_code = get<bool>(row, "has_code");
+            learner.who.boom_code_version = get<int>(row, "boom_code_version");
+            learner.priority = priority_;
             out_.now = get<base::time_point>(row, "at");
-            out_.emails.emplace(s.who.user_id, get<std::string>(row, "email"));
+            out_.emails.emplace(learner.who.user_id, get<std::string>(row, "email"));
             // Was the Stepik account linked or changed since the last reconciliation?
             const bool relinked =
-                get_optional<std::int64_t>(row, "known_stepik_user_id") != s.who.stepik_user_id;
-            s.who.since = relinked ? out_.now : get<base::time_point>(row, "linked_at");
-            s.recheck_at = optional_time(row, "recheck_at");
+                get_optional<std::int64_t>(row, "known_stepik_user_id") != learner.who.stepik_user_id;
+            learner.who.since = relinked ? out_.now : get<base::time_point>(row, "linked_at");
+            learner.recheck_at = optional_time(row, "recheck_at");
             if (relinked || get<bool>(row, "previewed_long_ago"))
-                moved.add(s, s.recheck_at);
-            indexes_.emplace(s.who.user_id, out_.students.size() - 1);
+                moved.add(learner, learner.recheck_at);
+            indexes_.emplace(learner.who.user_id, out_.students.size() - 1);
         }
         save_reconciled_students(tx_, moved);
     }
@@ -276,9 +276,9 @@ private:
     void read_entitlements(const pqxx::result& rows)
     {
         for (const auto& row : rows)
-            if (auto* s = student_of_row(row); s != nullptr) {
+            if (auto* learner = student_of_row(row); learner != nullptr) {
                 const auto course_id = get<std::int64_t>(row, "course_id");
-                s->done[course_id].entitlements =
+                learner->done[course_id].entitlements =
                     courses::parse_entitlements(get<std::string>(row, "entitlements"));
                 course_ids_.insert(course_id);
             }
@@ -287,39 +287,39 @@ private:
     void read_student_expiries(const pqxx::result& rows)
     {
         for (const auto& row : rows)
-            if (auto* s = student_of_row(row); s != nullptr)
-                s->done[get<std::int64_t>(row, "course_id")].own_end =
+            if (auto* learner = student_of_row(row); learner != nullptr)
+                learner->done[get<std::int64_t>(row, "course_id")].own_end =
                     get<base::time_point>(row, "access_until");
     }
 
     void read_progress(const pqxx::result& rows)
     {
         std::unordered_map<std::int64_t, std::vector<student*>> by_stepik;
-        for (auto& s : out_.students)
-            if (s.who.stepik_user_id)
-                by_stepik[*s.who.stepik_user_id].push_back(&s);
+        for (auto& learner : out_.students)
+            if (learner.who.stepik_user_id)
+                by_stepik[*learner.who.stepik_user_id].push_back(&learner);
         for (const auto& row : rows) {
             const auto course_id = get<std::int64_t>(row, "course_id");
             const auto lesson = get_optional<std::int64_t>(row, "lesson_id");
             course_ids_.insert(course_id);
-            enrollment e;
-            e.joined_at = get<base::time_point>(row, "joined_at");
-            e.seen_at = get<base::time_point>(row, "first_seen_at");
-            e.first_sweep = get<bool>(row, "in_first_sweep");
-            e.has_left = get<bool>(row, "has_left");
-            e.teaches = get<bool>(row, "is_teacher");
-            pass p;
+            enrollment enrolled;
+            enrolled.joined_at = get<base::time_point>(row, "joined_at");
+            enrolled.seen_at = get<base::time_point>(row, "first_seen_at");
+            enrolled.first_sweep = get<bool>(row, "in_first_sweep");
+            enrolled.has_left = get<bool>(row, "has_left");
+            enrolled.teaches = get<bool>(row, "is_teacher");
+            pass passed;
             if (lesson) {
-                p.after = optional_time(row, "earliest_passed_at");
-                p.before = optional_time(row, "latest_passed_at");
-                p.seen_at = get<base::time_point>(row, "seen_at");
-                p.backfill = get<bool>(row, "backfill");
+                passed.after = optional_time(row, "earliest_passed_at");
+                passed.before = optional_time(row, "latest_passed_at");
+                passed.seen_at = get<base::time_point>(row, "seen_at");
+                passed.backfill = get<bool>(row, "backfill");
             }
-            for (auto* s : by_stepik[get<std::int64_t>(row, "stepik_user_id")]) {
-                auto& done = s->done[course_id];
-                done.enrolled = e;
+            for (auto* learner : by_stepik[get<std::int64_t>(row, "stepik_user_id")]) {
+                auto& done = learner->done[course_id];
+                done.enrolled = enrolled;
                 if (lesson)
-                    done.passed.emplace(*lesson, p);
+                    done.passed.emplace(*lesson, passed);
             }
         }
     }
@@ -327,95 +327,96 @@ private:
     void read_grants(const pqxx::result& rows)
     {
         for (const auto& row : rows) {
-            auto* s = student_of_row(row);
-            if (s == nullptr)
+            auto* learner = student_of_row(row);
+            if (learner == nullptr)
                 continue;
-            auto& g = s->grants.emplace_back();
-            g.id = get<base::uuid>(row, "grant_id");
-            g.course_id = get<std::int64_t>(row, "course_id");
-            g.lesson_id = get<std::int64_t>(row, "lesson_id");
-            g.subscription = get<std::string>(row, "subscription_code");
-            g.boom_media = get<std::string>(row, "boom_media");
-            g.covers.videos = get<std::vector<std::string>>(row, "videos");
-            g.covers.scopes = get<std::vector<std::string>>(row, "scopes");
-            g.covers.playable_scopes = get<std::vector<std::string>>(row, "playable_scopes");
+            auto& stored = learner->grants.emplace_back();
+            stored.id = get<base::uuid>(row, "grant_id");
+            stored.course_id = get<std::int64_t>(row, "course_id");
+            stored.lesson_id = get<std::int64_t>(row, "lesson_id");
+            stored.subscription = get<std::string>(row, "subscription_code");
+            stored.boom_media = get<std::string>(row, "boom_media");
+            stored.covers.videos = get<std::vector<std::string>>(row, "videos");
+            stored.covers.scopes = get<std::vector<std::string>>(row, "scopes");
+            stored.covers.playable_scopes = get<std::vector<std::string>>(row, "playable_scopes");
             // The fallback is for readers. A state of a later version must not be planned as if it were pending.
-            g.state = base::find_enum<grant_state>(get<std::string>(row, "state")).value();
-            g.closing = get<bool>(row, "closing");
-            g.is_manual = get<bool>(row, "by_hand");
-            g.is_entitled = get<bool>(row, "is_entitled");
-            g.entitled_by = get<std::string>(row, "entitled_by");
-            g.priority = get<call_priority>(row, "priority");
-            g.next_attempt_at = optional_time(row, "next_attempt_at");
-            g.failed_at = optional_time(row, "failed_at");
-            g.queued_at = get<base::time_point>(row, "queued_at");
-            g.provider_reason = get<std::string>(row, "provider_reason");
-            g.revoked_by = get<std::string>(row, "revoked_by");
-            g.revoke_reason = get<std::string>(row, "revoke_reason");
-            g.revoked_at = optional_time(row, "revoked_at");
-            course_ids_.insert(g.course_id);
+            stored.state = base::find_enum<grant_state>(get<std::string>(row, "state")).value();
+            stored.closing = get<bool>(row, "closing");
+            stored.is_manual = get<bool>(row, "by_hand");
+            stored.is_entitled = get<bool>(row, "is_entitled");
+            stored.entitled_by = get<std::string>(row, "entitled_by");
+            stored.priority = get<call_priority>(row, "priority");
+            stored.next_attempt_at = optional_time(row, "next_attempt_at");
+            stored.failed_at = optional_time(row, "failed_at");
+            stored.queued_at = get<base::time_point>(row, "queued_at");
+            stored.provider_reason = get<std::string>(row, "provider_reason");
+            stored.revoked_by = get<std::string>(row, "revoked_by");
+            stored.revoke_reason = get<std::string>(row, "revoke_reason");
+            stored.revoked_at = optional_time(row, "revoked_at");
+            course_ids_.insert(stored.course_id);
         }
     }
 
     void read_buyers(const pqxx::result& rows)
     {
         for (const auto& row : rows) {
-            auto* s = student_of_row(row);
-            if (s == nullptr)
+            auto* learner = student_of_row(row);
+            if (learner == nullptr)
                 continue;
-            buyer b;
-            b.id = get<base::uuid>(row, "buyer_id");
-            b.course_id = get<std::int64_t>(row, "course_id");
-            b.subscription = get<std::string>(row, "subscription_code");
-            b.boom_media = get<std::string>(row, "boom_media");
-            b.scope = get<std::string>(row, "scope");
-            b.state = get<buyer_state>(row, "state");
-            b.priority = get<call_priority>(row, "priority");
-            b.boom_code_version = get<int>(row, "boom_code_version");
-            b.in_flight = get<bool>(row, "in_flight");
-            b.needs_manual_retry = get<bool>(row, "waits");
-            b.ends_at = get<base::time_point>(row, "ends_at");
-            b.is_shared = get<bool>(row, "is_shared");
-            b.is_spare = get<bool>(row, "is_spare");
-            b.is_uncertain = get<bool>(row, "is_uncertain");
-            b.needs_migration_from_group = get<bool>(row, "needs_migration_from_group");
+            buyer stored;
+            stored.id = get<base::uuid>(row, "buyer_id");
+            stored.course_id = get<std::int64_t>(row, "course_id");
+            stored.subscription = get<std::string>(row, "subscription_code");
+            stored.boom_media = get<std::string>(row, "boom_media");
+            stored.scope = get<std::string>(row, "scope");
+            stored.state = get<buyer_state>(row, "state");
+            stored.priority = get<call_priority>(row, "priority");
+            stored.boom_code_version = get<int>(row, "boom_code_version");
+            stored.in_flight = get<bool>(row, "in_flight");
+            stored.needs_manual_retry = get<bool>(row, "waits");
+            stored.ends_at = get<base::time_point>(row, "ends_at");
+            stored.is_shared = get<bool>(row, "is_shared");
+            stored.is_spare = get<bool>(row, "is_spare");
+            stored.is_uncertain = get<bool>(row, "is_uncertain");
+            stored.needs_migration_from_group = get<bool>(row, "needs_migration_from_group");
             if (get<bool>(row, "is_selected_for_migration"))
-                s->who.may_leave.insert(b.subscription);
+                learner->who.may_leave.insert(stored.subscription);
             if (!row["hash_ciphertext"].is_null())
-                out_.codes[s->who.user_id].push_back({b.id, b.course_id, b.boom_code_version, b.is_shared,
-                    db::get_bytes(row, "hash_ciphertext"), code_sharing_key(b.subscription, b.scope)});
-            if (b.state != buyer_state::gone)
-                s->buyers.push_back(std::move(b));
+                out_.codes[learner->who.user_id].push_back({stored.id, stored.course_id,
+                    stored.boom_code_version, stored.is_shared, db::get_bytes(row, "hash_ciphertext"),
+                    code_sharing_key(stored.subscription, stored.scope)});
+            if (stored.state != buyer_state::gone)
+                learner->buyers.push_back(std::move(stored));
         }
     }
 
     void read_requests(const pqxx::result& rows)
     {
         for (const auto& row : rows) {
-            auto* s = student_of_row(row);
-            if (s == nullptr)
+            auto* learner = student_of_row(row);
+            if (learner == nullptr)
                 continue;
-            auto& r = s->requests.emplace_back();
-            r.request_id = get<base::uuid>(row, "request_id");
-            r.course_id = get<std::int64_t>(row, "course_id");
-            r.lesson_id = get<std::int64_t>(row, "lesson_id");
-            r.grant = get<bool>(row, "is_grant");
-            r.undone = get<bool>(row, "is_undone");
-            r.actor = get<std::string>(row, "actor");
-            r.reason = get<std::string>(row, "reason");
-            r.at = get<base::time_point>(row, "requested_at");
-            r.pending = get<bool>(row, "pending");
-            course_ids_.insert(r.course_id);
+            auto& request = learner->requests.emplace_back();
+            request.request_id = get<base::uuid>(row, "request_id");
+            request.course_id = get<std::int64_t>(row, "course_id");
+            request.lesson_id = get<std::int64_t>(row, "lesson_id");
+            request.grant = get<bool>(row, "is_grant");
+            request.undone = get<bool>(row, "is_undone");
+            request.actor = get<std::string>(row, "actor");
+            request.reason = get<std::string>(row, "reason");
+            request.at = get<base::time_point>(row, "requested_at");
+            request.pending = get<bool>(row, "pending");
+            course_ids_.insert(request.course_id);
         }
     }
 
     void read_decisions(const pqxx::result& rows)
     {
         for (const auto& row : rows)
-            if (auto* s = student_of_row(row); s != nullptr) {
+            if (auto* learner = student_of_row(row); learner != nullptr) {
                 const std::pair lesson{
                     get<std::int64_t>(row, "course_id"), get<std::int64_t>(row, "lesson_id")};
-                s->decisions[lesson] = {
+                learner->decisions[lesson] = {
                     get<bool>(row, "open"), get<std::string>(row, "reason"), get<std::string>(row, "detail")};
             }
     }
@@ -435,11 +436,11 @@ private:
 
 } // namespace
 
-void reconciled_students::add(const student& s, std::optional<base::time_point> at)
+void reconciled_students::add(const student& learner, std::optional<base::time_point> at)
 {
-    ids.push_back(s.who.user_id);
-    stepik_ids.push_back(s.who.stepik_user_id.value_or(0));
-    since.emplace_back(s.who.since);
+    ids.push_back(learner.who.user_id);
+    stepik_ids.push_back(learner.who.stepik_user_id.value_or(0));
+    since.emplace_back(learner.who.since);
     recheck_at.push_back(at);
 }
 
