@@ -2,43 +2,56 @@
 
 #include "config.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
+#include "handlers/job_runner.hpp"
 #include "handlers/on_events.hpp"
+#include "handlers/provider_probes.hpp"
+#include "handlers/timers.hpp"
+#include "storage/audits.hpp"
 #include "storage/dirty_students.hpp"
 #include "storage/video_metadata.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;
+using namespace std::chrono_literals;
 
 int main(int argc, char** argv)
 try {
-    config cfg;
+    config configuration;
     runtime::slice_daemon daemon{argc, argv, "boomstream-grant",
         "Unlocks the Boomstream videos of a lesson when a student passes it on Stepik.",
-        [&cfg](runtime::environment& env) { cfg = read_config(env); }};
+        [&configuration](runtime::environment& env) { configuration = read_config(env); }};
 
-    http::client web{daemon.executor(), cfg.web};
-    boomstream_client boomstream{web, cfg.boomstream};
-    workers grants{daemon.executor(), daemon.database(), daemon.keys(), boomstream, cfg.workers};
+    http::client http_client{daemon.executor(), configuration.web};
+    boomstream_client boomstream{http_client, configuration.boomstream};
+    worker_context context{
+        daemon.executor(), daemon.database(), daemon.keys(), boomstream, configuration.workers};
+    video_metadata_sync video_metadata{context};
+    shared_code_migrator shared_codes{context};
+
+    // Events mark students. The runner's workers reconcile them, and call Boomstream.
     subscribe(daemon.subscriptions(), daemon.executor(), daemon.database(), daemon.keys());
+    job_runner runner{context, video_metadata};
 
-    using namespace std::chrono_literals;
-    grants.sleep_until_work_is_due();
+    // Timers mark the students for whom no event comes.
     daemon.run_periodically(
-        15s, "enqueue-unfinished-students", [&] { return grants.enqueue_unfinished_students(); });
-    daemon.run_when(student_is_due, "enqueue-due-students", [&] { return grants.enqueue_due_students(); });
-    daemon.run_periodically(60s, "enqueue-stale-students", [&] { return grants.enqueue_stale_students(); });
-    daemon.run_periodically(15s, "report", [&] { return grants.report_health(); });
-    daemon.run_periodically(15s, "migrate-shared-codes", [&] { return grants.migrate_shared_codes(); });
-    daemon.run_periodically(15s, "migrate-group-buyers", [&] { return grants.migrate_from_groups(); });
-    daemon.run_when(
-        video_metadata_is_due, "fetch-video-metadata", [&] { return grants.sync_video_metadata(); });
-    daemon.run_when(video_count_is_due, "count-video-students", [&] { return grants.count_students(); });
-    daemon.run_when(
-        subscription_check_is_due, "check-subscriptions", [&] { return grants.start_subscription_check(); });
-    daemon.run_periodically(1min, "retry-rejected-calls", [&] { return grants.retry_rejected_calls(); });
-    daemon.run_periodically(1min, "schedule-daily-audits", [&] { return grants.request_daily_audits(); });
+        15s, "enqueue-unfinished-students", [&] { return enqueue_unfinished_students(context); });
+    daemon.run_when(student_is_due, "enqueue-due-students", [&] { return enqueue_due_students(context); });
+    daemon.run_periodically(60s, "enqueue-stale-students", [&] { return enqueue_stale_students(context); });
 
-    return daemon.run({grants});
+    // Maintenance.
+    daemon.run_periodically(15s, "report", [&] { return report_health(context); });
+    daemon.run_periodically(15s, "migrate-shared-codes", [&] { return shared_codes.advance(); });
+    daemon.run_periodically(15s, "migrate-group-buyers", [&] { return migrate_from_groups(context); });
+    daemon.run_when(
+        video_metadata_is_due, "fetch-video-metadata", [&] { return video_metadata.start_next_batch(); });
+    daemon.run_when(
+        video_count_is_due, "count-video-students", [&] { return update_student_counts(context); });
+    daemon.run_when(
+        subscription_check_is_due, "check-subscriptions", [&] { return start_subscription_check(context); });
+    daemon.run_periodically(1min, "retry-rejected-calls", [&] { return retry_rejected_calls(context); });
+    daemon.run_periodically(1min, "schedule-daily-audits", [&] { return request_daily_audits(context); });
+
+    return daemon.run({runner});
 }
 catch (const std::exception& e) {
     return runtime::report_fatal(e);

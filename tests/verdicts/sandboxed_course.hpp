@@ -91,8 +91,8 @@ public:
     update access.free_videos set claimed_until = now(), due_at = case when due_at is not null then now() end
     where free_video_id in (select free_video_id from access.free_videos where claimed_until > now() for update skip locked))");
         auto& daemon = *daemons.at(0);
-        co_await daemon.grants.enqueue_due_students();
-        co_await daemon.grants.migrate_from_groups();
+        co_await enqueue_due_students(daemon.context);
+        co_await migrate_from_groups(daemon.context);
         co_await daemon.pool.transact([](db::transaction& tx) {
             tx.wake_after_commit(email_probes_topic);
             tx.wake_after_commit(free_videos_topic);

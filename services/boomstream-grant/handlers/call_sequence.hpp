@@ -1,22 +1,14 @@
 // Calls to Boomstream that one job makes one after the other, under one claim and in one subscription.
 #pragma once
 
-#include "clients/video_provider.hpp"
-#include "coursegate/budget/call_budget.hpp"
-#include "coursegate/db/pool.hpp"
+#include "handlers/worker_context.hpp"
 
 #include <functional>
 
 namespace coursegate::boomstream_grant {
 
-// The references must outlive the job.
-struct job_context
-{
-    db::pool& db;
-    video_provider& provider;
-    std::function<async::task<std::optional<budget::permit>>()> wait_for_permit; // nullopt: no call may start
-    std::chrono::milliseconds claim; // how long after its start a call may take effect
-};
+// How long a job's loop sleeps while nothing is due soon. Events wake it earlier.
+inline constexpr std::chrono::milliseconds idle_job_wait{15'000};
 
 // Thrown by a call that did not succeed.
 struct failed_call
@@ -42,8 +34,8 @@ class call_sequence
 {
 public:
     // `renew` returns false if no call may be made any more.
-    call_sequence(const job_context& job, base::secret api_key, std::string subscription,
-        std::function<bool(db::transaction&)> renew);
+    call_sequence(worker_context& context, std::int64_t course_id, call_priority priority,
+        base::secret api_key, std::string subscription, std::function<bool(db::transaction&)> renew);
 
     // These two fill in the key and the subscription.
     async::task<boomstream::granted> add_buyer(access buyer);
@@ -60,10 +52,16 @@ private:
     template <class T>
     async::task<T> send(async::task<call_result<T>> request);
 
-    const job_context& job_;
+    worker_context& context_;
+    std::int64_t course_id_;
+    call_priority priority_;
     base::secret api_key_;
     std::string subscription_;
     std::function<bool(db::transaction&)> renew_;
 };
+
+// Call it with the failure that ended a job, if any. Returns how long to wait before the next job.
+async::task<std::chrono::microseconds> finish_job(
+    worker_context& context, std::int64_t course_id, std::optional<call_error> failure);
 
 } // namespace coursegate::boomstream_grant

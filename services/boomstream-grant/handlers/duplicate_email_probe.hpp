@@ -5,13 +5,11 @@
 // with the same buyers, and none stays behind. Once the result is stored, only the deletion is retried.
 #pragma once
 
-#include "handlers/call_sequence.hpp"
-#include "storage/duplicate_email_probes.hpp"
+#include "handlers/workers.hpp"
 
 namespace coursegate::boomstream_grant {
 
-// Stores the outcome. Returns the failure that ended the attempt, if any. Throws base::dependency_down.
-async::task<std::optional<call_error>> run_email_probe(
-    const job_context& job, const base::keyring& keys, email_probe t);
+// Makes one attempt, if a probe is due. Returns how long to wait before the next.
+async::task<std::chrono::microseconds> run_next_email_probe(worker_context& context, workers& grant_workers);
 
 } // namespace coursegate::boomstream_grant

@@ -1,7 +1,9 @@
 // Makes calls to Boomstream and stores their outcomes.
 #include "handlers/workers.hpp"
+#include "storage/unconfirmed_calls.hpp"
 
 #include "coursegate/log/log.hpp"
+#include "coursegate/metrics/metrics.hpp"
 
 #include <algorithm>
 #include <exception>
@@ -9,8 +11,6 @@
 namespace coursegate::boomstream_grant {
 
 namespace {
-
-constexpr std::chrono::seconds health_write_interval{2}; // a course's success is stored at most this often
 
 void record_response(call_outcome& result, const call_result<granted>& response)
 {
@@ -28,7 +28,7 @@ void workers::start_calls(call_priority priority, std::vector<call> calls)
 {
     for (auto& claimed : calls) {
         claimed.priority = priority; // the queue whose permit the call holds
-        calls_.spawn("call",
+        context_.tasks.spawn("call",
             [this, claimed = std::move(claimed)]() mutable { return execute_call(std::move(claimed)); });
     }
 }
@@ -64,7 +64,7 @@ async::task<call_outcome> workers::send_call(call claimed)
     try {
         switch (result.made.kind) {
         case call_kind::grant: {
-            const auto response = co_await provider_.grant(std::move(request));
+            const auto response = co_await context_.provider.grant(std::move(request));
             record_response(result, response);
             if (result.error && result.error->code == outcome::other_code && had_alias) {
                 // Boomstream ignores our code even for a generated address, so don't retry automatically.
@@ -75,13 +75,14 @@ async::task<call_outcome> workers::send_call(call claimed)
             break;
         }
         case call_kind::extend: {
-            const auto response = co_await (result.made.is_repeat ? provider_.grant(std::move(request))
-                                                                  : provider_.extend(std::move(request)));
+            const auto response =
+                co_await (result.made.is_repeat ? context_.provider.grant(std::move(request))
+                                                : context_.provider.extend(std::move(request)));
             record_response(result, response);
             break;
         }
         case call_kind::revoke: {
-            const auto response = co_await provider_.revoke(
+            const auto response = co_await context_.provider.revoke(
                 std::move(request.api_key), std::move(request.subscription), std::move(request.hash));
             if (!response.has_value())
                 result.error = response.error();
@@ -97,7 +98,7 @@ async::task<call_outcome> workers::send_call(call claimed)
         unexpected.message = "the request failed unexpectedly";
         result.error = unexpected;
     }
-    co_await throttle_after_call(result.made.course_id, result.error);
+    co_await context_.throttle_after_call(result.made.course_id, result.error);
     if (result.error)
         log::debug("Boomstream request failed",
             {{"buyer_id", result.made.buyer_id}, {"kind", base::name_of(result.made.kind)},
@@ -130,8 +131,8 @@ async::task<void> workers::finish_call(call_outcome result)
 void workers::release_call(call_priority priority, course_slot& slot)
 {
     slot.reset();
-    budget_.finish_call(priority);
-    if (limiter_.take_denial())
+    context_.budget.finish_call(priority);
+    if (context_.limiter.take_denial())
         wake_queues();
 }
 
@@ -140,13 +141,11 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
     base::backoff pause({std::chrono::milliseconds(100), std::chrono::seconds(5)});
     for (int attempt_count = 1;; ++attempt_count) {
         try {
-            std::set<std::int64_t> recently_healthy;
-            for (const auto& [course, at] : health_recorded_at_)
-                if (steady::now() - at < health_write_interval)
-                    recently_healthy.insert(course);
-            const auto done = co_await db_.transact([&results, &recently_healthy](db::transaction& tx) {
-                return save_call_results(tx, results, recently_healthy);
-            });
+            const auto recently_healthy = context_.recently_healthy_courses();
+            const auto done =
+                co_await context_.db.transact([&results, &recently_healthy](db::transaction& tx) {
+                    return save_call_results(tx, results, recently_healthy);
+                });
             after_settlement(done);
             co_return;
         }
@@ -156,7 +155,7 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
             if (attempt_count == 1)
                 log::warning("could not save Boomstream responses, waiting for the database",
                     {{"answers", results.size()}, {"error", e.what()}});
-            if (stopping_ && attempt_count > 3)
+            if (context_.is_stopping && attempt_count > 3)
                 throw;
         }
         co_await async::sleep_for(pause.next());
@@ -166,14 +165,24 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
 void workers::after_settlement(const settlement_result& settled)
 {
     record_confirmation_metrics(settled.confirmed);
-    for (const auto id : settled.good)
-        health_recorded_at_[id] = steady::now();
-    for (const auto id : settled.bad)
-        health_recorded_at_.erase(id);
+    context_.remember_key_health(settled.good, settled.bad);
     if (settled.unknown)
-        unresolved_.wake();
+        on_unknown_outcome_();
     if (settled.has_due_calls)
         wake_queues();
+}
+
+async::task<void> workers::retry_unknown_outcome_calls()
+{
+    const std::vector<base::uuid> awaited(awaited_.begin(), awaited_.end());
+    const auto repeated = co_await context_.db.transact(
+        [&](db::transaction& tx) { return requeue_unknown_outcome_calls(tx, context_.keys, awaited); });
+    if (repeated.count > 0)
+        log::info("retrying requests with unknown outcome", {{"calls", repeated.count}});
+    metrics::get_counter(
+        "coursegate_calls_retried_total", "Boomstream requests retried after an unknown outcome")
+        .increment(repeated.count);
+    after_settlement(repeated.settled);
 }
 
 } // namespace coursegate::boomstream_grant

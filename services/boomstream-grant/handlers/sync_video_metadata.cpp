@@ -1,45 +1,43 @@
-// Fetches the status, length and poster of attached videos: two calls for up to twenty videos, and one for each new poster
-// or absent video. All calls use the backfill queue, so calls that unlock a video go first.
-#include "domain/video_check.hpp"
-#include "handlers/workers.hpp"
+#include "handlers/sync_video_metadata.hpp"
 
 #include "coursegate/images/image_reencoding.hpp"
 #include "coursegate/log/log.hpp"
-#include "storage/rejected_calls.hpp"
+#include "domain/video_check.hpp"
 
 #include <algorithm>
 
 namespace coursegate::boomstream_grant {
 
-async::task<void> workers::sync_video_metadata()
+async::task<void> video_metadata_sync::start_next_batch()
 {
-    if (is_syncing_videos_ || stopping_)
+    if (is_fetching_ || context_.is_stopping)
         co_return;
-    auto due = co_await db_.transact([this](db::transaction& tx) { return claim_due_videos(tx, keys_); });
+    auto due = co_await context_.db.transact(
+        [this](db::transaction& tx) { return claim_due_videos(tx, context_.keys); });
     if (!due)
         co_return;
-    is_syncing_videos_ = true;
-    calls_.spawn("videos", [this, due = std::move(*due)] { return fetch_video_metadata(due); });
+    is_fetching_ = true;
+    context_.tasks.spawn("videos", [this, due = std::move(*due)] { return fetch_video_metadata(due); });
 }
 
 // After a crash at any point, the videos not yet stored are fetched again when their claim
 // expires.
-async::task<void> workers::fetch_video_metadata(videos_due due)
+async::task<void> video_metadata_sync::fetch_video_metadata(videos_due due)
 {
     struct busy_guard
     {
         bool& is_busy;
         ~busy_guard() { is_busy = false; }
-    } const done{is_syncing_videos_};
+    } const done{is_fetching_};
 
-    auto permit = co_await acquire_permit(due.course_id, call_priority::backfill);
+    auto permit = co_await context_.acquire_permit(due.course_id, call_priority::backfill);
     if (!permit)
         co_return;
     auto key = due.api_key;
     std::vector<std::string> media;
     for (const auto& video : due.videos)
         media.push_back(video.boom_media);
-    auto known = co_await provider_.video_details(std::move(key), std::move(media));
+    auto known = co_await context_.provider.video_details(std::move(key), std::move(media));
     permit.reset();
     if (!known.has_value() && known.error().needs_person)
         known = std::vector<video_info>(); // one unknown code may fail the whole call
@@ -49,30 +47,35 @@ async::task<void> workers::fetch_video_metadata(videos_due due)
         co_return;
     }
     co_await check_videos(due, *known);
-    co_await db_.transact([&](db::transaction& tx) { save_video_metadata(tx, due, *known); });
+    co_await context_.db.transact([&](db::transaction& tx) { save_video_metadata(tx, due, *known); });
+    co_await update_posters(due, *known);
+}
 
+async::task<void> video_metadata_sync::update_posters(
+    const videos_due& due, const std::vector<video_info>& known)
+{
     std::vector<stored_poster> posters;
-    for (const auto& v : *known) {
-        const auto stored = std::ranges::find(due.videos, v.media, &due_video::boom_media);
-        if (stopping_ || stored == due.videos.end() || stored->poster_url == v.poster_url)
+    for (const auto& video : known) {
+        const auto stored = std::ranges::find(due.videos, video.media, &due_video::boom_media);
+        if (context_.is_stopping || stored == due.videos.end() || stored->poster_url == video.poster_url)
             continue;
-        stored_poster p;
-        p.media = v.media;
-        p.url = v.poster_url;
-        if (!v.poster_url.empty()) {
-            auto image = co_await load_poster(due.course_id, v.media, v.poster_url);
+        stored_poster poster;
+        poster.media = video.media;
+        poster.url = video.poster_url;
+        if (!video.poster_url.empty()) {
+            auto image = co_await load_poster(due.course_id, video.media, video.poster_url);
             if (!image)
                 continue;
-            p.image = std::move(*image);
+            poster.image = std::move(*image);
         }
-        posters.push_back(std::move(p));
+        posters.push_back(std::move(poster));
     }
     if (posters.empty())
         co_return;
-    co_await db_.transact([&](db::transaction& tx) { save_posters(tx, due.course_id, posters); });
+    co_await context_.db.transact([&](db::transaction& tx) { save_posters(tx, due.course_id, posters); });
 }
 
-async::task<void> workers::check_videos(videos_due& due, const std::vector<video_info>& known)
+async::task<void> video_metadata_sync::check_videos(videos_due& due, const std::vector<video_info>& known)
 {
     std::map<std::string, call_result<std::vector<video_info>>> lists; // by subscription
     for (auto& video : due.videos) {
@@ -83,15 +86,16 @@ async::task<void> workers::check_videos(videos_due& due, const std::vector<video
             evidence.exists = true;
             evidence.is_processed = found->is_processed;
         }
-        else if (const auto permit = co_await acquire_permit(due.course_id, call_priority::backfill))
-            if (const auto exists = co_await provider_.has_video(due.api_key, video.boom_media);
+        else if (const auto permit = co_await context_.acquire_permit(due.course_id, call_priority::backfill))
+            if (const auto exists = co_await context_.provider.has_video(due.api_key, video.boom_media);
                 exists.has_value())
                 evidence.exists = *exists;
 
         const auto& subscription = video.subscription_code;
         if (!subscription.empty() && !lists.contains(subscription))
-            if (const auto permit = co_await acquire_permit(due.course_id, call_priority::backfill))
-                lists.emplace(subscription, co_await provider_.list_videos(due.api_key, subscription));
+            if (const auto permit = co_await context_.acquire_permit(due.course_id, call_priority::backfill))
+                lists.emplace(
+                    subscription, co_await context_.provider.list_videos(due.api_key, subscription));
         if (const auto list = lists.find(subscription); list != lists.end() && list->second.has_value()) {
             const auto listed = std::ranges::find(*list->second, video.boom_media, &video_info::media);
             evidence.is_listed = listed != list->second->end();
@@ -105,24 +109,14 @@ async::task<void> workers::check_videos(videos_due& due, const std::vector<video
     }
 }
 
-async::task<void> workers::retry_rejected_calls()
-{
-    co_await db_.autocommit(retry_sample_calls);
-}
-
-async::task<void> workers::count_students()
-{
-    co_await db_.autocommit(count_video_students);
-}
-
 // Never log or expose the URL: it may contain the video's code.
-async::task<std::optional<std::string>> workers::load_poster(
+async::task<std::optional<std::string>> video_metadata_sync::load_poster(
     std::int64_t course_id, const std::string& media, std::string url)
 {
-    auto permit = co_await acquire_permit(course_id, call_priority::backfill);
+    auto permit = co_await context_.acquire_permit(course_id, call_priority::backfill);
     if (!permit)
         co_return std::nullopt;
-    auto file = co_await provider_.download_poster(std::move(url));
+    auto file = co_await context_.provider.download_poster(std::move(url));
     permit.reset();
     std::string problem;
     if (file.has_value()) {

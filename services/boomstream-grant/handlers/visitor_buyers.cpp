@@ -3,6 +3,8 @@
 #include "coursegate/log/log.hpp"
 #include "domain/grant_transitions.hpp"
 #include "domain/synthetic_emails.hpp"
+#include "handlers/call_sequence.hpp"
+#include "storage/free_videos.hpp"
 
 namespace coursegate::boomstream_grant {
 namespace {
@@ -23,18 +25,20 @@ std::string validate_subscription(const std::optional<listed_subscription>& s)
     return s->bans_devices ? "device_ban" : "";
 }
 
-bool limits_devices(const listed_buyer& b)
+bool limits_devices(const listed_buyer& visitor)
 {
-    return b.activations_left.value_or(visitors_activations) < min_visitors_activations;
+    return visitor.activations_left.value_or(visitors_activations) < min_visitors_activations;
 }
 
 class visitor_buyer_sync
 {
 public:
-    visitor_buyer_sync(const job_context& job, const free_video& v)
-        : db_(job.db), video_(v),
-          calls_(job, v.api_key, v.subscription_code,
-              [&job, &v](db::transaction& tx) { return renew_free_video_claim(tx, v, job.claim); })
+    visitor_buyer_sync(worker_context& context, const free_video& video)
+        : db_(context.db), video_(video),
+          calls_(context, video.course_id, call_priority::backfill, video.api_key, video.subscription_code,
+              [&context, &video](db::transaction& tx) {
+                  return renew_free_video_claim(tx, video, context.settings.claim_duration());
+              })
     {}
 
     std::string problem; // as in access.free_videos
@@ -43,14 +47,14 @@ public:
     {
         if (video_.is_wanted)
             problem = validate_subscription(co_await calls_.fetch_subscription());
-        for (const auto& b : video_.visitors)
-            if (b.is_over || !problem.empty())
-                co_await remove_buyer(b);
+        for (const auto& visitor : video_.visitors)
+            if (visitor.is_over || !problem.empty())
+                co_await remove_buyer(visitor);
         if (video_.is_wanted && problem.empty())
             co_await add_video_to_subscription();
-        for (const auto& b : video_.visitors)
-            if (!b.is_over && problem.empty())
-                co_await add_buyer(b);
+        for (const auto& visitor : video_.visitors)
+            if (!visitor.is_over && problem.empty())
+                co_await add_buyer(visitor);
     }
 
 private:
@@ -63,43 +67,44 @@ private:
             problem = "video_missing";
     }
 
-    async::task<void> add_buyer(const visitor_buyer& b)
+    async::task<void> add_buyer(const visitor_buyer& visitor)
     {
         access buyer;
         buyer.media = video_.boom_media;
-        buyer.email = visitor_buyer_email(b.day, video_.course_id, video_.boom_media);
-        buyer.hash = base::secret(b.hash);
-        buyer.ends_at = b.ends_at;
+        buyer.email = visitor_buyer_email(visitor.day, video_.course_id, video_.boom_media);
+        buyer.hash = base::secret(visitor.hash);
+        buyer.ends_at = visitor.ends_at;
         buyer.activations = visitors_activations;
-        auto listed = co_await find_listed_buyer(b);
+        auto listed = co_await find_listed_buyer(visitor);
         if (!listed) {
             co_await calls_.add_buyer(buyer);
-            listed = co_await find_listed_buyer(b);
+            listed = co_await find_listed_buyer(visitor);
         }
         if (listed && limits_devices(*listed)) {
             co_await calls_.update_buyer(buyer);
-            listed = co_await find_listed_buyer(b);
+            listed = co_await find_listed_buyer(visitor);
         }
         if (!listed)
             problem = "buyer_missing";
         else if (limits_devices(*listed))
             problem = "devices_limited";
         co_await db_.transact(
-            [&](db::transaction& tx) { set_visitor_live(tx, video_, b.hash, problem.empty()); });
+            [&](db::transaction& tx) { set_visitor_live(tx, video_, visitor.hash, problem.empty()); });
     }
 
-    async::task<void> remove_buyer(const visitor_buyer& b)
+    async::task<void> remove_buyer(const visitor_buyer& visitor)
     {
-        co_await db_.transact([&](db::transaction& tx) { set_visitor_live(tx, video_, b.hash, false); });
-        co_await calls_.delete_buyer(base::secret(b.hash));
-        co_await db_.transact([&](db::transaction& tx) { delete_visitor_buyer(tx, video_, b.hash); });
+        co_await db_.transact(
+            [&](db::transaction& tx) { set_visitor_live(tx, video_, visitor.hash, false); });
+        co_await calls_.delete_buyer(base::secret(visitor.hash));
+        co_await db_.transact([&](db::transaction& tx) { delete_visitor_buyer(tx, video_, visitor.hash); });
     }
 
-    async::task<std::optional<listed_buyer>> find_listed_buyer(const visitor_buyer& b)
+    async::task<std::optional<listed_buyer>> find_listed_buyer(const visitor_buyer& visitor)
     {
         const auto all = co_await calls_.list_buyers();
         for (const auto& listed : all)
-            if (listed.hash.expose() == b.hash)
+            if (listed.hash.expose() == visitor.hash)
                 co_return listed;
         co_return std::nullopt;
     }
@@ -109,32 +114,47 @@ private:
     call_sequence calls_;
 };
 
-} // namespace
-
-async::task<std::optional<call_error>> update_visitor_buyers(const job_context& job, free_video v)
+// Stores the outcome. Returns the failure that ended the attempt, if any.
+async::task<std::optional<call_error>> update_visitor_buyers(worker_context& context, free_video video)
 {
-    visitor_buyer_sync attempt(job, v);
+    visitor_buyer_sync attempt(context, video);
     const auto failure = co_await catch_call_failure(attempt.sync_buyers());
     auto problem = attempt.problem;
     if (!failure && problem.empty()) {
-        co_await job.db.transact([&](db::transaction& tx) { record_free_video_done(tx, v); });
+        co_await context.db.transact([&](db::transaction& tx) { record_free_video_done(tx, video); });
         co_return std::nullopt;
     }
     const auto message = failure ? failure->message : "";
-    log::warning("a free video is not ready", {{"course_id", v.course_id}, {"free_video_id", v.free_video_id},
-                                                  {"problem", problem}, {"message", message}});
+    log::warning(
+        "a free video is not ready", {{"course_id", video.course_id}, {"free_video_id", video.free_video_id},
+                                         {"problem", problem}, {"message", message}});
     const bool is_unknown = failure && failure->code == outcome::unknown;
     if (failure && !is_unknown && failure->code != outcome::rejected && failure->code != outcome::other_code)
         co_return failure; // this says nothing about the video; it is due again when the claim expires
-    if (problem.empty() && (failure->needs_person || v.failures + 1 >= failures_until_reported))
+    if (problem.empty() && (failure->needs_person || video.failures + 1 >= failures_until_reported))
         problem = "refused";
-    const auto again = failure ? backoff_after_rejection(v.failures + 1, 0) : std::chrono::hours(1);
-    co_await job.db.transact([&](db::transaction& tx) {
-        record_free_video_failed(tx, v, problem, message, again);
+    const auto again = failure ? backoff_after_rejection(video.failures + 1, 0) : std::chrono::hours(1);
+    co_await context.db.transact([&](db::transaction& tx) {
+        record_free_video_failed(tx, video, problem, message, again);
         if (is_unknown) // the call may still take effect
-            renew_free_video_claim(tx, v, job.claim);
+            renew_free_video_claim(tx, video, context.settings.claim_duration());
     });
     co_return failure;
+}
+
+} // namespace
+
+async::task<std::chrono::microseconds> sync_next_free_video(worker_context& context)
+{
+    const auto next = co_await context.db.transact([&](db::transaction& tx) {
+        sync_free_videos(tx);
+        return claim_next_free_video(tx, context.keys, context.settings.claim_duration());
+    });
+    if (!next)
+        co_return co_await context.db.read_once(is_free_video_due_soon) ? context.settings.poll
+                                                                        : idle_job_wait;
+    const auto failure = co_await update_visitor_buyers(context, *next);
+    co_return co_await finish_job(context, next->course_id, failure);
 }
 
 } // namespace coursegate::boomstream_grant

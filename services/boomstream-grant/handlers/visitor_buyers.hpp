@@ -6,12 +6,11 @@
 // deletes the video's buyers if the subscription is no longer suitable.
 #pragma once
 
-#include "handlers/call_sequence.hpp"
-#include "storage/free_videos.hpp"
+#include "handlers/worker_context.hpp"
 
 namespace coursegate::boomstream_grant {
 
-// Stores the outcome. Returns the failure that ended the attempt, if any. Throws base::dependency_down.
-async::task<std::optional<call_error>> update_visitor_buyers(const job_context& job, free_video v);
+// Makes one attempt, if a video is due. Returns how long to wait before the next.
+async::task<std::chrono::microseconds> sync_next_free_video(worker_context& context);
 
 } // namespace coursegate::boomstream_grant

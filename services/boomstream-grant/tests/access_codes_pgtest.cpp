@@ -97,7 +97,7 @@ struct two_authors : world
         return {};
     }
 
-    async::task<void> run_migration_step() { co_await daemons[0]->grants.migrate_shared_codes(); }
+    async::task<void> run_migration_step() { co_await daemons[0]->shared_codes.advance(); }
     int count_migrated()
     {
         return query_number(

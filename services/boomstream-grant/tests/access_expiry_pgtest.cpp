@@ -66,7 +66,7 @@ TEST_CASE("Boomstream gets a student's own expiry, and nothing unlocks after it 
             return w.query_number(
                        "select count(*) from accounts.student_expiries where access_until < now()") == 1;
         });
-        co_await w.daemons[0]->grants.enqueue_due_students();
+        co_await enqueue_due_students(w.daemons[0]->context);
         co_await w.until("the end, without an event", [&] { return ended() == 2 && w.is_idle(); });
         CHECK(parse_moscow_time(end_of("SUB11")).value() <= base::now());
         co_await w.record_and_deliver_pass(101, 12);

@@ -165,8 +165,8 @@ TEST_CASE("the daily audit does a dry run first, then repairs within its budget"
     w.run_scenario([&]() -> async::task<void> {
         co_await wait_until_all_unlocked(w);
         w.stub.buyers.clear();
-        co_await w.daemons[0]->grants.request_daily_audits();
-        co_await w.daemons[0]->grants.request_daily_audits(); // once a day
+        co_await request_daily_audits(w.daemons[0]->context);
+        co_await request_daily_audits(w.daemons[0]->context); // once a day
         co_await w.until(
             "two audits",
             [&] { return w.query_number("select count(*) from access.v_audits where state = 'done'") == 2; },
@@ -228,17 +228,17 @@ TEST_CASE("a daily audit that failed is retried after an hour")
         "update catalog.courses set connected_at = now() - interval '2 days', boomstream_api_key_ciphertext = "
         "'\\x00'");
     w.run_scenario([&]() -> async::task<void> {
-        co_await w.daemons[0]->grants.request_daily_audits();
+        co_await request_daily_audits(w.daemons[0]->context);
         co_await w.until("failed", [&] {
             return w.query_number("select count(*) from access.v_audits where state = 'failed'") == 1;
         });
         CHECK(w.query_value("select detail from access.v_audits").find("cannot be decrypted") !=
               std::string::npos);
-        co_await w.daemons[0]->grants.request_daily_audits();
+        co_await request_daily_audits(w.daemons[0]->context);
         CHECK(w.query_number("select count(*) from access.audits") == 1);
         w.set_api_key("stub-key");
         w.sql("update access.audits set requested_at = now() - interval '61 minutes'");
-        co_await w.daemons[0]->grants.request_daily_audits();
+        co_await request_daily_audits(w.daemons[0]->context);
         CHECK(w.query_number("select count(*) from access.audits") == 2);
     });
 }
@@ -273,7 +273,7 @@ TEST_CASE("a course's first day has no daily audit")
     set_up_course(w);
     w.run_scenario([&]() -> async::task<void> {
         co_await wait_until_all_unlocked(w);
-        co_await w.daemons[0]->grants.request_daily_audits();
+        co_await request_daily_audits(w.daemons[0]->context);
         CHECK(w.query_number("select count(*) from access.audits") == 0);
     });
 }

@@ -202,7 +202,7 @@ TEST_CASE("an expired purchase locks its lesson without an event")
             return w.query_number("select count(*) from access.students where recheck_at > now()") == 1;
         });
         w.sql("update shop.v_entitlements set until = now(); update access.students set recheck_at = now()");
-        co_await w.daemons[0]->grants.enqueue_due_students();
+        co_await enqueue_due_students(w.daemons[0]->context);
         co_await w.wait_for_grant_state(w.anna, 11, "revoked");
     });
     CHECK(w.stub.count_buyers("SUB11") == 0);

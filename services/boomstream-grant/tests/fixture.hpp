@@ -22,8 +22,9 @@
 #include "coursegate/slices/extension_views.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/run.hpp"
+#include "handlers/job_runner.hpp"
 #include "handlers/on_events.hpp"
-#include "handlers/workers.hpp"
+#include "handlers/timers.hpp"
 #include "stub_boomstream.hpp"
 
 #include <boost/asio/io_context.hpp>
@@ -47,7 +48,8 @@ struct instance
     instance(async::executor ex, const db::settings& db, const base::keyring& keys, const std::string& url,
         worker_settings s, int circuit_after)
         : pool(ex, db), web(ex, web_settings(s, circuit_after)), boomstream(web, client_settings_of(url, s)),
-          grants(ex, pool, keys, boomstream, s)
+          context(ex, pool, keys, boomstream, s), video_metadata(context), shared_codes(context),
+          runner(context, video_metadata)
     {
         subscribe(subs, ex, pool, keys);
     }
@@ -74,18 +76,21 @@ struct instance
     async::task<void> start()
     {
         co_await pool.start();
-        co_await grants.start();
+        co_await runner.start();
     }
     async::task<void> stop()
     {
-        co_await grants.stop();
+        co_await runner.stop();
         co_await pool.stop();
     }
 
     db::pool pool;
     http::client web;
     boomstream_client boomstream;
-    workers grants;
+    worker_context context;
+    video_metadata_sync video_metadata;
+    shared_code_migrator shared_codes;
+    job_runner runner;
     events::subscriptions subs;
 };
 
@@ -99,6 +104,7 @@ public:
         settings.call_deadline = 20s;     // long enough for a busy machine
         settings.late_effect_window = 1h; // immune to clock steps: tests call expire_call_claims() instead
         settings.poll = 50ms;
+        settings.is_woken_by_pool = false;
     }
 
     // Runs `body` with the stub and `instances` workers up.

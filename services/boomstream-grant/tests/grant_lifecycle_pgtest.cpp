@@ -240,7 +240,7 @@ TEST_CASE("after_days unlocks on its day")
                 "select count(*) from access.students where recheck_at > now() + interval '20 hours'") == 1);
         w.sql("update learning.enrollments set date_joined = now() - interval '3 days';"
               "update access.students set recheck_at = now()");
-        co_await w.daemons[0]->grants.enqueue_due_students();
+        co_await enqueue_due_students(w.daemons[0]->context);
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
         CHECK(w.query_value("select cause || priority from access.v_grants") == "after_daysfresh");
         CHECK(w.query_number("select count(*) from access.students where recheck_at is null") == 1);
@@ -378,13 +378,13 @@ TEST_CASE("lost events are found by the sweep")
     const auto anna = w.add_user(101);
     w.write_pass(101, 11); // without an event
     w.run_scenario([&]() -> async::task<void> {
-        co_await w.daemons[0]->grants.enqueue_stale_students();
+        co_await enqueue_stale_students(w.daemons[0]->context);
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
         w.write_pass(101, 12);
-        co_await w.daemons[0]->grants.enqueue_stale_students(); // reconciled a moment ago
+        co_await enqueue_stale_students(w.daemons[0]->context); // reconciled a moment ago
         CHECK(w.query_number("select count(*) from access.reconcile_queue") == 0);
         w.sql("update access.students set reconciled_at = now() - interval '2 hours'");
-        co_await w.daemons[0]->grants.enqueue_stale_students();
+        co_await enqueue_stale_students(w.daemons[0]->context);
         co_await w.wait_for_grant_state(anna, 12, "confirmed");
     });
 }

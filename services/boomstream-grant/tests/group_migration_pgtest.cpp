@@ -72,10 +72,10 @@ TEST_CASE(
         co_await c.wait_until_granted_in(c.bob, "SINGLE");
         CHECK(c.grant_states_of(c.ann, 11) == "confirmed"); // not selected for migration yet
 
-        co_await c.daemons.at(0)->grants.migrate_from_groups();
+        co_await migrate_from_groups(c.daemons.at(0)->context);
         co_await c.wait_until_granted_in(c.ann, "SINGLE");
         CHECK(c.count_events("grant_issued") == 2);
-        co_await c.daemons.at(0)->grants.migrate_from_groups();
+        co_await migrate_from_groups(c.daemons.at(0)->context);
         CHECK(
             c.query_value(
                 "select due_at > now() + interval '29 days' from access.buyers where is_selected_for_migration") ==
@@ -88,7 +88,7 @@ TEST_CASE(
             c.sql(
                 "insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at) values (247644, 11, '" +
                 base::to_string(c.ann) + "', now() + interval '1 minute')");
-            co_await c.daemons.at(0)->grants.migrate_from_groups();
+            co_await migrate_from_groups(c.daemons.at(0)->context);
         }
         co_await c.until("the old buyer is gone", [&] { return c.is_idle(); });
         CHECK(c.stub.count_buyers("SBXGROUP") == 0);
@@ -113,7 +113,7 @@ TEST_CASE("a migration starts with one verified buyer, and stops when Boomstream
         const auto stays_stopped = [&](int calls) -> async::task<void> {
             co_await c.until("the author is told", is_reported);
             for (int i = 0; i < 2; ++i) {
-                co_await c.daemons.at(0)->grants.migrate_from_groups();
+                co_await migrate_from_groups(c.daemons.at(0)->context);
                 co_await c.until("the moves are called off", quiet);
             }
             CHECK(is_reported());
@@ -128,7 +128,7 @@ TEST_CASE("a migration starts with one verified buyer, and stops when Boomstream
         co_await c.change_to_single();
 
         c.stub.next = {failure_mode::forgotten};
-        co_await c.daemons.at(0)->grants.migrate_from_groups();
+        co_await migrate_from_groups(c.daemons.at(0)->context);
         co_await c.wait_for_unknown_outcome();
         CHECK(c.query_number("select count(*) from access.moving_buyers") == 4);
         c.expire_call_claims();
@@ -142,7 +142,7 @@ TEST_CASE("a migration starts with one verified buyer, and stops when Boomstream
         co_await c.deliver(again);
         CHECK_FALSE(is_reported());
         c.sql("update access.subscription_lists set next_at = now()");
-        co_await c.daemons.at(0)->grants.migrate_from_groups();
+        co_await migrate_from_groups(c.daemons.at(0)->context);
         const std::function<bool()> one_moved = [&] { return left() == 4; };
         co_await c.until("one student has moved", one_moved);
         CHECK(c.stub.calls["listbuyers"] == 3); // two for the forgotten buyer, and one now
@@ -151,7 +151,7 @@ TEST_CASE("a migration starts with one verified buyer, and stops when Boomstream
 
         c.stub.keeps_old_code = true;
         c.stub.buyers["SINGLE"]["999999999"].email = c.stub.buyers["SBXGROUP"].begin()->second.email;
-        co_await c.daemons.at(0)->grants.migrate_from_groups();
+        co_await migrate_from_groups(c.daemons.at(0)->context);
         co_await stays_stopped(8);
         CHECK(left() == 4);
         CHECK(c.count_events("grant_issued") == 8);
@@ -195,7 +195,7 @@ TEST_CASE("an unreadable list delays a migration, is read at most once in 5 s, a
         co_await c.record_and_deliver_pass(101, 11);
         co_await c.wait_until_granted_in(c.ann, "SBXGROUP");
         co_await c.change_to_single();
-        co_await c.daemons.at(0)->grants.migrate_from_groups();
+        co_await migrate_from_groups(c.daemons.at(0)->context);
         co_await c.until("the first list", [&] { return c.stub.next_lists.empty(); });
         c.stub.next_lists.assign(100, failure_mode::bad_gateway_after);
         co_await c.record_and_deliver_pass(101, 12);

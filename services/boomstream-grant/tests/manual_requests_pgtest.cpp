@@ -236,13 +236,13 @@ TEST_CASE("a request with a missing prerequisite has fresh priority for a minute
         co_await w.until(
             "looked at", [&] { return w.decision_reason(anna, 11) == "no_video" && w.is_idle(); });
         CHECK(w.request_state(request) == "pending");
-        co_await w.daemons[0]->grants.stop(); // no worker takes the dirty mark
+        co_await w.daemons[0]->runner.stop(); // no worker takes the dirty mark
         w.sql("update access.requests set at = now() - interval '20 seconds'");
-        co_await w.daemons[0]->grants.enqueue_unfinished_students();
+        co_await enqueue_unfinished_students(w.daemons[0]->context);
         CHECK(w.query_value("select priority from access.reconcile_queue") == "fresh");
         w.sql(
             "delete from access.reconcile_queue; update access.requests set at = now() - interval '2 minutes'");
-        co_await w.daemons[0]->grants.enqueue_unfinished_students();
+        co_await enqueue_unfinished_students(w.daemons[0]->context);
         CHECK(w.query_value("select priority from access.reconcile_queue") == "backfill");
     });
 }

@@ -218,7 +218,7 @@ TEST_CASE("a course without a key waits, with an explanation")
     w.sql("update catalog.courses set boomstream_api_key_ciphertext = null");
     const auto anna = w.add_user(101);
     w.run_scenario([&]() -> async::task<void> {
-        co_await w.daemons[0]->grants.report_health();
+        co_await report_health(w.daemons[0]->context);
         CHECK(w.query_value("select problem from access.v_provider_health") ==
               "No Boomstream API key is set for this course.");
         co_await w.record_and_deliver_pass(101, 11);
@@ -281,7 +281,7 @@ TEST_CASE("a Boomstream that fails call after call shows an open circuit")
         co_await w.until("called", [&] {
             return w.query_number("select count(*) from access.buyers where reason = 'HTTP 502'") == 1;
         });
-        co_await w.daemons[0]->grants.report_health();
+        co_await report_health(w.daemons[0]->context);
         CHECK(w.query_value("select circuit from access.v_provider_health") == "open");
         CHECK(w.grant_states_of(anna, 11) == "requested");
     });

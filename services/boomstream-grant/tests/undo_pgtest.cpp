@@ -175,7 +175,7 @@ TEST_CASE("a manual request is executed even if its event was lost, and an unrec
         w.sql("insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, reason,"
               " requested_at) values (gen_random_uuid(), 'grant', 247644, 12, '" +
               user + "', 'olga', 'was ill', now() - interval '2 minutes')");
-        co_await w.daemons[0]->grants.enqueue_unfinished_students();
+        co_await enqueue_unfinished_students(w.daemons[0]->context);
         co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
         CHECK(w.query_value("select actor || ': ' || reason from access.requests") == "olga: was ill");
 

@@ -65,7 +65,7 @@ TEST_CASE("a revoke behind an addbuyer that lands late leaves no buyer at Boomst
         co_await w.wait_for_grant_state(anna, 11, "requested");
         const auto request = co_await w.request_manual_change(anna, 11, false);
         co_await w.wait_for_unknown_outcome();
-        co_await w.daemons[0]->grants.enqueue_stale_students();
+        co_await enqueue_stale_students(w.daemons[0]->context);
         co_await w.until(
             "looked at", [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
         CHECK(w.grant_states_of(anna, 11) == "requested");
@@ -131,7 +131,7 @@ TEST_CASE("after a long outage, one early retry resumes the calls of unknown out
             co_await w.wait_for_grant_state(anna, lesson, "pending");
         }
         w.sql("update access.buyers set requested_at = requested_at - interval '1 minute'");
-        co_await w.daemons[0]->grants.retry_rejected_calls();
+        co_await retry_rejected_calls(w.daemons[0]->context);
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
         co_await w.wait_for_grant_state(anna, 12, "confirmed");
     });

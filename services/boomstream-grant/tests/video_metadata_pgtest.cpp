@@ -33,7 +33,7 @@ struct videos : world
     {
         bool is_there = false;
         for (int i = 0; i < 150 && !is_there; ++i) {
-            co_await daemons.at(0)->grants.sync_video_metadata();
+            co_await daemons.at(0)->video_metadata.start_next_batch();
             is_there = co_await testkit::eventually_async(200ms, done);
         }
         INFO(what);
@@ -71,7 +71,7 @@ TEST_CASE("attached videos soon get their length and poster, with one Boomstream
               "ready ready not_checked");
         const auto version = v.query_value("select version from access.v_media_versions");
 
-        co_await v.daemons.at(0)->grants.sync_video_metadata();
+        co_await v.daemons.at(0)->video_metadata.start_next_batch();
         CHECK(v.stub.calls["bulkinfo"] == 1);
         CHECK(v.query_value("select version from access.v_media_versions") == version);
 
