@@ -10,7 +10,7 @@ int course_lesson::gradable_steps() const
     if (opaque && steps.empty())
         return 1;
     return static_cast<int>(
-        std::count_if(steps.begin(), steps.end(), [](const course_step& s) { return s.gradable; }));
+        std::count_if(steps.begin(), steps.end(), [](const course_step& step) { return step.gradable; }));
 }
 
 namespace {
@@ -20,16 +20,16 @@ std::map<std::int64_t, int> compare_modules(const known_structure& known, const 
     const std::map<std::int64_t, const course_module*>& modules_before, structure_change& out)
 {
     std::map<std::int64_t, int> module_position;
-    for (const auto& m : out.now.modules) {
-        module_position[m.id] = m.position;
-        const auto before = modules_before.find(m.id);
-        out.differs |= before == modules_before.end() || before->second->position != m.position ||
-                       before->second->title != m.title;
+    for (const auto& section : out.now.modules) {
+        module_position[section.id] = section.position;
+        const auto before = modules_before.find(section.id);
+        out.differs |= before == modules_before.end() || before->second->position != section.position ||
+                       before->second->title != section.title;
     }
-    for (const auto& m : known.modules) {
-        if (module_position.contains(m.id) || reading.skipped_modules.contains(m.id))
+    for (const auto& section : known.modules) {
+        if (module_position.contains(section.id) || reading.skipped_modules.contains(section.id))
             continue;
-        out.vanished_modules.push_back(m.id);
+        out.vanished_modules.push_back(section.id);
         out.differs = true;
     }
     return module_position;
@@ -39,21 +39,21 @@ void compare_steps(const known_structure& known, const std::map<std::int64_t, co
     const std::set<std::int64_t>& present_lessons, structure_change& out)
 {
     std::set<std::int64_t> present_steps;
-    for (const auto& l : out.now.lessons)
-        for (const auto& s : l.steps) {
-            present_steps.insert(s.id);
-            const auto before = known_steps.find(s.id);
+    for (const auto& lesson : out.now.lessons)
+        for (const auto& step : lesson.steps) {
+            present_steps.insert(step.id);
+            const auto before = known_steps.find(step.id);
             out.differs |= before == known_steps.end() || before->second->is_removed ||
                            std::tie(before->second->lesson_id, before->second->position,
-                               before->second->block) != std::tie(l.id, s.position, s.block) ||
-                           before->second->gradable != s.gradable ||
-                           before->second->is_enabled != s.is_enabled;
+                               before->second->block) != std::tie(lesson.id, step.position, step.block) ||
+                           before->second->gradable != step.gradable ||
+                           before->second->is_enabled != step.is_enabled;
         }
-    for (const auto& s : known.steps) {
+    for (const auto& step : known.steps) {
         // Keep the steps of lessons that were not read (skipped module, unreadable unit).
-        if (s.is_removed || present_steps.contains(s.id) || !present_lessons.contains(s.lesson_id))
+        if (step.is_removed || present_steps.contains(step.id) || !present_lessons.contains(step.lesson_id))
             continue;
-        out.vanished_steps.push_back(s.id);
+        out.vanished_steps.push_back(step.id);
         out.differs = true;
     }
 }
@@ -67,69 +67,70 @@ structure_change diff_structure(const known_structure& known, const structure_sn
     out.now = reading.read;
 
     std::map<std::int64_t, const known_lesson*> lessons_before;
-    for (const auto& l : known.lessons)
-        lessons_before[l.id] = &l;
+    for (const auto& lesson : known.lessons)
+        lessons_before[lesson.id] = &lesson;
     std::map<std::int64_t, const course_module*> modules_before;
-    for (const auto& m : known.modules)
-        modules_before[m.id] = &m;
+    for (const auto& section : known.modules)
+        modules_before[section.id] = &section;
     std::map<std::int64_t, std::vector<const known_step*>> steps_before;
-    for (const auto& s : known.steps)
-        if (!s.is_removed)
-            steps_before[s.lesson_id].push_back(&s);
+    for (const auto& step : known.steps)
+        if (!step.is_removed)
+            steps_before[step.lesson_id].push_back(&step);
 
     auto module_position = compare_modules(known, reading, modules_before, out);
     std::map<std::int64_t, const known_step*> known_steps;
-    for (const auto& s : known.steps)
-        known_steps[s.id] = &s;
+    for (const auto& step : known.steps)
+        known_steps[step.id] = &step;
 
     // Lessons in the snapshot
     std::set<std::int64_t> present;
-    for (auto& l : out.now.lessons) {
-        present.insert(l.id);
-        const auto found = lessons_before.find(l.id);
+    for (auto& lesson : out.now.lessons) {
+        present.insert(lesson.id);
+        const auto found = lessons_before.find(lesson.id);
         const known_lesson* before = found == lessons_before.end() ? nullptr : found->second;
 
-        if (l.opaque) {
-            if (l.steps.empty())
-                for (const known_step* s : steps_before[l.id])
-                    l.steps.push_back({s->id, s->position, s->block, s->gradable, s->is_enabled});
-            if (l.title.empty() && before != nullptr)
-                l.title = before->title;
+        if (lesson.opaque) {
+            if (lesson.steps.empty())
+                for (const known_step* step : steps_before[lesson.id])
+                    lesson.steps.push_back(
+                        {step->id, step->position, step->block, step->gradable, step->is_enabled});
+            if (lesson.title.empty() && before != nullptr)
+                lesson.title = before->title;
         }
-        for (auto& s : l.steps) {
-            if (s.block.empty()) {
-                const auto was = known_steps.find(s.id);
-                s.block = was == known_steps.end() ? "unknown" : was->second->block;
-                s.is_enabled = was == known_steps.end() || was->second->is_enabled;
+        for (auto& step : lesson.steps) {
+            if (step.block.empty()) {
+                const auto was = known_steps.find(step.id);
+                step.block = was == known_steps.end() ? "unknown" : was->second->block;
+                step.is_enabled = was == known_steps.end() || was->second->is_enabled;
             }
-            s.gradable = !is_theory(s.block) || seen_in_grades.contains(s.id);
+            step.gradable = !is_theory(step.block) || seen_in_grades.contains(step.id);
         }
-        out.steps += static_cast<int>(l.steps.size());
+        out.steps += static_cast<int>(lesson.steps.size());
 
         if (before == nullptr || before->is_removed) {
-            out.added.push_back(l.id);
+            out.added.push_back(lesson.id);
             continue;
         }
         const auto module_before = modules_before.find(before->module_id);
         const bool module_moved = module_before != modules_before.end() &&
-                                  module_before->second->position != module_position[l.module_id];
-        if (before->module_id != l.module_id || before->position != l.position || module_moved)
-            out.moved.push_back(l.id);
-        out.differs |= before->title != l.title;
+                                  module_before->second->position != module_position[lesson.module_id];
+        if (before->module_id != lesson.module_id || before->position != lesson.position || module_moved)
+            out.moved.push_back(lesson.id);
+        out.differs |= before->title != lesson.title;
     }
 
     // Lessons missing from the snapshot
-    for (const auto& l : known.lessons) {
-        if (l.is_removed || present.contains(l.id) || reading.units_incomplete ||
-            reading.skipped_modules.contains(l.module_id))
+    for (const auto& lesson : known.lessons) {
+        if (lesson.is_removed || present.contains(lesson.id) || reading.units_incomplete ||
+            reading.skipped_modules.contains(lesson.module_id))
             continue;
-        out.removed.push_back(l.id);
+        out.removed.push_back(lesson.id);
     }
 
     compare_steps(known, known_steps, present, out);
-    for (const auto& l : out.now.lessons)
-        if (l.gradable_steps() == 0)
-            out.lessons_without_tasks.push_back(l.id);
+    for (const auto& lesson : out.now.lessons)
+        if (lesson.gradable_steps() == 0)
+            out.lessons_without_tasks.push_back(lesson.id);
 
     for (auto* ids : {&out.added, &out.moved, &out.removed, &out.lessons_without_tasks})
         std::sort(ids->begin(), ids->end());

@@ -10,12 +10,12 @@ constexpr int always_plausible_count = 5; // however small the course
 
 } // namespace
 
-bool is_absence_plausible(const absence_facts& f)
+bool is_absence_plausible(const absence_facts& facts)
 {
-    const bool is_everyday = f.missing <= std::max(always_plausible_count, f.known / 5);
-    if (f.listed > 0 && is_everyday)
+    const bool is_everyday = facts.missing <= std::max(always_plausible_count, facts.known / 5);
+    if (facts.listed > 0 && is_everyday)
         return true;
-    return f.learners && *f.learners <= f.known - (f.missing + 1) / 2;
+    return facts.learners && *facts.learners <= facts.known - (facts.missing + 1) / 2;
 }
 
 std::chrono::seconds backoff_after_absence(int absences, std::chrono::seconds sweep_every, bool is_elsewhere)

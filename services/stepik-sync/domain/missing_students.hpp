@@ -17,7 +17,7 @@ struct absence_facts
     int listed = 0;                // rows in that sweep
     std::optional<int> learners{}; // as the course says
 };
-bool is_absence_plausible(const absence_facts& f);
+bool is_absence_plausible(const absence_facts& facts);
 
 // The backoff before the next lookup of a student, after the n-th absence in a row (n from 1). A sweep finds most
 // students who join a course; ten thousand who never join must not cost calls forever. `is_elsewhere`: the student is

@@ -22,24 +22,24 @@ std::vector<std::int64_t> fill_lessons(
     const auto lessons_by_id = index_by_id(responses);
     std::vector<std::int64_t> step_ids;
     std::set<std::int64_t> taken;
-    for (auto& l : lessons) {
-        const auto found = lessons_by_id.find(l.id);
+    for (auto& lesson : lessons) {
+        const auto found = lessons_by_id.find(lesson.id);
         if (found == lessons_by_id.end()) {
-            l.opaque = true;
+            lesson.opaque = true;
             continue;
         }
         const lesson_response& response = *found->second;
-        l.title = response.title;
-        l.opaque = response.steps.empty() && !response.is_blank;
+        lesson.title = response.title;
+        lesson.opaque = response.steps.empty() && !response.is_blank;
         int position = 0;
         for (const auto step_id : response.steps) {
             ++position;
             if (!taken.insert(step_id).second)
                 continue;
-            course_step s;
-            s.id = step_id;
-            s.position = position;
-            l.steps.push_back(std::move(s));
+            course_step step;
+            step.id = step_id;
+            step.position = position;
+            lesson.steps.push_back(std::move(step));
             step_ids.push_back(step_id);
         }
     }
@@ -94,11 +94,11 @@ async::task<base::result<structure_facts>> fetch_course_structure(
             if (unit == units_by_id.end() || unit->second->lesson == 0 ||
                 !placed.insert(unit->second->lesson).second)
                 continue;
-            course_lesson l;
-            l.id = unit->second->lesson;
-            l.module_id = id;
-            l.position = unit->second->position.value_or(position);
-            lessons.push_back(std::move(l));
+            course_lesson lesson;
+            lesson.id = unit->second->lesson;
+            lesson.module_id = id;
+            lesson.position = unit->second->position.value_or(position);
+            lessons.push_back(std::move(lesson));
             lesson_ids.push_back(unit->second->lesson);
         }
     }
@@ -112,12 +112,12 @@ async::task<base::result<structure_facts>> fetch_course_structure(
     if (!steps.has_value())
         co_return steps.error();
     const auto steps_by_id = index_by_id(steps->items);
-    for (auto& l : lessons)
-        for (auto& s : l.steps)
-            if (const auto found = steps_by_id.find(s.id); found != steps_by_id.end()) {
-                s.position = found->second->position.value_or(s.position);
-                s.block = found->second->block;
-                s.is_enabled = found->second->is_enabled;
+    for (auto& lesson : lessons)
+        for (auto& step : lesson.steps)
+            if (const auto found = steps_by_id.find(step.id); found != steps_by_id.end()) {
+                step.position = found->second->position.value_or(step.position);
+                step.block = found->second->block;
+                step.is_enabled = found->second->is_enabled;
             }
 
     if (course.review_summary)

@@ -14,7 +14,7 @@ public:
     explicit on_course_connected(structure_store& structure) : structure_(&structure) {}
 
     async::task<events::verdict> operator()(
-        const events::course_connected& e, events::message_context& context) const;
+        const events::course_connected& event, events::message_context& context) const;
 
 private:
     structure_store* structure_;

@@ -12,9 +12,9 @@ on_structure_sync_due::on_structure_sync_due(
 {}
 
 async::task<events::verdict> on_structure_sync_due::operator()(
-    const events::structure_sync_due& e, events::message_context& context) const
+    const events::structure_sync_due& event, events::message_context& context) const
 {
-    const auto claim = co_await structure_->claim_sync(e.course_id, context.envelope.id);
+    const auto claim = co_await structure_->claim_sync(event.course_id, context.envelope.id);
     if (!claim)
         co_return events::verdict::ack();
     if (!claim->course.is_connected) {
@@ -29,11 +29,11 @@ async::task<events::verdict> on_structure_sync_due::operator()(
     }
     if (change->differs)
         context.log.info("course structure changed",
-            {{"course_id", e.course_id}, {"lessons", change->now.lessons.size()}, {"steps", change->steps},
-                {"added", change->added.size()}, {"moved", change->moved.size()},
+            {{"course_id", event.course_id}, {"lessons", change->now.lessons.size()},
+                {"steps", change->steps}, {"added", change->added.size()}, {"moved", change->moved.size()},
                 {"removed", change->removed.size()},
                 {"without_tasks", change->lessons_without_tasks.size()}});
-    co_await monitor_->evaluate_health(e.course_id);
+    co_await monitor_->evaluate_health(event.course_id);
     co_return events::verdict::ack();
 }
 

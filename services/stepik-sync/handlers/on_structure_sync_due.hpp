@@ -21,7 +21,7 @@ public:
         const base::keyring& keys);
 
     async::task<events::verdict> operator()(
-        const events::structure_sync_due& e, events::message_context& context) const;
+        const events::structure_sync_due& event, events::message_context& context) const;
 
 private:
     async::task<base::result<structure_change>> fetch_and_save_structure(

@@ -28,6 +28,13 @@ bool is_rate_limit_error(const base::error& error)
     return error.code == stepik_errc::rate_limited || error.code == stepik_errc::busy;
 }
 
+std::chrono::seconds backoff_after(const base::error& error, bool is_refused)
+{
+    if (is_rate_limit_error(error))
+        return 2s;
+    return is_refused ? doubt_backoff : course_backoff;
+}
+
 // True if calls for other courses may fail, too.
 bool may_affect_all_courses(const base::error& error)
 {
@@ -155,12 +162,10 @@ async::task<bool> lookups::handle_failure(const lookup_claim& claim, base::error
         co_await students_.record_rejection(claim);
         co_return true;
     }
-    if (!is_rate_limit_error(error) &&
-        !is_object_specific_error(error)) // sweeps check that the course exists
+    const bool is_refused = is_object_specific_error(error); // sweeps check that the course exists
+    if (!is_rate_limit_error(error) && !is_refused)
         co_await monitor_.record_failure(claim.course, error);
-    co_await students_.postpone_course(claim, is_rate_limit_error(error)        ? 2s
-                                              : is_object_specific_error(error) ? doubt_backoff
-                                                                                : course_backoff);
+    co_await students_.postpone_course(claim, backoff_after(error, is_refused));
     co_return !may_affect_all_courses(error);
 }
 
@@ -221,9 +226,7 @@ async::task<bool> lookups::look_up_next_email()
         const bool is_refused = error.code == stepik_errc::forbidden || is_object_specific_error(error);
         if (!is_rate_limit_error(error) && !is_refused)
             co_await monitor_.record_failure(claim->course, error);
-        co_await emails_.postpone_course(*claim, is_rate_limit_error(error) ? 2s
-                                                 : is_refused               ? doubt_backoff
-                                                                            : course_backoff);
+        co_await emails_.postpone_course(*claim, backoff_after(error, is_refused));
         co_return !may_affect_all_courses(error);
     }
     refusals_.erase(claim->course.course_id);

@@ -247,21 +247,21 @@ known_structure load_stored_structure(db::transaction& tx, std::int64_t course_i
 {
     known_structure out;
     for (const auto& row : tx.exec(read_modules, course_id)) {
-        course_module m;
-        m.id = db::get<std::int64_t>(row, "module_id");
-        m.position = db::get<int>(row, "position");
-        m.title = db::get<std::string>(row, "title");
-        out.modules.push_back(std::move(m));
+        course_module section;
+        section.id = db::get<std::int64_t>(row, "module_id");
+        section.position = db::get<int>(row, "position");
+        section.title = db::get<std::string>(row, "title");
+        out.modules.push_back(std::move(section));
     }
     for (const auto& row : tx.exec(read_lessons, course_id)) {
-        auto l = db::read<known_lesson>(row);
-        l.id = db::get<std::int64_t>(row, "lesson_id");
-        out.lessons.push_back(std::move(l));
+        auto lesson = db::read<known_lesson>(row);
+        lesson.id = db::get<std::int64_t>(row, "lesson_id");
+        out.lessons.push_back(std::move(lesson));
     }
     for (const auto& row : tx.exec(read_steps, course_id)) {
-        auto s = db::read<known_step>(row);
-        s.id = db::get<std::int64_t>(row, "step_id");
-        out.steps.push_back(std::move(s));
+        auto step = db::read<known_step>(row);
+        step.id = db::get<std::int64_t>(row, "step_id");
+        out.steps.push_back(std::move(step));
     }
     return out;
 }
@@ -271,10 +271,10 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
     std::vector<std::int64_t> ids;
     std::vector<std::int64_t> positions;
     std::vector<std::string> titles;
-    for (const auto& m : now.modules) {
-        ids.push_back(m.id);
-        positions.push_back(m.position);
-        titles.push_back(m.title);
+    for (const auto& section : now.modules) {
+        ids.push_back(section.id);
+        positions.push_back(section.position);
+        titles.push_back(section.title);
     }
     tx.exec(upsert_modules, course_id, ids, positions, titles);
 
@@ -289,20 +289,20 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
     std::vector<std::int64_t> step_positions;
     std::vector<std::string> blocks;
     std::vector<bool> step_gradable, step_enabled;
-    for (const auto& l : now.lessons) {
-        ids.push_back(l.id);
-        modules.push_back(l.module_id);
-        positions.push_back(l.position);
-        titles.push_back(l.title);
-        amounts.push_back(static_cast<std::int64_t>(l.steps.size()));
-        gradable.push_back(l.gradable_steps());
-        for (const auto& s : l.steps) {
-            step_ids.push_back(s.id);
-            step_lessons.push_back(l.id);
-            step_positions.push_back(s.position);
-            blocks.push_back(s.block);
-            step_gradable.push_back(s.gradable);
-            step_enabled.push_back(s.is_enabled);
+    for (const auto& lesson : now.lessons) {
+        ids.push_back(lesson.id);
+        modules.push_back(lesson.module_id);
+        positions.push_back(lesson.position);
+        titles.push_back(lesson.title);
+        amounts.push_back(static_cast<std::int64_t>(lesson.steps.size()));
+        gradable.push_back(lesson.gradable_steps());
+        for (const auto& step : lesson.steps) {
+            step_ids.push_back(step.id);
+            step_lessons.push_back(lesson.id);
+            step_positions.push_back(step.position);
+            blocks.push_back(step.block);
+            step_gradable.push_back(step.gradable);
+            step_enabled.push_back(step.is_enabled);
         }
     }
     tx.exec(upsert_lessons, course_id, ids, modules, positions, titles, amounts, gradable);
@@ -312,15 +312,15 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
 }
 
 // If the file can't be decoded, the old cover stays; the next sync tries again.
-void save_cover(db::transaction& tx, std::int64_t course_id, const structure_facts::course_cover& c)
+void save_cover(db::transaction& tx, std::int64_t course_id, const structure_facts::course_cover& cover)
 {
-    if (c.file.empty()) {
+    if (cover.file.empty()) {
         tx.exec(delete_cover, course_id);
         return;
     }
-    const auto made = images::reencode_as_jpeg(c.file, images::poster_limits);
+    const auto made = images::reencode_as_jpeg(cover.file, images::poster_limits);
     if (made.has_value())
-        tx.exec(upsert_cover, course_id, c.url, db::bytea_param(*made));
+        tx.exec(upsert_cover, course_id, cover.url, db::bytea_param(*made));
     else
         log::warning("course cover image is invalid",
             {{"course_id", course_id}, {"reason", made.error().code.message()}});
@@ -389,11 +389,11 @@ async::task<structure_change> structure_store::save_structure(
         }
         int opaque = 0;
         std::vector<std::int64_t> shown;
-        for (const auto& l : change.now.lessons)
-            if (l.opaque)
+        for (const auto& lesson : change.now.lessons)
+            if (lesson.opaque)
                 ++opaque;
             else
-                shown.push_back(l.id);
+                shown.push_back(lesson.id);
         tx.exec(lessons_read, course_id, shown, claim.claimed_at);
         if (facts.rating)
             tx.exec(record_rating, course_id, facts.rating->average, facts.rating->reviews);
