@@ -832,15 +832,15 @@ components:
         succeeded_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
     Refund:
       type: object
-      required: [refund_id, payment_id, amount, state, reason, decided_at, returned_at]
+      required: [refund_id, payment_id, amount, state, reason, created_at, refunded_at]
       properties:
         refund_id: {type: string, format: uuid}
         payment_id: {type: string, format: uuid}
         amount: {$ref: '#/components/schemas/Money'}
         state: {type: string, enum: [pending, requested, succeeded, failed], description: '`requested`: the provider has been called. A failed refund must be retried or sent manually.'}
         reason: {type: string}
-        decided_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
-        returned_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
+        created_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/Time'}
+        refunded_at: {$ref: '../../proto-schemas/http/openapi.yaml#/components/schemas/NullableTime'}
     LedgerEntry:
       type: object
       required: [entry_id, transaction_key, account, provider, amount, order_id, at]

@@ -27,7 +27,7 @@ nlohmann::json json_of(const refund& r)
 {
     return {{"refund_id", json_of(r.refund_id)}, {"payment_id", json_of(r.payment_id)},
         {"amount", json_of(r.amount)}, {"state", json_of(r.state)}, {"reason", r.reason},
-        {"decided_at", json_of(r.decided_at)}, {"returned_at", json_of(r.returned_at)}};
+        {"created_at", json_of(r.decided_at)}, {"refunded_at", json_of(r.returned_at)}};
 }
 
 nlohmann::json json_of(const ledger_entry_view& e)

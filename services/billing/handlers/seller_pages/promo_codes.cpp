@@ -211,7 +211,7 @@ async::task<http::response> handle_toggle_promo_code(
     const auto id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request);
     const auto seller = f.text("seller");
-    const bool is_enabled = f.text("state") == "on";
+    const bool is_enabled = site::validate_one_of(f.text("state"), "state", {"on", "off"}) == "on";
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
