@@ -403,7 +403,7 @@ async::task<base::result<grades_response>> stepik_client::fetch_grades_page(
     if (!order.empty())
         path += "&order=" + base::percent_encode(order);
     co_return co_await call_with_retries<grades_response>(
-        app, std::move(path), "course-grades", call_priority::sweep, parse, settings_.max_attempts);
+        app, std::move(path), "course-grades", call_priority::scheduled, parse, settings_.max_attempts);
 }
 
 async::task<base::result<grades_response>> stepik_client::fetch_first_grade_row(const application& app)
@@ -435,7 +435,7 @@ async::task<base::result<std::vector<std::int64_t>>> stepik_client::find_student
     };
     std::string path = stepik::student_search_path(learners_group, email);
     co_return co_await call_with_retries<ids>(
-        app, std::move(path), "members", call_priority::sweep, parse, settings_.max_attempts);
+        app, std::move(path), "members", call_priority::scheduled, parse, settings_.max_attempts);
 }
 
 async::task<base::result<bool>> stepik_client::is_exact_match(
@@ -458,7 +458,7 @@ async::task<base::result<bool>> stepik_client::is_exact_match(
     };
     std::string path = "/api/users/" + std::to_string(learner);
     auto is_exact = co_await call_with_retries<bool>(
-        app, std::move(path), "users", call_priority::sweep, parse, settings_.max_attempts);
+        app, std::move(path), "users", call_priority::scheduled, parse, settings_.max_attempts);
     if (!is_exact.has_value() &&
         (is_exact.error().code == stepik_errc::not_found || is_exact.error().code == stepik_errc::forbidden))
         co_return false; // a hidden profile proves nothing
@@ -637,15 +637,15 @@ async::task<base::result<list_response<submission>>> stepik_client::fetch_submis
         app,
         "/api/submissions?step=" + std::to_string(step_id) +
             "&status=correct&order=desc&page=" + std::to_string(page),
-        "submissions", call_priority::sweep, [](raw_response& raw) { return parse_submissions(raw.body); },
-        1);
+        "submissions", call_priority::scheduled,
+        [](raw_response& raw) { return parse_submissions(raw.body); }, 1);
 }
 
 async::task<base::result<list_response<submission_attempt>>> stepik_client::fetch_attempts(
     const application& app, std::vector<std::int64_t> ids)
 {
     return call_with_retries<list_response<submission_attempt>>(
-        app, "/api/attempts" + query_of_ids(ids), "attempts", call_priority::sweep,
+        app, "/api/attempts" + query_of_ids(ids), "attempts", call_priority::scheduled,
         [](raw_response& raw) { return parse_attempts(raw.body); }, 1);
 }
 

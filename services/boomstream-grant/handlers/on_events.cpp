@@ -171,7 +171,7 @@ void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, co
         const auto written_by =
             co_await db.autocommit([&all](db::transaction& tx) { return mark_passes_dirty(tx, all); });
         if (written_by.empty())
-            co_return; // earlier messages marked all these students, and wait for the flush themselves
+            co_return; // they have no account, or earlier messages marked them and wait for the flush
         const bool is_urgent = std::any_of(all.begin(), all.end(),
             [](const dirty_pass& mark) { return mark.priority == call_priority::fresh; });
         if (is_urgent)

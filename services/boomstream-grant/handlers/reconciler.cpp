@@ -89,7 +89,7 @@ batch_plan plan_batch(
             auto slot = limiter.try_acquire(added.course_id, added.priority);
             if (api_key.empty() || !slot)
                 continue;
-            stored.is_requested = true;
+            stored.is_called_at_once = true;
             out.calls.push_back(first_call_of(loaded, learner, added, course, api_key, std::move(code.code)));
             out.calls.back().slot = std::move(slot);
         }
@@ -115,7 +115,9 @@ round_result reconcile_round(db::transaction& tx, settings_cache& cache, const b
     out.more_calls = older == due_calls::yes;
 
     if (!loaded.dirty_ids.empty()) {
-        auto planned = plan_batch(tx, keys, loaded, older == due_calls::yes ? 0 : permits, limiter);
+        // New calls skip the queue only when no older call waits in it.
+        const int max_immediate_calls = older == due_calls::yes ? 0 : permits;
+        auto planned = plan_batch(tx, keys, loaded, max_immediate_calls, limiter);
         auto written = write_plans(tx, loaded, planned.plans, planned.codes, claim_duration);
         prioritize_waiting_students(tx, loaded, written);
         out.calls = std::move(planned.calls);

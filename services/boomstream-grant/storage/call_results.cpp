@@ -229,7 +229,8 @@ settlement_result save_call_results(db::transaction& tx, const std::vector<call_
         }
     }
 
-    settlement settling(tx, users, called, granted);
+    settlement settling(tx);
+    settling.lock_and_confirm(users, called, granted);
     settling.out.good = std::move(good);
     settling.out.has_due_calls = granted.replaces; // the old buyer is to be deleted
     settling.record_extensions(extended, extended_to, extended_ends);

@@ -331,9 +331,8 @@ constexpr db::statement fail_grants{"access.fail_grants", R"(
 
 } // namespace
 
-settlement::settlement(db::transaction& tx, const std::vector<base::uuid>& users,
-    const std::vector<base::uuid>& buyers, const added_buyers& added)
-    : tx_(tx)
+void settlement::lock_and_confirm(
+    const std::vector<base::uuid>& users, const std::vector<base::uuid>& buyers, const added_buyers& added)
 {
     const auto& made = added.made;
     const bool replaces = added.replaces && !made.empty();
@@ -350,7 +349,7 @@ settlement::settlement(db::transaction& tx, const std::vector<base::uuid>& users
         all.push_back({reassign_grants, {made.ids}});
     if (added.per_video)
         all.push_back({release_incomplete, {made.ids}});
-    const auto results = db::exec_by_key(tx, "access.confirm_calls", all);
+    const auto results = db::exec_by_key(tx_, "access.confirm_calls", all);
     for (const auto& row : results[0])
         if (get<bool>(row, "needs_recheck") || (replaces && added.per_video)) // a replaced video may go now
             to_recheck_.push_back(get<base::uuid>(row, "user_id"));

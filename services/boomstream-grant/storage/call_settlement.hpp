@@ -43,10 +43,12 @@ struct added_buyers
 class settlement
 {
 public:
-    // Locks the students in id order to avoid deadlocks. Confirms `added` in the same round trip, because
-    // students wait for those grants.
-    settlement(db::transaction& tx, const std::vector<base::uuid>& users,
-        const std::vector<base::uuid>& buyers, const added_buyers& added);
+    explicit settlement(db::transaction& tx) : tx_(tx) {}
+
+    // Call first. Locks the students in id order to avoid deadlocks. Confirms the grants of `added` in the same round
+    // trip, because students wait for them, and collects their grant_issued events.
+    void lock_and_confirm(const std::vector<base::uuid>& users, const std::vector<base::uuid>& buyers,
+        const added_buyers& added);
 
     // Stores how many new devices each successful updatebuyer call allowed; -1: the call was not about
     // devices.

@@ -8,6 +8,7 @@ namespace {
 
 // All statements mark students in id order, so two transactions cannot deadlock. If a row is being processed, the
 // statement waits; that worker's commit deletes the row, and it is inserted again here.
+// Priorities are compared as text, so max() prefers 'fresh' to 'backfill'.
 
 // Does not wait for the disk; flush_dirty_marks() does. OFFSET keeps the look-up from becoming a scan of all
 // accounts, and the SELECTs around the lists let PostgreSQL keep its plan. A new pass is backdated, so that it is

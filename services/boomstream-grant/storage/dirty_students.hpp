@@ -1,4 +1,4 @@
-// Marks students dirty, to be reconciled again; event handlers write nothing else. Marking is idempotent, so
+// Marks students dirty, to be reconciled again. Marking is idempotent, so
 // it needs no inbox row: a redelivered message costs one more reconciliation. Every function wakes this
 // process's workers after the commit and, except mark_passes_dirty, returns how many students were newly marked.
 #pragma once

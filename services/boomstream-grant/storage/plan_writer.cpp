@@ -545,9 +545,9 @@ private:
             new_buyers_.boxes.push_back(code.hash_ciphertext);
             new_buyers_.hmacs.push_back(code.hash_hmac);
             new_buyers_.ends.emplace_back(added.ends_at);
-            new_buyers_.is_requested.push_back(code.is_requested);
+            new_buyers_.is_requested.push_back(code.is_called_at_once);
             new_buyers_.is_deferred.push_back(added.is_deferred);
-            if (code.is_requested)
+            if (code.is_called_at_once)
                 requested.push_back(&added);
             else {
                 out_.has_due_calls = true;

@@ -16,7 +16,7 @@ struct new_buyer_code
 {
     std::string hash_ciphertext;
     std::string hash_hmac;
-    bool is_requested = false; // the call goes out right after the commit
+    bool is_called_at_once = false; // the call goes out right after the commit
 };
 
 struct write_result

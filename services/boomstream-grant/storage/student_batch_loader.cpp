@@ -33,6 +33,7 @@ constexpr db::statement claim_dirty{"access.claim_dirty", R"(
     )
     select user_id, since
     from taken
+    -- Not a filter: this fills named_students (sql/access/010_grants.sql), which the next statements read.
     where (select set_config('coursegate.named', array_agg(user_id)::text, true) from taken) <> '')"};
 
 constexpr db::statement requeue_dirty{"access.requeue_dirty", R"(
@@ -46,7 +47,7 @@ constexpr db::statement lock_claimed_students{"access.lock_claimed_students", R"
     select s.user_id,
       s.stepik_user_id as known_stepik_user_id,
       s.linked_at, s.recheck_at,
-      s.reconciled_at < now() - interval '5 minutes' as previewed_long_ago,
+      s.reconciled_at < now() - interval '5 minutes' as reconciled_long_ago,
       clock_timestamp() as at, u.email, u.stepik_user_id,
       coalesce(u.has_code, false) as has_code,
       u.boom_code_version
@@ -266,7 +267,7 @@ private:
                 get_optional<std::int64_t>(row, "known_stepik_user_id") != learner.who.stepik_user_id;
             learner.who.since = relinked ? out_.now : get<base::time_point>(row, "linked_at");
             learner.recheck_at = optional_time(row, "recheck_at");
-            if (relinked || get<bool>(row, "previewed_long_ago"))
+            if (relinked || get<bool>(row, "reconciled_long_ago"))
                 moved.add(learner, learner.recheck_at);
             indexes_.emplace(learner.who.user_id, out_.students.size() - 1);
         }

@@ -185,7 +185,8 @@ requeued_calls requeue_unknown_outcome_calls(
     }
     if (users.empty())
         return {};
-    settlement s(tx, users, repeated.ids, {});
+    settlement s(tx);
+    s.lock_and_confirm(users, repeated.ids, {});
     fail_undecryptable_calls(s, unreadable);
     tx.exec(repeat_calls, repeated.ids, repeated.numbers, awaiting_verification);
     s.out.has_due_calls = true;
@@ -263,7 +264,8 @@ settlement_result save_verifications(db::transaction& tx, const std::vector<veri
             (c.leaves_group ? not_moved : stopped).add(c.buyer_id, c.call_number);
     }
     granted.per_video = !moved.empty();
-    settlement s(tx, users, called, granted);
+    settlement s(tx);
+    s.lock_and_confirm(users, called, granted);
     if (some_moved)
         record_code_migrated(tx);
     stop_code_migration(tx, stopped,

@@ -19,7 +19,7 @@ int pages_at_start(int expected, bool last_sweep_was_good);
 // result exceeds `scheduled`.
 int pages_to_schedule(int page, int scheduled, int expected);
 
-// A page's backoff after its n-th failure (n from 1); nullopt: the sweep has failed.
+// A page's backoff after its n-th failure (n from 1); nullopt: the page is not tried again.
 std::optional<std::chrono::seconds> page_backoff(int failures);
 
 // If a running sweep makes no progress for this long, its unfinished pages are scheduled again: their

@@ -19,7 +19,7 @@ constexpr auto slot_check_interval = 10ms;
 // Callers do not wait behind a call that is older than this. Planned calls give up first, to free their places in the plan.
 steady::duration max_wait_of(call_priority priority)
 {
-    return priority == call_priority::sweep ? 3s : 15s;
+    return priority == call_priority::scheduled ? 3s : 15s;
 }
 
 } // namespace

@@ -39,6 +39,7 @@ struct reading_guard
 
 } // namespace
 
+// Polls of single students and lessons run here. The pages of a sweep travel as sweep_page_due events instead.
 async::task<schedule_report> poller::tick(async::task_group& background)
 {
     auto report = co_await sweeps_.run_schedule_tick(being_read_);
@@ -72,7 +73,7 @@ async::task<void> poller::poll_student(planned_poll planned)
     const reading_guard guard{being_read_, {planned.course.course_id, planned.stepik_user_id}};
     try {
         const auto saved =
-            co_await reader_.read_and_save(planned.course, planned.stepik_user_id, call_priority::sweep);
+            co_await reader_.read_and_save(planned.course, planned.stepik_user_id, call_priority::scheduled);
         const auto code = saved.has_value() ? std::error_code() : saved.error().code;
         if (code == stepik_errc::busy)
             co_return; // the student stays due

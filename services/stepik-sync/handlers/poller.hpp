@@ -3,7 +3,7 @@
 //
 // A planned poll is not stored. After a crash before its progress commits, the student is still due, and the next
 // leader plans the poll again. Progress and its events commit together. A crash after that loses only the student's
-// longer backoff. A former leader's late poll is ignored or changes nothing.
+// longer backoff. A former leader's late poll is safe, because a pass is stored and published only once.
 #pragma once
 
 #include "coursegate/async/task_group.hpp"

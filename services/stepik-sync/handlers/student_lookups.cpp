@@ -128,7 +128,8 @@ async::task<bool> lookups::look_up_next_student()
     if (!claim)
         co_return false;
     ++claimed_;
-    const auto snapshot = co_await reader_.read(claim->course, claim->stepik_user_id, call_priority::sweep);
+    const auto snapshot =
+        co_await reader_.read(claim->course, claim->stepik_user_id, call_priority::scheduled);
     if (!snapshot.has_value())
         co_return co_await handle_failure(*claim, snapshot.error());
     refusals_.erase(claim->course.course_id);

@@ -36,7 +36,7 @@ struct free_course : world
     {
         course_row course;
         course.course_id = stub_stepik::course_id;
-        const auto saved = co_await process->reader.read_and_save(course, vera, call_priority::sweep);
+        const auto saved = co_await process->reader.read_and_save(course, vera, call_priority::scheduled);
         co_return saved.has_value() ? std::error_code() : saved.error().code;
     }
     std::error_code poll_student()

@@ -105,14 +105,14 @@ TEST_CASE_METHOD(fixture, "one student's row is requested with urgent priority")
     REQUIRE(response.has_value());
     CHECK(response->page.rows.at(0).user == 900000101);
     CHECK(budget.entered[call_priority::urgent] == 2); // its token as well: a person waits
-    CHECK(budget.entered[call_priority::sweep] == 0);
+    CHECK(budget.entered[call_priority::scheduled] == 0);
 }
 
 TEST_CASE_METHOD(fixture, "a sweep fetches its token urgently, because a student may wait for the same token")
 {
     REQUIRE(fetch_grades_page().has_value());
     CHECK(budget.entered[call_priority::urgent] == 1);
-    CHECK(budget.entered[call_priority::sweep] == 1);
+    CHECK(budget.entered[call_priority::scheduled] == 1);
 }
 
 TEST_CASE_METHOD(fixture, "many calls at once fetch one token")

@@ -5,9 +5,9 @@ namespace coursegate::stepik {
 
 enum class call_priority
 {
-    sweep,     // planned pages and students; they wait in the database, not in this process
+    scheduled, // planned pages and students; they wait in the database, not in this process
     structure, // a dozen calls in a row, seldom
-    urgent,    // a person waits: goes ahead of every sweep
+    urgent,    // a person waits: goes ahead of every scheduled call
 };
 
 } // namespace coursegate::stepik
