@@ -299,9 +299,9 @@ paths:
       x-scope: me
       summary: Subscribe to your updates
       description: >-
-        Sends `moved` server-sent events, which signal that the dashboard or a lesson should be reloaded. A stream lasts
+        Sends `changed` server-sent events, which signal that the dashboard or a lesson should be reloaded. A stream lasts
         at most ten minutes with a key, or until the session ends. Reconnect and pass the age of your data in `age`. A
-        user can have ten streams; another one closes the oldest with `elsewhere`.
+        user can have ten streams; another one closes the oldest with `replaced`.
       security: *by_session_or_key
       parameters:
         - {name: age, in: query, schema: {type: integer, minimum: 1}, description: Seconds since you last fetched the data. Later changes are reported immediately.}
@@ -314,7 +314,7 @@ paths:
               example: |
                 retry: 1000
 
-                event: moved
+                event: changed
                 data: 1
         '401': {$ref: '#/components/responses/NobodySignedIn'}
         '403': {$ref: '#/components/responses/Forbidden'}

@@ -428,7 +428,7 @@ private:
         }
         if (const auto at = bytes.rfind("retry: "); at != bytes.npos)
             spread_ = milliseconds(std::atoi(bytes.data() + at + 7)); // an event ends with a line
-        if (bytes.find("event: moved") != bytes.npos)
+        if (bytes.find("event: changed") != bytes.npos)
             p.next = steady::now();
     }
 

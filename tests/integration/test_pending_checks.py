@@ -90,7 +90,7 @@ def test_home_waits_for_a_slow_answer_and_then_updates_itself(world, is_enrolled
         assert updates.readline().startswith(b"retry")
     answer = f'id="course-{COURSE}"' if is_enrolled else "You are not enrolled in any of our courses"
     with updates:  # keep-alive lines use up the limit if no event comes
-        assert any(b"moved" in line and answer in browser.get("/dashboard") for line in itertools.islice(updates, 30))
+        assert any(b"changed" in line and answer in browser.get("/dashboard") for line in itertools.islice(updates, 30))
 
 
 def test_a_failed_check_is_not_an_answer(world):

@@ -76,7 +76,7 @@ TEST_CASE("a page is notified only of changes for its own user")
         co_await c.log_event(live_page_fixture::passed_event(900)); // Anna's, by her Stepik id
         const auto seen = co_await stream.next_event(20s);
         REQUIRE(seen);
-        CHECK(seen->event == "moved");
+        CHECK(seen->event == "changed");
         CHECK(seen->data == "1"); // the event has no content
         events::grant_failed failed;
         failed.user_id = base::parse_uuid(c.anna).value();
@@ -110,7 +110,7 @@ TEST_CASE("a reconnecting page is notified at once, but only if it missed a chan
         co_await back.open("/dashboard/updates?age=90", c.cookie_header());
         const auto missed = co_await back.next_event(20s);
         REQUIRE(missed);
-        CHECK(missed->event == "moved");
+        CHECK(missed->event == "changed");
         sse_client quick(c.g.executor(), c.g.port());
         co_await quick.open("/dashboard/updates?age=10", c.cookie_header());
         const auto nothing = co_await quick.next_event(300ms);
@@ -153,7 +153,7 @@ TEST_CASE("a page's stream ends with its session")
         const auto last =
             co_await stream.next_event(20s); // the page refreshes, and is led to the sign-in page
         REQUIRE(last);
-        CHECK(last->event == "moved");
+        CHECK(last->event == "changed");
         const auto nothing = co_await stream.next_event(20s);
         CHECK_FALSE(nothing);
         CHECK(stream.ended());
@@ -178,7 +178,7 @@ TEST_CASE("a user's eleventh page closes the stream of the oldest")
             if (e)
                 last = e->event;
         }
-        CHECK(last == "elsewhere");
+        CHECK(last == "replaced");
         CHECK(pages.front()->ended());
         co_await c.log_event(live_page_fixture::passed_event(900));
         const auto seen = co_await pages.back()->next_event(20s);

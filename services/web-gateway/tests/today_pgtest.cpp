@@ -358,7 +358,7 @@ TEST_CASE("a staff page is notified of changes in its courses until the user sig
         co_await s.pass_lesson(900, 501);
         const auto moved = co_await his.next_event(20s);
         REQUIRE(moved);
-        CHECK(moved->event == "moved");
+        CHECK(moved->event == "changed");
         CHECK(moved->data == "1"); // the event has no content
         const auto quiet = co_await hers.next_event(300ms);
         CHECK_FALSE(quiet);

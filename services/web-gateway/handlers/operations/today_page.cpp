@@ -188,7 +188,7 @@ public:
         if (!is_there)
             co_return std::nullopt;
         http::sse_event e;
-        e.event = "moved";
+        e.event = "changed";
         e.data = "1";
         co_return http::format_sse(e);
     }

@@ -43,11 +43,11 @@ async::task<void> send_changes(
         // The reconnect delay, which also serves as the keep-alive.
         auto bytes = "retry: " + std::to_string(all.reconnect_window().count()) + "\n\n";
         if (std::exchange(me->has_changes, false)) {
-            bytes += named_sse_event("moved");
+            bytes += named_sse_event("changed");
             me->shown_at = std::chrono::steady_clock::now();
         }
         if (me->closed_by == stream_cleanup::replaced)
-            bytes += named_sse_event("elsewhere");
+            bytes += named_sse_event("replaced");
         const bool is_last = me->closed_by != stream_cleanup::none ||
                              (is_program && std::chrono::steady_clock::now() - began >= max_stream_duration);
         there = co_await out.write(bytes);

@@ -276,8 +276,8 @@ async function openStream() {
       suspend = lines.pop();
       for (const line of lines) {
         if (line.startsWith('retry: ')) reconnectJitter = Number(line.slice(7));
-        if (line === 'event: moved') scheduleRefresh();
-        if (line === 'event: elsewhere') isElsewhere = true; // this person has enough other pages open
+        if (line === 'event: changed') scheduleRefresh();
+        if (line === 'event: replaced') isElsewhere = true; // this person has enough other pages open
       }
     }
   } catch {
