@@ -106,8 +106,8 @@ struct two_authors : world
     // Without a response, or not found in Boomstream's list.
     int count_unverified()
     {
-        return query_number(
-            "select count(*) from access.buyers where state = 'requested' and reason is not null and verify_after is null");
+        return query_number("select count(*) from access.buyers"
+                            " where state = 'requested' and reason is not null and verify_after is null");
     }
     std::string migration_state() { return query_value("select state from access.code_migrations"); }
     std::string finding_summary()
@@ -165,9 +165,9 @@ TEST_CASE("a shared code is migrated starting with one buyer, and deleted once t
         CHECK(w.query_number("select count(*) from access.v_buyer_hashes") == 4);
         CHECK(w.query_number("select count(*) from access.v_waiting_calls") == 0);
 
-        w.sql(
-            "insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at) values (247644, 12, '" +
-            base::to_string(w.anna) + "', now() + interval '1 minute')");
+        w.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at)"
+              " values (247644, 12, '" +
+              base::to_string(w.anna) + "', now() + interval '1 minute')");
         co_await w.run_migration_step();
         co_await w.until("watched", [&] { return !w.stub.has_buyer("SUB12", shared); });
         CHECK(w.stub.has_buyer("SUB11", shared));
@@ -194,8 +194,8 @@ TEST_CASE("an unexpected code stops the migration, is reported, and is retried o
         CHECK(w.stub.calls["addbuyer"] == 5);
         CHECK(w.query_number("select count(*) from access.buyers where state = 'live'") == 4);
 
-        w.sql(
-            "insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'they have mended it')");
+        w.sql("insert into accounts.boomstream_pause (paused_by, reason)"
+              " values ('ops', 'they have mended it')");
         co_await w.run_migration_step();
         CHECK(w.stub.calls["addbuyer"] == 5);
         CHECK(w.finding_summary() == "(none)");

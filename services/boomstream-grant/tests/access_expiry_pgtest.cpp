@@ -212,8 +212,8 @@ TEST_CASE("a subscription that two courses use ends with the last of them")
         co_await w.until("open", [&] { return w.count_events("grant_issued") == 1; });
         co_await set_access_expiry(w, "'2090-06-30 20:59:59+00'");
         co_await w.until("its course's", [&] { return end() == "2090-06-30 23:59:59" && w.is_idle(); });
-        w.sql(
-            "insert into catalog.access_rules (course_id, scope, scope_id, rule) values (4711, 'course', 4711, 'always')");
+        w.sql("insert into catalog.access_rules (course_id, scope, scope_id, rule)"
+              " values (4711, 'course', 4711, 'always')");
         events::access_rule_changed e;
         e.course_id = e.scope_id = other;
         e.scope = "course";
@@ -235,9 +235,9 @@ TEST_CASE("the earliest expiry is sent to Boomstream first")
     w.settings.budget.concurrency = 1;
     w.settings.call_deadline = 30s; // the late call below is held until we have checked
     w.add_user(101);
-    w.sql(
-        "update catalog.courses set access_until = now() + interval '20 days' where course_id = 4711;"
-        "insert into catalog.access_rules (course_id, scope, scope_id, rule) values (4711, 'course', 4711, 'always')");
+    w.sql("update catalog.courses set access_until = now() + interval '20 days' where course_id = 4711;"
+          "insert into catalog.access_rules (course_id, scope, scope_id, rule)"
+          " values (4711, 'course', 4711, 'always')");
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.until("open", [&] { return w.count_events("grant_issued") == 2 && w.is_idle(); });
@@ -253,10 +253,8 @@ TEST_CASE("the earliest expiry is sent to Boomstream first")
         CHECK(w.query_value(
                   "select course_id from access.buyers where due_at is not null order by due_at limit 1") ==
               "4711");
-        CHECK(
-            w.query_value(
-                "select string_agg(course_id || ':' || waiting, ' ' order by course_id) from access.v_pending_expiry_updates") ==
-            "4711:1 247644:2");
+        CHECK(w.query_value("select string_agg(course_id || ':' || waiting, ' ' order by course_id)"
+                            " from access.v_pending_expiry_updates") == "4711:1 247644:2");
         w.stub.release.set();
         co_await w.until("told", [&] { return w.is_idle(); });
     });
@@ -314,9 +312,9 @@ public:
             break;
         case 3:
         case 4: // leaves, or comes back
-            w_.sql(
-                "update learning.enrollments set left_at = case when left_at is null then now() end where stepik_user_id = " +
-                stepik);
+            w_.sql("update learning.enrollments set left_at = case when left_at is null then now() end"
+                   " where stepik_user_id = " +
+                   stepik);
             co_await reconcile_student(i);
             break;
         case 5: {

@@ -143,11 +143,11 @@ TEST_CASE("a shorter access than the course's is extended by the audit")
     w.run_scenario([&]() -> async::task<void> {
         co_await wait_until_all_unlocked(w);
         CHECK(w.stub.buyers["SUB11"]["111111110"].end == "2080-06-30 23:59:59");
-        w.sql(
-            "update catalog.courses set access_until = null;" // the first student now has an individual expiry
-            "insert into accounts.student_expiries select user_id, course_id, ends_at from access.buyers"
-            " where user_id = '" +
-            base::to_string(users[0]) + "' limit 1");
+        w.sql("update catalog.courses"
+              " set access_until = null;" // the first student now has an individual expiry
+              "insert into accounts.student_expiries select user_id, course_id, ends_at from access.buyers"
+              " where user_id = '" +
+              base::to_string(users[0]) + "' limit 1");
         const auto id = co_await w.request_audit(false, 10);
         co_await w.until("done", [&] { return audit_column_value(w, id, "state") == "done"; });
         CHECK(audit_column_value(w, id, "wrong_expiry_count || '/' || repaired") == "2/2");
@@ -224,9 +224,8 @@ TEST_CASE("a daily audit that failed is retried after an hour")
 {
     world w;
     set_up_course(w);
-    w.sql(
-        "update catalog.courses set connected_at = now() - interval '2 days', boomstream_api_key_ciphertext = "
-        "'\\x00'");
+    w.sql("update catalog.courses"
+          " set connected_at = now() - interval '2 days', boomstream_api_key_ciphertext = '\\x00'");
     w.run_scenario([&]() -> async::task<void> {
         co_await request_daily_audits(w.daemons[0]->context);
         co_await w.until("failed", [&] {

@@ -25,7 +25,8 @@ struct backlog_world : world
 
     void mark_all_dirty()
     {
-        sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users on conflict do nothing");
+        sql("insert into access.reconcile_queue (user_id, priority)"
+            " select id, 'fresh' from accounts.users on conflict do nothing");
         db::session worker(instance::pool_settings(*this));
         settings_cache known;
         worker.transact([&](db::transaction& tx) {
@@ -41,10 +42,10 @@ struct backlog_world : world
     // The positions of the matching buyers among all calls, from 1.
     std::string call_positions(const std::string& condition)
     {
-        return query_value(
-            "select string_agg(n::text, ' ' order by n) from (select *, row_number() over (order by requested_at) as n"
-            " from access.buyers) b where " +
-            condition);
+        return query_value("select string_agg(n::text, ' ' order by n)"
+                           " from (select *, row_number() over (order by requested_at) as n"
+                           " from access.buyers) b where " +
+                           condition);
     }
 };
 
@@ -110,7 +111,8 @@ TEST_CASE("an idle fresh queue leaves its permits to the backfill with one datab
     w.write_pass(101, 11, true);
     // Each round lasts long enough for the other queue to start its next round meanwhile.
     w.sql(R"(
-    create function access.delay() returns trigger language plpgsql as 'begin perform pg_sleep(0.1); return null; end';
+    create function access.delay() returns trigger language plpgsql
+    as 'begin perform pg_sleep(0.1); return null; end';
     create trigger delay before delete on access.reconcile_queue execute function access.delay())");
     w.run_scenario([&]() -> async::task<void> {
         // Let both queues finish their first look for work.

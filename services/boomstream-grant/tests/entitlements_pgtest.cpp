@@ -26,8 +26,10 @@ struct shop : world
         sql(R"(
     create schema shop;
     create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
-      since timestamptz default now(), until timestamptz, source text, cause text, follows_unlock_rules boolean);
-    create table shop.v_reserved_courses (course_id bigint, since timestamptz, path text, free_lessons bigint[]))");
+      since timestamptz default now(), until timestamptz, source text, cause text,
+      follows_unlock_rules boolean);
+    create table shop.v_reserved_courses (course_id bigint, since timestamptz, path text,
+      free_lessons bigint[]))");
         register_shop_view();
         slices::rebuild_extension_view(
             owner(), "access.v_reserved_courses", {{"shop", "shop.v_reserved_courses"}});
@@ -52,7 +54,8 @@ struct shop : world
     // "null": the whole course.
     async::task<void> buy(std::string lesson, bool follows_unlock_rules = false)
     {
-        sql("insert into shop.v_entitlements (user_id, course_id, lesson_id, source, follows_unlock_rules) values ('" +
+        sql("insert into shop.v_entitlements (user_id, course_id, lesson_id, source, follows_unlock_rules)"
+            " values ('" +
             base::to_string(anna) + "', " + std::to_string(course_id) + ", " + lesson + ", '" + source +
             "', " + (follows_unlock_rules ? "true" : "false") + ")");
         co_await publish_change();
@@ -264,8 +267,8 @@ TEST_CASE("a buyer of one lesson keeps its video when it moves, until the purcha
     w.run_scenario([&]() -> async::task<void> {
         co_await w.buy("11");
         co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
-        w.sql(
-            "update catalog.lesson_media set lesson_id = 13, former_lesson_ids = '{11}' where lesson_id = 11");
+        w.sql("update catalog.lesson_media set lesson_id = 13, former_lesson_ids = '{11}'"
+              " where lesson_id = 11");
         co_await w.deliver_media_changed();
         co_await w.wait_for_grant_state(w.anna, 13, "confirmed");
 

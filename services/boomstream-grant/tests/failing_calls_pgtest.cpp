@@ -67,8 +67,8 @@ TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a p
     const auto fault_with = [&](const std::string& columns) {
         sql(R"(
     delete from access.buyers;
-    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, hash_ciphertext,
-        ends_at, created_at, due_at)
+    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state,
+        priority, hash_ciphertext, ends_at, created_at, due_at)
       select id, id, 247644, 'SUB11', 'MEDIA011', 'pending', 'backfill', 'x', '2100-01-01', t, t
       from accounts.users, (values (now() - interval '4 minutes')) as since (t);
     update access.buyers set )" +

@@ -232,7 +232,8 @@ public:
     {
         stub.labels[base::to_string(user) + "@example.org"] = code;
         static constexpr db::statement update{"test.update",
-            "update accounts.users set boom_code_version = boom_code_version + 1, deleted_at = null where id = $1"};
+            "update accounts.users set boom_code_version = boom_code_version + 1, deleted_at = null"
+            " where id = $1"};
         owner().transact([&](db::transaction& tx) { tx.exec(update, user); });
     }
 
@@ -276,7 +277,8 @@ public:
         sql(R"(
     create schema shop;
     create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
-      since timestamptz default now(), until timestamptz, source text, cause text, follows_unlock_rules boolean))");
+      since timestamptz default now(), until timestamptz, source text, cause text,
+      follows_unlock_rules boolean))");
         slices::rebuild_extension_view(owner(), "access.v_entitlements", {{"shop", "shop.v_entitlements"}});
     }
 
@@ -456,10 +458,9 @@ public:
     async::task<void> wait_for_unknown_outcome()
     {
         co_await until("an unknown outcome", [this] {
-            return query_number(
-                       "select count(*) from access.buyers"
-                       " where request_deadline is not null and reason is not null and verify_after is null") ==
-                   1;
+            return query_number("select count(*) from access.buyers"
+                                " where request_deadline is not null and reason is not null"
+                                " and verify_after is null") == 1;
         });
     }
 

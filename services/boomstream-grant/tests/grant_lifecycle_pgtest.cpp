@@ -142,9 +142,9 @@ TEST_CASE("a lesson that moves to another subscription stays unlocked, and its f
     const auto anna = w.add_user(101);
     w.run_scenario([&]() -> async::task<void> {
         const auto move = [&](const std::string& lessons) -> async::task<void> {
-            w.sql(
-                "update catalog.lesson_media set subscription_code = 'SUB' || lesson_id where lesson_id in (" +
-                lessons + ")");
+            w.sql("update catalog.lesson_media set subscription_code = 'SUB' || lesson_id"
+                  " where lesson_id in (" +
+                  lessons + ")");
             events::lesson_media_changed e;
             e.course_id = course_id;
             co_await w.deliver(e);
@@ -298,7 +298,8 @@ TEST_CASE("one subscription in two courses: each course's grant is confirmed, wi
 
         // Closing one of them keeps the buyer for the other, whose key is then used if it sees the subscription.
         w.sql(R"(insert into access.media (course_id, boom_media, subscription_code, status)
-            values (4711, 'MEDIA021', 'SHARED', 'ready') on conflict (course_id, boom_media) do update set status = 'ready')");
+            values (4711, 'MEDIA021', 'SHARED', 'ready')
+            on conflict (course_id, boom_media) do update set status = 'ready')");
         const auto request = co_await w.request_manual_change(anna, 11, false);
         co_await w.until("answer", [&] { return w.request_state(request) == "done"; });
         CHECK(w.grant_states_of(anna, 21) == "confirmed");
@@ -340,11 +341,10 @@ TEST_CASE("fresh passes go before a backlog")
     });
     CHECK(w.stub.calls["addbuyer"] == backlog + 1);
     // Checks the order of calls, so the test's timing does not matter.
-    CHECK(
-        w.query_number(
-            "select count(*) from access.grants where priority = 'backfill' and requested_at > (select requested_at "
-            "from access.grants where user_id = '" +
-            base::to_string(anna) + "')") > 0);
+    CHECK(w.query_number("select count(*) from access.grants"
+                         " where priority = 'backfill' and requested_at > (select requested_at "
+                         "from access.grants where user_id = '" +
+                         base::to_string(anna) + "')") > 0);
 }
 
 TEST_CASE("the rate of calls is shared by all instances")
@@ -361,8 +361,8 @@ TEST_CASE("the rate of calls is shared by all instances")
     w.run_scenario(
         [&]() -> async::task<void> {
             const auto began = std::chrono::steady_clock::now();
-            w.sql(
-                "insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
+            w.sql("insert into access.reconcile_queue (user_id, priority)"
+                  " select id, 'fresh' from accounts.users");
             co_await w.until("all", [&] { return w.stub.count_buyers("SUB11") == 30; }, 60s);
             const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
             CHECK(took.count() > 1.2); // 30 calls at 20 a second, a few of them at once

@@ -29,9 +29,12 @@ struct grouped_course : world
     {
         sql(R"(
     update catalog.courses set default_subscription = 'SINGLE';
-    insert into catalog.subscriptions (course_id, subscription_code, kind) values (247644, 'SINGLE', 'single');
-    insert into access.media_first_seen select course_id, lesson_id, 'SINGLE', since from access.media_first_seen;
-    insert into access.duplicate_email_probes (course_id, subscription_code, videos, allows_duplicate_email, due_at)
+    insert into catalog.subscriptions (course_id, subscription_code, kind)
+    values (247644, 'SINGLE', 'single');
+    insert into access.media_first_seen
+    select course_id, lesson_id, 'SINGLE', since from access.media_first_seen;
+    insert into access.duplicate_email_probes
+        (course_id, subscription_code, videos, allows_duplicate_email, due_at)
     values (247644, 'SINGLE', '{MEDIA019}', true, null))");
         co_await deliver_media_changed();
         const std::function<bool()> looked_at = [this] {
@@ -76,18 +79,16 @@ TEST_CASE(
         co_await c.wait_until_granted_in(c.ann, "SINGLE");
         CHECK(c.count_events("grant_issued") == 2);
         co_await migrate_from_groups(c.daemons.at(0)->context);
-        CHECK(
-            c.query_value(
-                "select due_at > now() + interval '29 days' from access.buyers where is_selected_for_migration") ==
-            "t");
+        CHECK(c.query_value("select due_at > now() + interval '29 days'"
+                            " from access.buyers where is_selected_for_migration") == "t");
         CHECK(c.stub.count_buyers("SBXGROUP") == 1);
 
         if (closes)
             co_await c.request_manual_change(c.ann, 11, false);
         else {
-            c.sql(
-                "insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at) values (247644, 11, '" +
-                base::to_string(c.ann) + "', now() + interval '1 minute')");
+            c.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at)"
+                  " values (247644, 11, '" +
+                  base::to_string(c.ann) + "', now() + interval '1 minute')");
             co_await migrate_from_groups(c.daemons.at(0)->context);
         }
         co_await c.until("the old buyer is gone", [&] { return c.is_idle(); });
@@ -180,10 +181,8 @@ TEST_CASE("unlock order after a purchase: its first lesson, the lesson being vie
         co_await c.deliver(e, "boomstream-grant.requests");
         c.stub.release.set();
         co_await c.wait_until_granted_in(c.ann, "SINGLE SINGLE SINGLE SINGLE");
-        CHECK(
-            c.query_value(
-                "select string_agg(stepik_user_id || '/' || lesson_id, ' ' order by requested_at) from access.grants") ==
-            "101/11 101/14 102/11 101/12 101/13");
+        CHECK(c.query_value("select string_agg(stepik_user_id || '/' || lesson_id, ' ' order by requested_at)"
+                            " from access.grants") == "101/11 101/14 102/11 101/12 101/13");
     });
 }
 
@@ -230,8 +229,8 @@ TEST_CASE("a failed request for the device limit is repeated within half a minut
     c.run_scenario([&]() -> async::task<void> {
         co_await c.record_and_deliver_pass(101, 11);
         co_await c.until("the request has failed", [&] { return c.stub.next.empty(); });
-        c.sql(
-            "update access.subscription_lists set fetch_activations_at = fetch_activations_at - interval '30 s'");
+        c.sql("update access.subscription_lists"
+              " set fetch_activations_at = fetch_activations_at - interval '30 s'");
         co_await c.until(
             "devices", [&] { return c.stub.buyers["SBXGROUP"].at("111111111").recovery != "0"; });
     });

@@ -40,13 +40,15 @@ struct cohort_world : world
 
 std::string rule_for_lesson_13(const std::string& rule_and_days)
 {
-    return "insert into catalog.access_rules (course_id, scope, scope_id, rule, days) values (247644, 'lesson', 13, " +
+    return "insert into catalog.access_rules (course_id, scope, scope_id, rule, days)"
+           " values (247644, 'lesson', 13, " +
            rule_and_days + ")";
 }
 
 std::string requests_for_everyone(const std::string& kind_and_lesson)
 {
-    return "insert into access.requests (request_id, user_id, course_id, actor, reason, requested_at, kind, lesson_id)"
+    return "insert into access.requests"
+           " (request_id, user_id, course_id, actor, reason, requested_at, kind, lesson_id)"
            " select gen_random_uuid(), id, 247644, 'olga', '', now(), " +
            kind_and_lesson + " from accounts.users";
 }
@@ -88,7 +90,9 @@ TEST_CASE_METHOD(cohort_world, "bulk work yields to a single pass", "[isolation]
     });
     const auto calls_before_pass = query_number(R"(
     select count(*) from access.buyers other, access.buyers pass
-    where pass.subscription_code = 'SUB12' and other.requested_at > pass.created_at and other.requested_at < pass.requested_at)");
+    where pass.subscription_code = 'SUB12'
+      and other.requested_at > pass.created_at
+      and other.requested_at < pass.requested_at)");
     CHECK(calls_before_pass <= 1);
 }
 

@@ -240,8 +240,8 @@ TEST_CASE("a request with a missing prerequisite has fresh priority for a minute
         w.sql("update access.requests set at = now() - interval '20 seconds'");
         co_await enqueue_unfinished_students(w.daemons[0]->context);
         CHECK(w.query_value("select priority from access.reconcile_queue") == "fresh");
-        w.sql(
-            "delete from access.reconcile_queue; update access.requests set at = now() - interval '2 minutes'");
+        w.sql("delete from access.reconcile_queue;"
+              " update access.requests set at = now() - interval '2 minutes'");
         co_await enqueue_unfinished_students(w.daemons[0]->context);
         CHECK(w.query_value("select priority from access.reconcile_queue") == "backfill");
     });

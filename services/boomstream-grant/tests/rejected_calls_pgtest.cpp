@@ -181,8 +181,8 @@ TEST_CASE("an invalid key pauses the course and is reported, and the course reco
         CHECK(w.query_value("select ok from access.v_provider_health") == "t");
         CHECK(w.query_value("select problem from access.v_provider_health") == "(none)");
 
-        w.sql(
-            "update access.provider_health set last_ok_at = now() - interval '61 seconds', next_probe_at = now()");
+        w.sql("update access.provider_health"
+              " set last_ok_at = now() - interval '61 seconds', next_probe_at = now()");
         co_await w.until("tried while nobody passes anything", [&] {
             return w.query_value(
                        "select last_ok_at > now() - interval '1 minute' from access.v_provider_health") ==
@@ -315,15 +315,14 @@ TEST_CASE_METHOD(world, "each course retries its oldest rejected call early", "[
 {
     // Course 3 was rejected too recently, and the call of course 4 was never sent.
     sql(R"(
-    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, ends_at,
-        due_at, requested_at, failures, unsent_count)
-    select gen_random_uuid(), gen_random_uuid(), course_id, name, 'MEDIA011', 'pending', 'fresh', '2100-01-01',
-        now() + interval '1 hour', now() - minutes * interval '1 minute', failures, 1 - failures
-    from (values (1, 'newer', 5, 1), (1, 'older', 9, 1), (2, 'only', 5, 1), (3, 'recent', 0, 1), (4, 'unsent', 5, 0))
+    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state,
+        priority, ends_at, due_at, requested_at, failures, unsent_count)
+    select gen_random_uuid(), gen_random_uuid(), course_id, name, 'MEDIA011', 'pending', 'fresh',
+        '2100-01-01', now() + interval '1 hour', now() - minutes * interval '1 minute', failures, 1 - failures
+    from (values (1, 'newer', 5, 1), (1, 'older', 9, 1), (2, 'only', 5, 1), (3, 'recent', 0, 1),
+        (4, 'unsent', 5, 0))
       as calls (course_id, name, minutes, failures))");
     db::session(instance::pool_settings(*this)).transact(retry_sample_calls);
-    CHECK(
-        query_value(
-            "select string_agg(subscription_code, ' ' order by course_id) from access.buyers where due_at <= now()") ==
-        "older only");
+    CHECK(query_value("select string_agg(subscription_code, ' ' order by course_id)"
+                      " from access.buyers where due_at <= now()") == "older only");
 }

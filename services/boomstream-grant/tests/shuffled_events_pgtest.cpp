@@ -118,9 +118,11 @@ TEST_CASE("shuffled and duplicated events end in the same state in the database 
         if (std::chrono::steady_clock::now() - looked_at < 3s)
             return;
         w.sql(R"(
-    update access.buyers set request_deadline = now() where request_deadline > now() and (buyer_id, call_number) in (table old_calls);
+    update access.buyers set request_deadline = now()
+    where request_deadline > now() and (buyer_id, call_number) in (table old_calls);
     delete from old_calls;
-    insert into old_calls select buyer_id, call_number from access.buyers where request_deadline is not null)");
+    insert into old_calls
+    select buyer_id, call_number from access.buyers where request_deadline is not null)");
         looked_at = std::chrono::steady_clock::now();
     };
     w.run_scenario(

@@ -16,7 +16,8 @@ TEST_CASE("a purchase that is committed after a worker's transaction has begun u
     w.sql(R"(
     create schema shop;
     create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
-      since timestamptz default now(), until timestamptz, source text, cause text, follows_unlock_rules boolean))");
+      since timestamptz default now(), until timestamptz, source text, cause text,
+      follows_unlock_rules boolean))");
     slices::rebuild_extension_view(w.owner(), "access.v_entitlements", {{"shop", "shop.v_entitlements"}});
 
     db::session worker(instance::pool_settings(w));

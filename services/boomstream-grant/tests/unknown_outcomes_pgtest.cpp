@@ -173,7 +173,8 @@ TEST_CASE("a call interrupted by a crash is retried when its claim expires")
         // Put the rows back to what they are between the claim and the response, as a process that was killed leaves
         // them.
         w.sql(R"(
-    update access.buyers set state = 'requested', request_deadline = now() + interval '1 hour', end_date = null;
+    update access.buyers
+    set state = 'requested', request_deadline = now() + interval '1 hour', end_date = null;
     update access.grants set state = 'requested', confirmed_at = null, buyer_id = null,
       request_deadline = now() + interval '1 hour';
     delete from access.outbox)");

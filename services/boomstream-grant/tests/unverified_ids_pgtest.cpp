@@ -11,8 +11,8 @@ TEST_CASE("a Stepik ID entered by an author unlocks videos only in that author's
     w.add_lesson(11);
     w.attach_video(11, "MEDIA011", "SUB11");
     const auto anna = w.add_user(101);
-    w.sql(
-        "update accounts.users set stepik_id_scope_course_ids = '{1}'"); // not the course in which this Stepik ID is enrolled
+    w.sql("update accounts.users"
+          " set stepik_id_scope_course_ids = '{1}'"); // not the course in which this Stepik ID is enrolled
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.until("looked at",

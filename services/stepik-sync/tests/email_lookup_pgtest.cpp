@@ -62,8 +62,8 @@ TEST_CASE_METHOD(roster_world, "email lookups publish matches and remember misse
     sql("update email_lookups set due_at = now() where outcome = 'not_found'");
     run_lookups();
     CHECK(take_events({"stepik_account_found"}).size() == 1);
-    sql("update accounts.users set email = 'cat.ben.a@example.org', updated_at = clock_timestamp() where email = "
-        "'ben.a@example.org'");
+    sql("update accounts.users set email = 'cat.ben.a@example.org', updated_at = clock_timestamp()"
+        " where email = 'ben.a@example.org'");
     enqueue_and_look_up();
     CHECK(take_events({"stepik_account_found"}).size() == 1);
 

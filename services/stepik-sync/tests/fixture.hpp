@@ -152,10 +152,12 @@ public:
         const auto box =
             keys.encrypt({"catalog.courses", "stepik_client_secret_ciphertext", row}, base::secret(secret));
         static constexpr db::statement insert{"test.insert", R"(
-    insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext,
-        sweep_interval_seconds) values ($1, 'Sample', $2, 'admin', 'client', $3, $4)
+    insert into catalog.courses (course_id, title, state, source, stepik_client_id,
+        stepik_client_secret_ciphertext, sweep_interval_seconds)
+    values ($1, 'Sample', $2, 'admin', 'client', $3, $4)
     on conflict (course_id) do update set state = excluded.state,
-      stepik_client_secret_ciphertext = excluded.stepik_client_secret_ciphertext, sweep_interval_seconds = excluded.sweep_interval_seconds)"};
+      stepik_client_secret_ciphertext = excluded.stepik_client_secret_ciphertext,
+      sweep_interval_seconds = excluded.sweep_interval_seconds)"};
         database.owner().transact([&](db::transaction& tx) {
             tx.exec(insert, stub_stepik::course_id, state, db::bytea_param(box), sweep_interval_seconds);
         });
@@ -165,7 +167,8 @@ public:
     void store_tokens(std::int64_t student, const std::string& token)
     {
         static constexpr db::statement insert{"test.insert",
-            "insert into accounts.stepik_connections values ($1, gen_random_uuid(), now(), $2, $3, 'infinity')"};
+            "insert into accounts.stepik_connections"
+            " values ($1, gen_random_uuid(), now(), $2, $3, 'infinity')"};
         stub.access_tokens[token] = stub.refresh_tokens[token] = student;
         const auto box = [&](const char* column) {
             return db::bytea_param(keys.encrypt(

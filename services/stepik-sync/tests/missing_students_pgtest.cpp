@@ -53,8 +53,9 @@ TEST_CASE_METHOD(
     CHECK(stub.single_lookups == 1);
 
     // Back after ten days away, with another date: the days in the course go on where they stopped.
-    sql("update enrollments set left_at = left_at - interval '10 days', last_read_at = last_read_at - interval "
-        "'10 days' where left_at is not null");
+    sql("update enrollments set left_at = left_at - interval '10 days',"
+        " last_read_at = last_read_at - interval '10 days'"
+        " where left_at is not null");
     stub.students.push_back(gone);
     stub.find_student(ann).date_joined = base::to_iso8601(base::now());
     stub.pass_lesson(ann, 10);
@@ -145,7 +146,8 @@ TEST_CASE_METHOD(absence_world, "a student of another course is soon looked up o
     add_linked_account(800000001);
     add_linked_account(800000002);
     initial_sync();
-    sql("insert into enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source) "
+    sql("insert into enrollments"
+        " (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source) "
         "values (1, 800000002, now(), now(), true, gen_random_uuid())");
     for (int i = 0; i < 3; ++i) {
         sql("update lookups set due_at = now()");

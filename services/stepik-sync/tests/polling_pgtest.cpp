@@ -142,9 +142,11 @@ TEST_CASE_METHOD(polling_world, "a small course's sweep does not queue behind a 
     sql("update courses set last_page = 500, sweep_due_at = now()");
     CHECK(sent() == "large1 large2 large3 large4 ");
     sql(R"(
-    insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext)
+    insert into catalog.courses
+        (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext)
     select 7, title, state, source, stepik_client_id, stepik_client_secret_ciphertext from catalog.courses;
-    insert into courses (course_id, structure_read_at, last_page, last_sweep_good) values (7, now(), 3, true))");
+    insert into courses (course_id, structure_read_at, last_page, last_sweep_good)
+    values (7, now(), 3, true))");
     CHECK(sent().empty());
     sql("update sweep_pages set done_at = now() where sent_at is not null");
     CHECK(sent() == "small1 small2 large5 large6 ");

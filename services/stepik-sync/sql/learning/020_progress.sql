@@ -1,36 +1,47 @@
 -- Views and functions over the tables of migrations/learning/0002_progress.sql.
 
-create or replace view v_lost_connections as select stepik_user_id, connection_id from student_tokens where lost_at is not null;
+create or replace view v_lost_connections as
+    select stepik_user_id, connection_id
+    from student_tokens
+    where lost_at is not null;
 
--- left_at: null while the student is in the course. Set when a whole sync of the gradebook did not list them and
--- Stepik, asked for them alone, had no row either.
+-- left_at: null while the student is in the course. Set when a whole sync of the gradebook did not list them
+-- and Stepik, asked for them alone, had no row either.
 -- date_joined: as Stepik has it, later by the time that a student was away.
 create or replace view v_enrollments as
-    select course_id, stepik_user_id, coalesce(effective_joined_at, date_joined) as date_joined, last_viewed, last_read_at,
-           first_seen_at, in_first_sweep, left_at, is_teacher
+    select course_id, stepik_user_id,
+      coalesce(effective_joined_at, date_joined) as date_joined,
+      last_viewed, last_read_at, first_seen_at, in_first_sweep, left_at, is_teacher
     from enrollments;
 
 -- A lesson whose decision waits for one more sweep has its timestamps already; they are shown with the pass.
 create or replace view v_lesson_state as
     select course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,
-           case when passed then earliest_passed_at end  as earliest_passed_at,
-           case when passed then latest_passed_at end as latest_passed_at,
-           case when passed then seen_at end       as seen_at,
-           backfill
+      case when passed then earliest_passed_at end as earliest_passed_at,
+      case when passed then latest_passed_at end as latest_passed_at,
+      case when passed then seen_at end as seen_at,
+      backfill
     from lesson_progress;
 
 create or replace view v_sync_requests as
     select request_id, course_id, stepik_user_id, requested_at, finished_at, outcome, detail
     from sync_requests;
 
--- found: web-gateway was notified, and links the account or reports why not. several: staff must choose among the
--- matches. web-gateway checks here before it links an account. Otherwise a forged event could link a stranger's
--- account.
+-- found: web-gateway was notified, and links the account or reports why not. several: staff must choose among
+-- the matches. web-gateway checks here before it links an account. Otherwise a forged event could link a
+-- stranger's account.
 create or replace view v_email_lookups as
-    select user_id, course_id, looked_up_at, outcome, due_at as next_at, stepik_user_id from email_lookups;
+    select user_id, course_id, looked_up_at, outcome, due_at as next_at, stepik_user_id
+    from email_lookups;
 
 -- Students with an account whose passes cannot be seen. After a month they count as having stopped studying.
 create or replace view v_unconnected_students as
-    select course_id, stepik_user_id, unconnected_since from enrollments e join v_token_courses using (course_id)
-    where unconnected_since > now() - interval '30 days' and left_at is null
-      and not exists (select from student_tokens t where t.stepik_user_id = e.stepik_user_id and t.lost_at is null);
+    select course_id, stepik_user_id, unconnected_since
+    from enrollments e
+    join v_token_courses using (course_id)
+    where unconnected_since > now() - interval '30 days'
+      and left_at is null
+      and not exists (
+        select from student_tokens t
+        where t.stepik_user_id = e.stepik_user_id and t.lost_at is null
+      );
