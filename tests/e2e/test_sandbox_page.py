@@ -12,6 +12,7 @@ BOT = "8090000001:sandbox-bot-token-known-to-everyone"
 TELEGRAM_OFFSET = 6_000_000_000  # how much higher a student's id at the sandbox's Telegram is
 
 
+@pytest.mark.long("browser")
 def test_lesson_passed_on_the_sandbox_page_opens_its_video(world):
     world.sandbox_url, world.gateway_url = (f"http://127.0.0.1:{free_port()}" for _ in range(2))
     world.start_all(
