@@ -195,7 +195,7 @@ TEST_CASE("an unexpected code stops the migration, is reported, and is retried o
         CHECK(w.query_number("select count(*) from access.buyers where state = 'live'") == 4);
 
         w.sql("insert into accounts.boomstream_pause (paused_by, reason)"
-              " values ('ops', 'they have mended it')");
+              " values ('ops', 'they have fixed it')");
         co_await w.run_migration_step();
         CHECK(w.stub.calls["addbuyer"] == 5);
         CHECK(w.finding_summary() == "(none)");

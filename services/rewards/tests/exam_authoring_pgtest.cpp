@@ -128,8 +128,8 @@ TEST_CASE("the author sees problem questions first, and grants a student an extr
     const std::string question_id = fixed["question_id"];
     fixed["options"][1]["text"] = "c";
     s.call_api("PUT", s.api + "/questions/" + question_id,
-        {{"kind", "single_choice"}, {"text", "mended"}, {"options", fixed["options"]}});
-    CHECK_THAT(verdicts(), Catch::EndsWith("mended 0/0 too_few_answers; "));
+        {{"kind", "single_choice"}, {"text", "revised"}, {"options", fixed["options"]}});
+    CHECK_THAT(verdicts(), Catch::EndsWith("revised 0/0 too_few_answers; "));
 
     const auto participants = s.call_api("GET", s.api + "/participants?q=failing")["participants"];
     REQUIRE(participants.size() == 1);

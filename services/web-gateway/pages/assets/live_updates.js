@@ -260,7 +260,7 @@ export function suspend() {
 
 async function openStream() {
   const mine = (stream = new AbortController());
-  let isElsewhere = false;
+  let isReplaced = false;
   lastMessageAt = Date.now();
   try {
     const age = Math.max(1, Math.ceil((lastMessageAt - requestedAt) / 1000));
@@ -277,7 +277,7 @@ async function openStream() {
       for (const line of lines) {
         if (line.startsWith('retry: ')) reconnectJitter = Number(line.slice(7));
         if (line === 'event: changed') scheduleRefresh();
-        if (line === 'event: replaced') isElsewhere = true; // this person has enough other pages open
+        if (line === 'event: replaced') isReplaced = true; // this person has enough other pages open
       }
     }
   } catch {
@@ -285,7 +285,7 @@ async function openStream() {
   }
   if (stream !== mine) return;
   closeStream();
-  reconnectAt = isElsewhere ? Infinity : Date.now() + Math.random() * reconnectJitter;
+  reconnectAt = isReplaced ? Infinity : Date.now() + Math.random() * reconnectJitter;
 }
 
 // Called when the page's visibility changes or the network is back.
