@@ -483,3 +483,51 @@ TEST_CASE("a step's submissions come in pages, and only their attempts name the 
     p.call_control("POST", "course/remove-step", {{"step", task}});
     CHECK(list(task).status == 404);
 }
+
+TEST_CASE("a review waits, attempts run out, and a module takes solutions only between its dates")
+{
+    sandbox_fixture p;
+    const auto student = p.add_students(1).front();
+    const std::int64_t reviewed = 7679036, limited = 7679037, plain = 7679040;
+    const auto submit = [&](const char* how, std::int64_t task) {
+        return p.call_control("POST", how, {{"user", student}, {"step", task}}).status;
+    };
+    const auto first_of = [&](const std::string& objects, const std::string& rest) -> json {
+        return p.get_from_stepik("/api/" + objects + rest).value[objects][0];
+    };
+    const auto row = [&] {
+        return first_of("course-grades", "?course=247644&user=" + std::to_string(student));
+    };
+
+    CHECK(submit("send-for-review", reviewed) == 409);
+    p.call_control("POST", "course/configure-step", {{"step", reviewed}, {"review", true}});
+    REQUIRE(submit("send-for-review", reviewed) == 200);
+    const json waiting = row();
+    CHECK(waiting["results"]["1855854-1"]["is_review_started"] == true);
+    CHECK(waiting["results"]["1855854-1"]["is_passed"] == false);
+    p.clock.advance(1h);
+    REQUIRE(submit("pass", reviewed) == 200);
+    CHECK(row()["results"]["1855854-1"]["is_passed"] == true);
+    CHECK(row()["results"]["1855854-1"]["total_submissions"] == 1);
+    CHECK(row()["last_viewed"] == waiting["last_viewed"]);
+
+    p.call_control("POST", "course/configure-step", {{"step", limited}, {"max_submissions", 1}});
+    CHECK(first_of("steps", "/7679037")["has_submissions_restrictions"] == true);
+    CHECK(first_of("steps", "/7679037")["max_submissions_count"] == 1);
+    CHECK(first_of("steps", "/7679040")["has_submissions_restrictions"] == false);
+    CHECK(first_of("steps", "/7679040")["max_submissions_count"] == 3);
+    CHECK(p.call_control("POST", "view", {{"user", student}, {"failed_step", limited}}).status == 200);
+    CHECK(submit("pass", limited) == 409);
+
+    const std::string begin = "2026-01-03T00:00:00Z";
+    p.call_control("POST", "course/schedule",
+        {{"section", 561993}, {"begin_date", begin}, {"end_date", "2026-01-04T00:00:00Z"}});
+    CHECK(first_of("sections", "/561993")["begin_date_source"] == begin);
+    CHECK(first_of("units", "/1881160")["begin_date"] == begin);
+    CHECK(first_of("units", "/1881160")["begin_date_source"].is_null());
+    CHECK(submit("pass", plain) == 409);
+    p.clock.advance(24h);
+    CHECK(submit("pass", plain) == 200);
+    p.clock.advance(24h);
+    CHECK(submit("pass", 7679043) == 409);
+}

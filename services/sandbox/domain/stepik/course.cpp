@@ -156,7 +156,7 @@ course::step_location course::find_step(std::int64_t step_id) const
         for (const auto& l : s.lessons)
             for (const auto& st : l.steps)
                 if (st.id == step_id)
-                    return {&l, &st};
+                    return {&l, &st, &s};
     return {};
 }
 
@@ -242,6 +242,28 @@ base::result<void> course::enable_step(std::int64_t step_id, bool is_enabled)
     if (of == nullptr)
         return base::fail(course_errc::unknown_step, "step " + std::to_string(step_id));
     std::ranges::find(find_mutable_lesson(of->id)->steps, step_id, &step::id)->is_enabled = is_enabled;
+    return {};
+}
+
+base::result<void> course::configure_step(
+    std::int64_t step_id, std::optional<bool> review, std::optional<int> max_submissions)
+{
+    const auto* const of = find_step(step_id).lesson;
+    if (of == nullptr)
+        return base::fail(course_errc::unknown_step, "step " + std::to_string(step_id));
+    auto& task = *std::ranges::find(find_mutable_lesson(of->id)->steps, step_id, &step::id);
+    task.review = review.value_or(task.review);
+    task.max_submissions = max_submissions.value_or(task.max_submissions);
+    ++revision_;
+    return {};
+}
+
+base::result<void> course::schedule_section(std::int64_t section_id, const section_dates& dates)
+{
+    auto* const found = find_section(section_id);
+    if (found == nullptr)
+        return base::fail(course_errc::unknown_section, "section " + std::to_string(section_id));
+    found->dates = dates;
     return {};
 }
 

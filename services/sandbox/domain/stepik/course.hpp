@@ -3,10 +3,12 @@
 // survives them.
 #pragma once
 
+#include "coursegate/base/clock.hpp"
 #include "coursegate/base/result.hpp"
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,6 +36,7 @@ struct step
     bool giving_finished = false; // is_review_giving_finished is already true before it is passed
     bool integer_zero = false;    // before it is passed, its score shows as 0, not 0.0
     bool is_enabled = true;       // false: students cannot see it, although rows list it
+    int max_submissions = 0;      // 0: not restricted
 
     bool is_theory() const { return block == "text" || block == "video"; }
 };
@@ -48,11 +51,23 @@ struct lesson
     int slots() const; // how many of its steps appear in grades
 };
 
+// Only the first two stop a submission. After a deadline, a solution merely earns fewer points.
+struct section_dates
+{
+    std::optional<base::time_point> begin_date{}, end_date{}, soft_deadline{}, hard_deadline{};
+
+    bool is_active(base::time_point now) const
+    {
+        return begin_date.value_or(now) <= now && now <= end_date.value_or(now);
+    }
+};
+
 struct section
 {
     std::int64_t id = 0;
     std::string title;
     std::vector<lesson> lessons; // by position of their unit
+    section_dates dates{};
 };
 
 // Ids for objects added at run time. All courses share one source, far above the recorded ids.
@@ -91,8 +106,9 @@ public:
     {
         const sandbox::lesson* lesson = nullptr;
         const sandbox::step* step = nullptr;
+        const sandbox::section* section = nullptr;
     };
-    step_location find_step(std::int64_t step_id) const; // both null when unknown
+    step_location find_step(std::int64_t step_id) const; // all null when unknown
 
     // Later steps of the lesson move one position on. `in_grades` false simulates a gradable step that Stepik never
     // lists. Errors: unknown_lesson, unknown_position.
@@ -111,6 +127,11 @@ public:
     base::result<void> remove_lesson(std::int64_t lesson_id, bool stays_in_grades = false); // unknown_lesson
 
     base::result<void> enable_step(std::int64_t step_id, bool is_enabled); // unknown_step
+    // nullopt leaves a property as it is. Errors: unknown_step.
+    base::result<void> configure_step(
+        std::int64_t step_id, std::optional<bool> review, std::optional<int> max_submissions);
+    base::result<void> schedule_section(
+        std::int64_t section_id, const section_dates& dates); // unknown_section
 
     // Steps that only students' rows still list.
     struct leftover

@@ -4,6 +4,7 @@
 #include "coursegate/base/clock.hpp"
 #include "domain/stepik/course.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -40,12 +41,13 @@ private:
     std::vector<std::uint64_t> words_;
 };
 
-// A step that took more than one try, or has only failed tries.
+// A step that took more than one try, has only failed tries, or was sent for review.
 struct attempt
 {
     int slot = 0;
     int first_success = 0; // number of the successful try; 0: none yet
     int total = 0;
+    bool is_sent_for_review = false; // it waits until the step is passed
 };
 
 struct enrollment
@@ -64,6 +66,12 @@ struct enrollment
     std::vector<attempt> attempts;             // by slot
     int score = 0;                             // the score of `shown`
     std::vector<std::size_t> unserved;         // indices of passes() that no grades response has shown yet
+
+    const attempt* find_attempt(int slot) const
+    {
+        const auto at = std::ranges::lower_bound(attempts, slot, {}, &attempt::slot);
+        return at != attempts.end() && at->slot == slot ? &*at : nullptr;
+    }
 };
 
 } // namespace coursegate::sandbox

@@ -21,25 +21,27 @@ void append_time(std::string& out, base::time_point t)
 
 } // namespace
 
-std::string grade_rows::render_step(const step_fragment& p, bool is_passed, int first_success, int total)
+std::string grade_rows::render_step(const step_fragment& p, bool is_passed, const attempt& tries)
 {
     std::string out = p.key;
     out += is_passed ? "true" : "false";
     out += ",\"first_success\":";
-    if (first_success == 0)
+    if (tries.first_success == 0)
         out += "null";
     else
-        sandbox::append_integer(out, first_success);
+        sandbox::append_integer(out, tries.first_success);
     out += ",\"total_submissions\":";
-    sandbox::append_integer(out, total);
+    sandbox::append_integer(out, tries.total);
     out += ",\"score\":";
     // A reviewed step is worth nothing by itself, passed or not: is_passed true with score 0.0 is recorded.
     sandbox::append_integer(out, is_passed && !p.review ? p.worth : 0);
     if (is_passed || !p.integer_zero)
         out += ".0";
     if (p.review) {
-        out += is_passed ? ",\"is_review_started\":true,\"is_review_taking_finished\":true"
-                         : ",\"is_review_started\":false,\"is_review_taking_finished\":false";
+        // No task that waits for its review is recorded, so "started, but not passed" is a guess (the probe's S14).
+        out += is_passed || tries.is_sent_for_review ? ",\"is_review_started\":true"
+                                                     : ",\"is_review_started\":false";
+        out += is_passed ? ",\"is_review_taking_finished\":true" : ",\"is_review_taking_finished\":false";
         out += p.giving_finished ? ",\"is_review_giving_finished\":true"
                                  : ",\"is_review_giving_finished\":false";
     }
@@ -60,8 +62,8 @@ void grade_rows::add_block(std::int64_t lesson_id, std::vector<step> steps) cons
         p.integer_zero = st.integer_zero;
         p.key = "\"" + std::to_string(lesson_id) + "-" + std::to_string(st.position) +
                 "\":{\"step_id\":" + std::to_string(st.id) + ",\"is_passed\":";
-        p.passed = render_step(p, true, 1, 1);
-        p.untouched = render_step(p, false, 0, 0);
+        p.passed = render_step(p, true, {.first_success = 1, .total = 1});
+        p.untouched = render_step(p, false, {});
         if (!b.fragments.empty()) {
             b.all_passed += ',';
             b.untouched += ',';
@@ -139,14 +141,14 @@ void grade_rows::append_row_json(std::string& out, const enrollment& e) const
                     out += ',';
                 first_fragment = false;
                 const bool is_passed = e.shown.test(p.slot);
-                const auto tried = std::ranges::lower_bound(e.attempts, p.slot, {}, &attempt::slot);
-                if (tried == e.attempts.end() || tried->slot != p.slot)
+                const auto* const tried = e.find_attempt(p.slot);
+                if (tried == nullptr)
                     out += is_passed ? p.passed : p.untouched;
-                else if (is_passed)
-                    out += render_step(p, true, tried->first_success, tried->total);
+                else if (is_passed || tried->is_sent_for_review)
+                    out += render_step(p, is_passed, *tried);
                 else // not shown as passed yet: the successful try is not counted either
-                    out += render_step(
-                        p, false, 0, tried->first_success != 0 ? tried->first_success - 1 : tried->total);
+                    out += render_step(p, false,
+                        {.total = tried->first_success != 0 ? tried->first_success - 1 : tried->total});
             }
         }
     }

@@ -32,7 +32,7 @@ private:
     };
     void rebuild_layout() const; // rebuilds blocks_ when the course changed
     void add_block(std::int64_t lesson_id, std::vector<step> steps) const;
-    static std::string render_step(const step_fragment& p, bool is_passed, int first_success, int total);
+    static std::string render_step(const step_fragment& p, bool is_passed, const attempt& tries);
 
     const course& course_;
     mutable std::vector<block> blocks_; // in the order of the recorded row: section, lesson id, step id

@@ -29,6 +29,8 @@ public:
             return "no such step in the course";
         case grade_errc::nothing_to_pass:
             return "no gradable steps";
+        case grade_errc::cannot_submit:
+            return "takes no solution now";
         }
         return "unknown error";
     }
@@ -40,6 +42,17 @@ constexpr std::int64_t first_member_id = 72'000'000; // the recorded member keep
 base::error unknown_student_error(std::int64_t user)
 {
     return base::fail(grade_errc::unknown_student, "user " + std::to_string(user));
+}
+
+base::error cannot_submit_error(const step& task)
+{
+    return base::fail(grade_errc::cannot_submit, "step " + std::to_string(task.id));
+}
+
+bool is_sent_for_review(const enrollment& e, const step& task)
+{
+    const auto* const tried = e.find_attempt(task.slot);
+    return tried != nullptr && tried->is_sent_for_review;
 }
 
 base::time_point whole_milliseconds(base::time_point t)
@@ -211,20 +224,45 @@ void gradebook::reveal_pass(std::size_t row, int slot, int worth)
     ++changes_;
 }
 
-gradebook::pass_result gradebook::record_passed_steps(std::size_t row, const std::vector<const step*>& steps,
-    base::time_point now, base::duration staleness, int tries)
+base::result<const step*> gradebook::gradable_step(std::int64_t step_id) const
+{
+    const auto* const task = course_.find_step(step_id).step;
+    if (task == nullptr)
+        return base::fail(grade_errc::unknown_step, "step " + std::to_string(step_id));
+    if (task->slot < 0)
+        return base::fail(
+            grade_errc::nothing_to_pass, "step " + std::to_string(step_id) + " is not gradable");
+    return task;
+}
+
+bool gradebook::can_submit(const enrollment& e, const step& task, base::time_point now) const
+{
+    const auto* const tried = e.find_attempt(task.slot);
+    const bool has_attempts =
+        task.max_submissions == 0 || tried == nullptr || tried->total < task.max_submissions;
+    return has_attempts && !is_sent_for_review(e, task) &&
+           course_.find_step(task.id).section->dates.is_active(now);
+}
+
+base::result<gradebook::pass_result> gradebook::record_passed_steps(std::size_t row,
+    const std::vector<const step*>& steps, base::time_point now, base::duration staleness, int tries)
 {
     auto& e = enrollments_[row];
+    for (const auto* s : steps)
+        if (!e.passed.test(s->slot) && !is_sent_for_review(e, *s) && !can_submit(e, *s, now))
+            return cannot_submit_error(*s);
     pass_result out;
     for (const auto* s : steps) {
+        const bool is_accepted = is_sent_for_review(e, *s);
+        if (!is_accepted)
+            e.viewed_at = whole_milliseconds(now);
         if (e.passed.test(s->slot))
             continue;
         e.passed.set(s->slot);
-        submissions_.push_back({e.person->id, s->id, now});
         ++out.steps;
-        const auto known = std::ranges::lower_bound(e.attempts, s->slot, {}, &attempt::slot);
-        const bool tried = known != e.attempts.end() && known->slot == s->slot;
-        if (tries > 1 || tried) {
+        if (!is_accepted)
+            submissions_.push_back({e.person->id, s->id, now});
+        if (!is_accepted && (tries > 1 || e.find_attempt(s->slot) != nullptr)) {
             auto& a = attempt_of(e, s->slot);
             a.total += tries;
             a.first_success = a.total;
@@ -235,7 +273,6 @@ gradebook::pass_result gradebook::record_passed_steps(std::size_t row, const std
         else
             pending_.emplace(now + staleness, pending{row, s->slot, worth});
     }
-    e.viewed_at = whole_milliseconds(now);
     ++changes_;
     if (out.steps == 0)
         return out;
@@ -279,13 +316,10 @@ base::result<gradebook::pass_result> gradebook::pass_step(
     const auto row = row_of(user);
     if (!row)
         return row.error();
-    const auto location = course_.find_step(step_id);
-    if (location.step == nullptr)
-        return base::fail(grade_errc::unknown_step, "step " + std::to_string(step_id));
-    if (location.step->slot < 0)
-        return base::fail(
-            grade_errc::nothing_to_pass, "step " + std::to_string(step_id) + " is not gradable");
-    const std::vector<const step*> steps{location.step};
+    const auto task = gradable_step(step_id);
+    if (!task)
+        return task.error();
+    const std::vector<const step*> steps{*task};
     return record_passed_steps(*row, steps, now, staleness, tries);
 }
 
@@ -304,22 +338,39 @@ base::result<void> gradebook::fail_step(std::int64_t user, std::int64_t step_id,
     const auto row = row_of(user);
     if (!row)
         return row.error();
-    const auto location = course_.find_step(step_id);
-    if (location.step == nullptr)
-        return base::fail(grade_errc::unknown_step, "step " + std::to_string(step_id));
-    if (location.step->slot < 0)
-        return base::fail(
-            grade_errc::nothing_to_pass, "step " + std::to_string(step_id) + " is not gradable");
+    const auto task = gradable_step(step_id);
+    if (!task)
+        return task.error();
     auto& e = enrollments_[*row];
-    const bool was_passed = e.passed.test(location.step->slot);
-    auto& a = attempt_of(e, location.step->slot);
-    if (was_passed && a.total == 0)
-        a = {location.step->slot, 1, 1};
+    if (!can_submit(e, **task, now))
+        return cannot_submit_error(**task);
+    const int slot = (*task)->slot;
+    auto& a = attempt_of(e, slot);
+    if (e.passed.test(slot) && a.total == 0)
+        a = {slot, 1, 1};
     ++a.total;
     submissions_.push_back({user, step_id, now, false});
-    e.viewed_at = whole_milliseconds(now);
-    ++changes_;
-    return {};
+    return record_view(user, now);
+}
+
+base::result<void> gradebook::send_for_review(std::int64_t user, std::int64_t step_id, base::time_point now)
+{
+    const auto row = row_of(user);
+    if (!row)
+        return row.error();
+    const auto task = gradable_step(step_id);
+    if (!task)
+        return task.error();
+    if (!(*task)->review)
+        return base::fail(grade_errc::nothing_to_pass, "step " + std::to_string(step_id) + " has no review");
+    auto& e = enrollments_[*row];
+    if (e.passed.test((*task)->slot) || !can_submit(e, **task, now))
+        return cannot_submit_error(**task);
+    auto& a = attempt_of(e, (*task)->slot);
+    a.first_success = ++a.total;
+    a.is_sent_for_review = true;
+    submissions_.push_back({user, step_id, now});
+    return record_view(user, now);
 }
 
 void gradebook::reveal_due_passes(base::time_point now)

@@ -24,6 +24,7 @@ enum class grade_errc
     unknown_lesson,
     unknown_step,
     nothing_to_pass, // the lesson or step never appears in grades
+    cannot_submit,   // its section is not active, no attempt is left, or it waits for its review
 };
 const std::error_category& grade_category() noexcept;
 std::error_code make_error_code(grade_errc e) noexcept;
@@ -111,17 +112,21 @@ public:
         std::vector<std::int64_t> lessons; // the lessons that this call completed
     };
     // All gradable steps of the lesson. `tries`: the number of the successful try. Passing again changes
-    // nothing. Errors: unknown_student, unknown_lesson, nothing_to_pass.
+    // nothing. A step that waits for its review is accepted, which is no submission and no visit. Errors:
+    // unknown_student, unknown_lesson, nothing_to_pass, cannot_submit.
     base::result<pass_result> pass_lesson(std::int64_t user, std::int64_t lesson_id, base::time_point now,
         base::duration staleness, int tries = 1);
-    // Errors: unknown_student, unknown_step, nothing_to_pass.
+    // Errors: unknown_student, unknown_step, nothing_to_pass, cannot_submit.
     base::result<pass_result> pass_step(std::int64_t user, std::int64_t step_id, base::time_point now,
         base::duration staleness, int tries = 1);
     // The student only views the course: last_viewed changes, nothing else. Errors: unknown_student.
     base::result<void> record_view(std::int64_t user, base::time_point now);
     // A wrong submission: raises the step's count of submissions. Errors: unknown_student, unknown_step,
-    // nothing_to_pass.
+    // nothing_to_pass, cannot_submit.
     base::result<void> fail_step(std::int64_t user, std::int64_t step_id, base::time_point now);
+    // A correct submission, after which the step waits. The errors are those of fail_step(); a step without a review is
+    // nothing_to_pass.
+    base::result<void> send_for_review(std::int64_t user, std::int64_t step_id, base::time_point now);
 
     // Makes delayed passes visible: all that are due by `now`, or all of one row
     // (course-grades/{id}/refresh).
@@ -151,7 +156,9 @@ private:
     };
 
     base::result<std::size_t> row_of(std::int64_t user) const; // only for a student who has not left
-    pass_result record_passed_steps(std::size_t row, const std::vector<const step*>& steps,
+    base::result<const step*> gradable_step(std::int64_t step_id) const;
+    bool can_submit(const enrollment& e, const step& task, base::time_point now) const;
+    base::result<pass_result> record_passed_steps(std::size_t row, const std::vector<const step*>& steps,
         base::time_point now, base::duration staleness, int tries);
     void reveal_pass(std::size_t row, int slot, int worth);
     attempt& attempt_of(enrollment& e, int slot);

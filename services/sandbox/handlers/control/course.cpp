@@ -161,6 +161,36 @@ http::response enable_step(world& w, const http::request& r)
     return control_response(json{{"enabled", is_enabled}});
 }
 
+http::response configure_step(world& w, const http::request& r)
+{
+    fields f(r.body);
+    auto& c = require_classroom(w, f);
+    const auto step_id = f.required_integer("step", 1, any_id);
+    const auto review = f.flag("review");
+    std::optional<int> max_submissions;
+    if (const auto limit = f.integer("max_submissions", 0, 1000))
+        max_submissions = static_cast<int>(*limit);
+    f.reject_unknown();
+    if (const auto done = c.course.configure_step(step_id, review, max_submissions); !done)
+        throw_field_error("step", done.error());
+    return control_response(json{{"step", step_id}});
+}
+
+http::response schedule_section(world& w, const http::request& r)
+{
+    fields f(r.body);
+    auto& c = require_classroom(w, f);
+    const auto section_id = f.required_integer("section", 1, any_id);
+    const section_dates dates{.begin_date = read_timestamp(f, "begin_date"),
+        .end_date = read_timestamp(f, "end_date"),
+        .soft_deadline = read_timestamp(f, "soft_deadline"),
+        .hard_deadline = read_timestamp(f, "hard_deadline")};
+    f.reject_unknown();
+    if (const auto done = c.course.schedule_section(section_id, dates); !done)
+        throw_field_error("section", done.error());
+    return control_response(json{{"section", section_id}});
+}
+
 http::response remove_lesson(world& w, const http::request& r)
 {
     fields f(r.body);
@@ -236,6 +266,8 @@ std::vector<http::route> course_routes(world& w)
         {"POST", "course/move-lesson", move_lesson},
         {"POST", "course/remove-step", remove_step},
         {"POST", "course/enable-step", enable_step},
+        {"POST", "course/configure-step", configure_step},
+        {"POST", "course/schedule", schedule_section},
         {"POST", "course/remove-lesson", remove_lesson},
         {"POST", "course/plan", set_plan},
         {"POST", "expire-tokens", expire_tokens},

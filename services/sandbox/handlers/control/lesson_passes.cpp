@@ -89,6 +89,18 @@ http::response simulate_course_view(world& w, const http::request& r)
     return control_response(json{{"at", base::to_iso8601(w.now())}});
 }
 
+http::response send_for_review(world& w, const http::request& r)
+{
+    fields f(r.body);
+    auto& c = require_classroom(w, f);
+    const auto user = f.required_integer("user", 1, any_id);
+    const auto step_id = f.required_integer("step", 1, any_id);
+    f.reject_unknown();
+    if (const auto done = c.grades.send_for_review(user, step_id, w.now()); !done)
+        throw_field_error(done.error().code == grade_errc::unknown_student ? "user" : "step", done.error());
+    return control_response(json{{"at", base::to_iso8601(w.now())}});
+}
+
 http::response list_passes(world& w, const http::request& r)
 {
     const auto only = query_number(r, "course");
@@ -138,6 +150,7 @@ std::vector<http::route> pass_routes(world& w)
         {"POST", "pass", simulate_pass},
         {"POST", "pass-many", simulate_many_passes},
         {"POST", "view", simulate_course_view},
+        {"POST", "send-for-review", send_for_review},
         {"GET", "passes", list_passes},
         {"GET", "progress", list_progress},
     };

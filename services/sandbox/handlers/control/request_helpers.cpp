@@ -78,10 +78,22 @@ project& project_of(const world& w, const classroom& c)
     return *w.find_project(c.project_key);
 }
 
+std::optional<base::time_point> read_timestamp(fields& f, const std::string& name)
+{
+    const auto text = f.text(name);
+    if (!text)
+        return std::nullopt;
+    const auto parsed = base::parse_iso8601(*text);
+    if (!parsed)
+        throw bad_field(name, "must be a timestamp such as 2026-01-02T03:04:05Z");
+    return *parsed;
+}
+
 void throw_field_error(const std::string& field, const base::error& e)
 {
     const auto message = e.code.message() + (e.detail.empty() ? "" : ": " + e.detail);
-    if (e.code == grade_errc::nothing_to_pass || e.code == world_errc::taken)
+    if (e.code == grade_errc::nothing_to_pass || e.code == grade_errc::cannot_submit ||
+        e.code == world_errc::taken)
         throw conflict_error(field, message);
     throw not_found_error(field, message);
 }

@@ -22,6 +22,7 @@ constexpr auto any_id = std::numeric_limits<std::int64_t>::max();
 http::response control_response(const nlohmann::ordered_json& body, int status = 200);
 nlohmann::ordered_json time_or_null(std::optional<base::time_point> t);
 std::optional<std::int64_t> query_number(const http::request& r, const std::string& name);
+std::optional<base::time_point> read_timestamp(fields& f, const std::string& name);
 
 // The call names something that does not exist: 404.
 class not_found_error : public bad_field

@@ -23,17 +23,6 @@ int count_passable_lessons(const course& c)
     return out;
 }
 
-std::optional<base::time_point> read_timestamp(fields& f, const std::string& name)
-{
-    const auto text = f.text(name);
-    if (!text)
-        return std::nullopt;
-    const auto parsed = base::parse_iso8601(*text);
-    if (!parsed)
-        throw bad_field(name, "must be a timestamp such as 2026-01-02T03:04:05Z");
-    return *parsed;
-}
-
 world::student_request parse_student_request(fields& f, const course& of)
 {
     world::student_request out;

@@ -31,6 +31,13 @@ void violate_stepik_assumption(std::string_view id, const http::request& r, http
         change_each([](auto& address) { address.erase("is_verified"); });
     else if (id == "S7" && object == "progresses")
         change_each([](auto& progress) { progress["is_passed"] = false; });
+    else if (id == "S14" && object == "course-grades")
+        change_each([](auto& row) {
+            for (auto& result : row["results"])
+                result.erase("is_review_started");
+        });
+    else if (id == "S15" && object == "steps")
+        change_each([](auto& task) { task.erase("has_submissions_restrictions"); });
 }
 
 } // namespace coursegate::sandbox

@@ -35,6 +35,25 @@ void restrict_to_basic_plan(json& course)
         course["actions"][action] = {{"enabled", false}, {"needs_plan", "enterprise"}};
 }
 
+// A date applies to the objects inside, whose *_source stays null. The recorded `grading_policy` is inherited like that.
+void set_dates(json& object, const section_dates& dates, bool are_own, base::time_point now)
+{
+    const auto put = [&](const std::string& name, std::optional<base::time_point> date) {
+        if (!date)
+            return;
+        object[name] = format_stepik_time(*date);
+        if (are_own)
+            object[name + "_source"] = format_stepik_time(*date);
+    };
+    put("begin_date", dates.begin_date);
+    put("end_date", dates.end_date);
+    put("soft_deadline", dates.soft_deadline);
+    put("hard_deadline", dates.hard_deadline);
+    if (dates.soft_deadline || dates.hard_deadline)
+        object["grading_policy"] = "halved";
+    object["is_active"] = dates.is_active(now);
+}
+
 } // namespace
 
 std::string format_stepik_time(base::time_point t)
@@ -172,6 +191,7 @@ std::optional<json> stepik_objects::section_json(std::int64_t id) const
             out["progress"] = "79-" + std::to_string(id);
             out["title"] = s.title;
             out["slug"] = slug(s.title, id);
+            set_dates(out, s.dates, true, w_.now());
             return out;
         }
     }
@@ -196,6 +216,7 @@ std::optional<json> stepik_objects::unit_json(std::int64_t id) const
                 out["lesson"] = l.id;
                 out["assignments"] = assignments;
                 out["position"] = position;
+                set_dates(out, s.dates, false, w_.now());
                 return out;
             }
         }
@@ -282,6 +303,11 @@ std::optional<json> stepik_objects::step_json(std::int64_t id, const caller& c) 
             out["correct_ratio"] = nullptr;
         if (location.step->review)
             out["instruction_type"] = "peer";
+        // Without a restriction, max_submissions_count keeps the recorded 3.
+        if (location.step->max_submissions > 0) {
+            out["has_submissions_restrictions"] = true;
+            out["max_submissions_count"] = location.step->max_submissions;
+        }
         out["discussion_proxy"] = "77-" + text + "-1";
         out["discussion_threads"] = json::array({"77-" + text + "-1"});
         return out;

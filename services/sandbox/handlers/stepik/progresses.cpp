@@ -14,14 +14,16 @@ nlohmann::ordered_json step_progress_json(const step& task, const enrollment& st
 {
     const bool is_passed = task.slot >= 0 && student.shown.test(task.slot);
     const int passed = is_passed ? 1 : 0;
+    // A wrong answer and a waiting review look the same.
+    const bool is_attempted = is_passed || student.find_attempt(task.slot) != nullptr;
     nlohmann::ordered_json viewed;
     if (is_passed && student.viewed_at)
         viewed = std::to_string(
             std::chrono::floor<std::chrono::seconds>(student.viewed_at->time_since_epoch()).count());
     return {{"id", std::string(step_type) + std::to_string(task.id)}, {"last_viewed", viewed},
-        {"score", passed * task.worth}, {"cost", task.worth}, {"n_steps", 1}, {"n_steps_attempted", passed},
-        {"n_steps_passed", passed}, {"is_attempted", is_passed}, {"is_passed", is_passed},
-        {"is_exam_mode", false}};
+        {"score", passed * task.worth}, {"cost", task.worth}, {"n_steps", 1},
+        {"n_steps_attempted", is_attempted ? 1 : 0}, {"n_steps_passed", passed},
+        {"is_attempted", is_attempted}, {"is_passed", is_passed}, {"is_exam_mode", false}};
 }
 
 } // namespace
