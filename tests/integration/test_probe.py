@@ -13,7 +13,7 @@ from support.world import COURSE, World, eventually
 
 pytestmark = pytest.mark.modules()
 
-ASSUMPTIONS = [f"S{n}" for n in range(14)] + [f"B{n}" for n in range(1, 17)]
+ASSUMPTIONS = [f"S{n}" for n in range(16)] + [f"B{n}" for n in range(1, 17)]
 NEED_MANUAL_CHECK = {"S2", "S6", "S7", "S8", "S13", "B9"}
 HAVE_A_FALLBACK = {
     "S1",
@@ -27,6 +27,8 @@ HAVE_A_FALLBACK = {
     "S10",
     "S12",
     "S13",
+    "S14",
+    "S15",
     "B2",
     "B10",
     "B12",
@@ -257,7 +259,7 @@ def test_the_button_survives_a_crash_and_the_last_result_is_shown(world, probe):
     probe.run("--yes", MIGRATE_DATABASE_URL=world.database_url())
     assert re.search(r"^S13 .*Requires a manual test", probe.output, re.M)
     assert ": passed" in author.get(page)
-    assert f"ok      probe\n        course {COURSE}: 24 passed, 0 failed" in world.ctl("doctor", check=False).stdout
+    assert f"ok      probe\n        course {COURSE}: 26 passed, 0 failed" in world.ctl("doctor", check=False).stdout
 
 
 def test_the_key_check_is_not_good_if_a_needed_call_is_refused(world, probe):

@@ -59,7 +59,10 @@ class Probe:
             world.control("POST", "/course/remove-lesson", {"lesson": lesson["lesson"]})
         self.lessons = lessons[:2]
         students = [{"date_joined": f"2025-01-0{day}T00:00:00Z", "passed_lessons": 1} for day in (1, 2, 3)]
-        self.student = world.control("POST", "/students", {"list": students})["students"][-1]
+        first, *_, self.student = world.control("POST", "/students", {"list": students})["students"]
+        reviewed = world.control("POST", "/course/insert-step", {"lesson": lessons[1]["lesson"]})["step"]
+        world.control("POST", "/course/configure-step", {"step": reviewed, "review": True})
+        world.control("POST", "/send-for-review", {"user": first["user"], "step": reviewed})
         self.ppv("create", name="CG-test-of-the-author", subscription_type="password", period=30)
         self.ppv("addbuyer", code="SBXVIDEO", media=lessons[0]["media"], email=self.student["email"], hash="111222333")
         self.before = self.project()

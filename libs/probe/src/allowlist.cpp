@@ -41,6 +41,8 @@ bool is_known_value(std::string_view field, std::string_view value)
         {"course_type", " basic premium enterprise paid "},
         {"format", " json "},
         {"grant_type", " client_credentials authorization_code refresh_token "},
+        {"grading_policy", " no_deadlines halved linear "},
+        {"instruction_type", " peer instructor "},
         {"is_teacher", " true false "},
         {"mediastatus", " done "},
         {"name",

@@ -53,6 +53,10 @@ constexpr assumption all_assumptions[] = {
     {"S13", has_fallback, say("The author can list the newest solutions of a task."),
         say("In a large course, videos will unlock with a delay. Add the lesson links to Stepik s"
             "o that students do not have to wait.")},
+    {"S14", has_fallback, say("The gradebook shows which tasks are waiting for a review."),
+        say("Students may be asked to solve a task that they have already sent. Send the report to the developers.")},
+    {"S15", has_fallback, say("Stepik reports the dates of modules and the limits on attempts."),
+        say("Students may be asked to solve a task that is closed to them. Send the report to the developers.")},
     {"B1", required, say("Boomstream accepts the key in a POST request, without a redirect."),
         say("Videos will not unlock. Check the API key and the Boomstream URL in the settings.")},
     {"B2", has_fallback, say("One code works in several subscriptions."),

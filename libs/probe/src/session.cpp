@@ -70,6 +70,12 @@ int session::last_list_length(const std::string& field) const
     return calls_.back().value(length, 0);
 }
 
+bool session::last_list_lacks(const std::string& list, const std::string& field) const
+{
+    const nlohmann::json::json_pointer first("/response/" + list + "/<first>/0");
+    return calls_.back().contains(first) && !calls_.back().at(first).contains(field);
+}
+
 bool session::was_rate_limited() const
 {
     return std::any_of(calls_.begin(), calls_.end(), [](const auto& call) { return call["status"] == 429; });

@@ -5,6 +5,7 @@
 #include "coursegate/stepik/gradebook_visibility.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -85,12 +86,15 @@ async::task<bool> stepik_checks::read_structure()
     const auto sections = co_await client_.fetch_sections(app_, course->sections);
     if (!s_.succeeded("S0", sections))
         co_return false;
+    const std::vector<std::string> dates{"begin_date", "end_date", "hard_deadline"};
+    check_fields("sections", dates);
     ids next;
     for (const auto& section : sections->items)
         next.insert(next.end(), section.units.begin(), section.units.end());
     const auto units = co_await client_.fetch_units(app_, std::exchange(next, {}));
     if (!s_.succeeded("S0", units))
         co_return false;
+    check_fields("units", dates);
     for (const auto& unit : units->items)
         next.push_back(unit.lesson);
     const auto lessons = co_await client_.fetch_lessons(app_, std::exchange(next, {}));
@@ -101,6 +105,7 @@ async::task<bool> stepik_checks::read_structure()
     const auto steps = co_await client_.fetch_steps(app_, std::move(next));
     if (!s_.succeeded("S0", steps))
         co_return false;
+    check_fields("steps", {"has_submissions_restrictions", "max_submissions_count", "instruction_type"});
     for (const auto& step : steps->items)
         if (stepik::is_theory(step.block))
             theory_.insert(step.id);
@@ -109,6 +114,16 @@ async::task<bool> stepik_checks::read_structure()
     if (steps->items.empty())
         s_.stop_if_unavailable("S0"); // the client reports objects behind a 5xx as missing
     co_return s_.record_expectation("S0", !steps->items.empty(), "Stepik returned no steps for the course.");
+}
+
+// The client reads a missing field as "no date" or "no limit", so only the response itself can show that it is gone.
+void stepik_checks::check_fields(const std::string& list, const std::vector<std::string>& fields)
+{
+    if (s_.last_list_length(list) == 0)
+        return;
+    for (const auto& field : fields)
+        s_.record_expectation(
+            "S15", !s_.last_list_lacks(list, field), fmt::format("The {} have no field {}.", list, field));
 }
 
 async::task<void> stepik_checks::check_gradebook()
@@ -135,6 +150,7 @@ async::task<void> stepik_checks::check_gradebook()
             "S1", has_gradebook_, "The gradebook lists fewer students than the course has."))
         co_return;
     check_tasks(first->page);
+    check_reviews(first->page);
     if (first->page.rows.empty()) {
         s_.skip_assumptions({"S4", "S10", "S11"}, "The gradebook is empty.");
         co_return;
@@ -170,6 +186,30 @@ void stepik_checks::check_tasks(const stepik::grades_page& page)
     s_.record_expectation("S3", missing.empty() && theory == 0 && results->malformed == 0,
         fmt::format("Tasks missing: {} of {}. Theory steps listed: {}. Unreadable results: {}.",
             missing.size(), tasks_.size(), theory, results->malformed));
+}
+
+// No waiting review has been recorded. Our guess is that it is started, but not passed.
+void stepik_checks::check_reviews(const stepik::grades_page& page)
+{
+    int reviewed = 0, waiting = 0, unmarked = 0;
+    for (const auto& row : page.rows) {
+        const auto results = nlohmann::json::parse(row.results, nullptr, false);
+        for (const auto& task : results) {
+            if (!task.contains("is_review_taking_finished"))
+                continue;
+            const auto is_true = [&](const char* field) {
+                return task.contains(field) && task.at(field) == true;
+            };
+            ++reviewed;
+            waiting += is_true("is_review_started") && !is_true("is_passed") ? 1 : 0;
+            unmarked += task.contains("is_review_started") ? 0 : 1;
+        }
+    }
+    const auto found = unmarked > 0 ? verdict::fails : waiting > 0 ? verdict::holds : verdict::not_tested;
+    s_.record_verdict("S14", found,
+        fmt::format(
+            "Results with a review on the first page: {}. Waiting: {}. Without is_review_started: {}.",
+            reviewed, waiting, unmarked));
 }
 
 async::task<void> stepik_checks::check_paging(const stepik::grades_page& first)

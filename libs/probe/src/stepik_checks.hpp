@@ -36,8 +36,11 @@ private:
 
     // With the author's application: stepik_checks.cpp
     async::task<bool> read_structure();
+    void check_fields(
+        const std::string& list, const std::vector<std::string>& fields); // of the last response
     async::task<void> check_gradebook();
     void check_tasks(const stepik::grades_page& page);
+    void check_reviews(const stepik::grades_page& page);
     async::task<void> check_paging(const stepik::grades_page& first);
     async::task<void> check_gradebook_order();
     async::task<void> check_search();
