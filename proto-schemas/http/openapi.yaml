@@ -4595,7 +4595,8 @@ paths:
                             than one reconciliation can restore; codes_shared: students of several authors keep a code
                             that all of these know, because Boomstream did not accept a new one; subscription_type,
                             migration_stopped: see `/v1/courses/{course_id}/subscription`; free_lessons: see
-                            `/v1/courses/{course_id}/free-lessons`.
+                            `/v1/courses/{course_id}/free-lessons`; course_paused: set the course's `state` to
+                            `connected`. A paused or archived course also reports what stops its unlocked videos.
                         course_id: {type: integer, format: int64, minimum: 1, nullable: true, description: 'Null: the whole installation.'}
                         sentence: {type: string, description: A human-readable description.}
                         detail: {type: string, description: The message from Stepik or Boomstream; may be empty.}

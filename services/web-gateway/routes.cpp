@@ -582,6 +582,7 @@ std::vector<http::route> routes(gateway& g)
             with_staff_auth(g, right::course, media_choice_form), list_limit},
         {"GET", "/admin/courses/{course_id}/settings",
             with_staff_auth(g, right::member, course_settings_page)},
+        {"POST", "/admin/courses/{course_id}/resume", with_staff_auth(g, right::course, resume_course_form)},
         {"POST", "/admin/courses/{course_id}/archive", with_staff_auth(g, right::owner, archive_course_form)},
         {"POST", "/admin/courses/{course_id}/transfer",
             with_staff_auth(g, right::owner, transfer_offer_form)},

@@ -171,6 +171,10 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "delete from access.grants; delete from access.buyers",
     ),
     "subscription_gone": finding_sql("subscription_gone"),
+    "course_paused": (
+        "update catalog.courses set state = 'paused' where course_id = 9",
+        "update catalog.courses set state = 'connected'",
+    ),
     "former_author_keys": (
         "update catalog.courses set former_author_id = gen_random_uuid() where course_id = 5",
         "update catalog.courses set former_author_id = null",
@@ -285,7 +289,7 @@ class Reader:
     def __init__(self, world, number, role):
         self.role, email = role, f"{number}@example.org"
         user = world.gateway("POST", "/v1/users", {"email": email, "locale": "ru"})["id"]
-        for course in {"author": [5, 6, 7], "other_author": [8]}.get(role, [None]):
+        for course in {"author": [5, 6, 7, 9], "other_author": [8]}.get(role, [None]):
             world.gateway(
                 "PUT", f"/v1/users/{user}/roles", {"role": "author", "course_id": course} if course else {"role": role}
             )
@@ -313,7 +317,7 @@ def world():
     with World("fault_reports") as world:
         for daemon in ("sandbox", "web-gateway", "telegram-bot"):
             world.start(daemon)
-        for course in (5, 6, 7, 8):
+        for course in (5, 6, 7, 8, 9):
             world.gateway(
                 "PUT",
                 f"/v1/courses/{course}",

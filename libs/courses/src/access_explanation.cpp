@@ -58,6 +58,9 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
     case stage::access_ended:
         return {say("Access to the videos in “{course}” expired on {date}."), write_to_author};
     case stage::no_video:
+        if (t.course.archived_at && !t.current_verdict.open)
+            return {say("“{lesson}” has no video yet."),
+                say("You can watch the videos that you have already unlocked.")};
         return {say("“{lesson}” has no video yet."),
             say("Continue the course. The video will unlock automatically when the author adds it.")};
     case stage::no_subscription:

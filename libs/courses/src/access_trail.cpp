@@ -69,7 +69,8 @@ bool waits_for_stepik(reason why)
 // The stage that follows from the verdict, when the grants decide nothing.
 stage stage_of_reason(reason why, const access_trail& t)
 {
-    if (t.course.archived_at && why != reason::locked_manually && why != reason::access_ended)
+    if (t.course.archived_at && !t.current_verdict.open && why != reason::locked_manually &&
+        why != reason::access_ended)
         return stage::course_paused; // nothing that the student does would unlock the lesson
     if (waits_for_stepik(why) && t.student.must_connect_for(t.course.id))
         return stage::not_connected;

@@ -183,6 +183,11 @@ std::optional<reason> missing_prerequisite(
     return std::nullopt;
 }
 
+bool is_held(const lesson_status& there)
+{
+    return there.confirmed || there.granted || there.lent || there.has_moved;
+}
+
 void apply_expiry(verdict& v, const std::optional<base::time_point>& end, base::time_point now)
 {
     if (end && *end <= now && v.why != reason::locked_manually) {
@@ -260,6 +265,10 @@ std::vector<verdict> evaluate_access(const course& c, const std::vector<unlock_c
         auto v = evaluate_lesson(c, lessons[i], who, there, previous ? &out[*previous] : nullptr, now);
         v.previous = previous;
         v.missing = missing_prerequisite(c, lessons[i], who);
+        if (v.missing == reason::course_paused && v.allowed_by && is_held(there)) {
+            v.missing.reset();
+            v.why = reason::stays_open; // boomstream-grant sends a paused course's calls only for this reason
+        }
         v.open = v.allowed_by && (!v.missing || there.confirmed);
         if (v.allowed_by &&
             v.missing) // a confirmed grant stays unlocked even if a prerequisite is missing now

@@ -113,13 +113,15 @@ private:
         out.last_read_at = c.enrollment ? c.enrollment->last_read_at : std::nullopt;
         const auto waits = view_.estimates.find(c.course.id);
         const bool teaches = c.enrollment && c.enrollment->is_teacher; // there are no results to read
-        out.can_refresh_progress = view_.student.stepik_user_id.has_value() && !teaches && !must_connect(c) &&
-                                   waits == view_.estimates.end();
-        if (waits != view_.estimates.end())
-            out.check = sync_wait_text(waits->second);
-        else if (!teaches && !must_connect(c))
-            out.check = sync_result_text(c);
-        whole.in_progress = whole.in_progress || waits != view_.estimates.end();
+        if (c.course.state == course_state::connected) {
+            out.can_refresh_progress = view_.student.stepik_user_id.has_value() && !teaches &&
+                                       !must_connect(c) && waits == view_.estimates.end();
+            if (waits != view_.estimates.end())
+                out.check = sync_wait_text(waits->second);
+            else if (!teaches && !must_connect(c))
+                out.check = sync_result_text(c);
+            whole.in_progress = whole.in_progress || waits != view_.estimates.end();
+        }
 
         next_action_chooser chooser(c, view_.now);
         int number = 0;
@@ -148,7 +150,7 @@ private:
     void add_stepik_benefit(const student_course& c, course_view& out) const
     {
         // The card of a locked lesson already says what to do.
-        if (c.enrollment || view_.student.is_unchecked(c.course.id) ||
+        if (c.enrollment || c.course.archived_at || view_.student.is_unchecked(c.course.id) ||
             (out.card && out.card->lesson.state == display_state::locked))
             return;
         const bool is_linked = view_.student.stepik_user_id && !must_connect(c);
@@ -226,6 +228,10 @@ private:
 
     std::string last_sync_text(const student_course& c) const
     {
+        if (c.course.archived_at)
+            return text(say("This course is archived, so your progress is no longer synced."));
+        if (c.course.state == course_state::paused)
+            return text(say("The author has paused this course. Your progress will sync when it resumes."));
         if (!view_.student.stepik_user_id || (!c.enrollment && must_connect(c)))
             return {};
         if (c.enrollment && c.enrollment->is_teacher)

@@ -111,7 +111,7 @@ constexpr db::statement select_manual{"student.select_manual", R"(
           and r.kind = case d.reason when 'locked_manually' then 'revoke' when 'granted_manually' then 'grant' end
         order by r.requested_at desc, r.request_id desc limit 1) as message_to_student
     from access.v_lesson_decision d
-    where d.user_id = $1 and d.course_id = $2 and d.reason in ('locked_manually', 'granted_manually'))"};
+    where d.user_id = $1 and d.course_id = $2 and d.reason in ('locked_manually', 'granted_manually', 'stays_open'))"};
 
 constexpr db::statement select_provider{"student.select_provider",
     "select ok, exists (select from accounts.v_boomstream_pause) as is_paused"
@@ -304,7 +304,7 @@ private:
 bool waits_for_provider(const student_lesson& l)
 {
     return std::any_of(l.grants.begin(), l.grants.end(), [](const trail_grant& g) {
-        return g.state == grant_state::pending ||
+        return g.state == grant_state::pending || g.state == grant_state::failed ||
                (g.state == grant_state::confirmed && g.videos.empty() && !g.has_group_code);
     });
 }
@@ -373,7 +373,11 @@ void read_manual_decisions(db::transaction& tx, const base::uuid& user_id, stude
         const auto position = c.syllabus->index_by_lesson.find(db::get<std::int64_t>(r, "lesson_id"));
         if (position == c.syllabus->index_by_lesson.end())
             continue;
-        auto& d = c.lessons[position->second].decision.emplace();
+        auto& lesson = c.lessons[position->second];
+        lesson.stays_open = parse_reason(db::get<std::string>(r, "reason")) == reason::stays_open;
+        if (lesson.stays_open)
+            continue;
+        auto& d = lesson.decision.emplace();
         d.open = db::get<bool>(r, "open");
         d.reason = db::get<std::string>(r, "reason");
         d.message_to_student = db::get_optional<std::string>(r, "message_to_student");

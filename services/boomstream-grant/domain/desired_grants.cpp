@@ -108,6 +108,7 @@ private:
         for (const auto& lesson : terms_) {
             courses::lesson_status status;
             status.passed = done_.passed.contains(lesson.lesson_id);
+            status.has_moved = done_.moved_lessons.contains(lesson.lesson_id);
             if (const auto h = held_.find(lesson.lesson_id); h != held_.end()) {
                 status.granted = h->second.is_granted;
                 status.lent = h->second.is_entitlement_only;

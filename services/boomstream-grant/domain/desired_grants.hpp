@@ -81,6 +81,7 @@ struct progress
     std::map<std::int64_t, pass> passed; // by lesson
     std::vector<courses::entitlement> entitlements;
     std::optional<base::time_point> own_end{}; // as in courses::student_facts
+    std::set<std::int64_t> moved_lessons{};    // unlocked in the account from which the student has come
 };
 
 // A lesson's existing grants, for the rule "what is open stays open". The rule does not cover a grant that has not

@@ -98,7 +98,7 @@ void planner::reuse_buyer(buyer_slot& slot)
         return;
     if (slot.awaits_call() && slot.pending->boom_code_version != who.boom_code_version)
         discard_pending_buyer(slot);
-    // A paused course adds no buyers, and must not hold up another course that has the same video.
+    // A paused course may not need the buyer, and must not hold up another course that has the same video.
     if (slot.awaits_call() && is_paused(slot.pending->course_id) && serves_running_course(slot))
         discard_pending_buyer(slot);
     if (slot.live || (slot.pending && (!slot.awaits_call() || slot.pending->is_uncertain)))

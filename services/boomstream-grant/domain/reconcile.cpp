@@ -315,8 +315,10 @@ void planner::unlock_lesson(
         for (const auto i : of_lesson)
             update_cause(grants_[i], decision.grant_cause, decision.entitled_by, student_.grants[i]);
 
-    // Any other missing prerequisite may still arrive, so keep the waiting grants.
-    if (decision.lacks && decision.lacks != reason::no_video && decision.lacks != reason::no_subscription)
+    // Any other missing prerequisite may still arrive, so keep the waiting grants. A pause may last for years, and
+    // what waits for it must not count as late or failed.
+    if (decision.lacks && decision.lacks != reason::no_video && decision.lacks != reason::no_subscription &&
+        decision.lacks != reason::course_paused)
         return;
     for (const auto i : of_lesson) {
         auto& planned = grants_[i];

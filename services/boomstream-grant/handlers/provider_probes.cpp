@@ -41,6 +41,11 @@ async::task<void> check_subscriptions(worker_context& context, subscription_chec
         co_return;
     const auto listed = co_await context.provider.list_subscriptions(check.api_key);
     permit.reset();
+    // This may be the only call for hours in a course that unlocks nothing new.
+    if (!listed.has_value() && listed.error().code == outcome::misconfigured) {
+        co_await context.record_rejected_key(check.course_id, listed.error().message);
+        co_return;
+    }
     if (!listed.has_value() && !listed.error().needs_person) // an empty project may be "not found", too
         co_return;
     std::map<std::string, std::string> problems; // by subscription; empty: none

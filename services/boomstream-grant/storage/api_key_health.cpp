@@ -60,14 +60,20 @@ constexpr db::statement set_probe{"access.set_probe", R"(
 
 // Claims unhealthy courses whose probe is due. If Boomstream has not responded to any call for a minute, also claims
 // the healthy course with the oldest response, so that outages are detected while idle. select_unresolved has the same
-// condition. A paused or archived course is probed too, because its revocations wait for the key. It may keep a dead key
-// for years, so its probes become rarer.
+// condition. A paused course in which nobody has a video is probed too, because its revocations wait for the key. It may
+// keep a dead key for years, so its probes become rarer.
 constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
     update provider_health h
     set probe_count = h.probe_count + 1,
         next_probe_at = now() + interval '1 second' * least(2 ^ least(h.probe_count + 1, 10),
           (
-            select case when c.state = 'connected' then 30 else 600 end
+            select case
+              when (
+                c.state = 'connected'
+                or coalesce(c.access_until > now(), true) and c.course_id in (table courses_with_grants)
+              ) then 30
+              else 600
+            end
             from catalog.v_courses c
             where c.course_id = h.course_id
           ))
@@ -79,7 +85,10 @@ constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
           from provider_health q
           join catalog.v_courses c using (course_id)
           where q.ok
-            and c.state = 'connected'
+            and (
+              c.state = 'connected'
+              or coalesce(c.access_until > now(), true) and c.course_id in (table courses_with_grants)
+            )
             and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'
           order by q.last_ok_at
           limit 1
@@ -106,16 +115,19 @@ constexpr db::statement count_unfinished{"access.count_unfinished", R"(
       (
         select count(*)
         from provider_health
+        join catalog.v_courses c using (course_id)
         where not ok
+          and (
+            c.state = 'connected'
+            or coalesce(c.access_until > now(), true) and c.course_id in (table courses_with_grants)
+          )
       ) as bad,
       (
         select coalesce(extract(epoch from now() - min(o.queued_at)), 0)::int
         from grants o
-        join catalog.v_courses c using (course_id)
         left join provider_health h using (course_id)
         where o.state in ('pending', 'requested')
           and o.priority = 'fresh'
-          and c.state = 'connected'
           and coalesce(h.ok, true)
           and not exists (select from accounts.v_boomstream_pause)
       ) as oldest
@@ -168,7 +180,7 @@ void flag_unreadable_api_keys(
     for (const auto& c : courses) {
         all.push_back(c.course_id);
         std::string problem;
-        if (c.connected && decrypt_api_key(keys, c, problem).empty())
+        if (decrypt_api_key(keys, c, problem).empty())
             problems[c.course_id] = texts::phrase(problem);
     }
     if (!all.empty())

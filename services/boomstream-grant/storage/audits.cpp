@@ -36,7 +36,10 @@ constexpr db::statement insert_daily{"access.insert_daily", R"(
     insert into audits (request_id, course_id, dry_run, max_repairs, actor, scheduled_date)
     select gen_random_uuid(), c.course_id, true, 0, 'daily audit', current_date
     from catalog.v_courses c
-    where c.state = 'connected'
+    where (
+        c.state = 'connected'
+        or coalesce(c.access_until > now(), true) and c.course_id in (table courses_with_grants)
+      )
       and c.boomstream_api_key_ciphertext is not null
       and c.connected_at < now() - interval '1 day'
       and not exists (
@@ -219,7 +222,9 @@ constexpr db::statement select_subscriptions_to_check{"access.select_subscriptio
     select subscription_code
     from catalog.v_subscriptions
     join catalog.v_courses c using (course_id)
-    where course_id = $1 and c.state = 'connected' and coalesce(c.access_until > now(), true))"};
+    where course_id = $1
+      and (c.state = 'connected' or course_id in (table courses_with_grants))
+      and coalesce(c.access_until > now(), true))"};
 
 constexpr db::statement insert_gone_finding{"access.insert_gone_finding", R"(
     insert into audit_findings (course_id, kind, subscription_code, detail)

@@ -22,8 +22,22 @@ namespace {
 // The conditions under which the due call of buyer `b` in course `c` may be sent. They are SQL fragments, because
 // PostgreSQL does not inline a function that has a subquery.
 
-// A paused or ended course unlocks nothing new, but its revocations and expiry changes are still sent.
-const std::string course_allows_call = "(c.connected or b.state in ('closing', 'live'))";
+// A paused or ended course unlocks nothing new, but its revocations and expiry changes are still sent. So are the
+// buyers of lessons that a paused course keeps unlocked. Its other buyers stop here at once, before the planner has
+// dropped them.
+const std::string course_allows_call = R"(
+    (
+      b.state in ('closing', 'live')
+      or not c.has_ended
+        and (
+          c.connected
+          or exists (
+            select from kept_scopes k
+            where (k.user_id, k.subscription_code, k.scope) = (b.user_id, b.subscription_code, b.scope)
+            offset 0
+          )
+        )
+    ))";
 
 // The rejection of the key that made this call due may be newer than the list of courses.
 const std::string api_key_works =
@@ -86,7 +100,7 @@ const std::string migration_may_proceed = R"(
 // Reads course by course, so that the query never scans the backlog of a course with a broken key.
 const std::string select_due_calls_sql = fmt::format(R"(
     select d.*
-    from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected)
+    from unnest($1::bigint[], $2::boolean[], $5::boolean[]) as c (course_id, connected, has_ended)
     cross join lateral (
       select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.scope, b.state,
         b.call_number, b.due_at, b.is_deferred
@@ -125,7 +139,15 @@ constexpr db::statement select_pending_work{"access.select_pending_work", R"(
             where b.course_id = c.course_id
               and b.priority = $1
               and b.due_at <= now()
-              and (c.state = 'connected' or b.state in ('closing', 'live'))
+              and (
+                c.state = 'connected'
+                or b.state in ('closing', 'live')
+                or exists (
+                  select from kept_scopes k
+                  where (k.user_id, k.subscription_code, k.scope) = (b.user_id, b.subscription_code, b.scope)
+                  offset 0
+                )
+              )
           )
       ) as any)"};
 
@@ -417,20 +439,21 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
 {
     std::map<std::int64_t, base::secret> api_keys;
     std::vector<std::int64_t> course_ids;
-    std::vector<bool> connected;
+    std::vector<bool> connected, ended;
     for (const auto& course : courses) {
         auto key = usable_api_key(keys, course);
         if (key.empty() || course.writes_paused || !limiter.has_free_slot(course.course_id, priority))
             continue;
         api_keys.emplace(course.course_id, std::move(key));
         course_ids.push_back(course.course_id);
-        connected.push_back(course.connected && !course.has_ended);
+        connected.push_back(course.connected);
+        ended.push_back(course.has_ended);
     }
     if (course_ids.empty() || limit <= 0)
         return {};
 
     const auto due =
-        read_due_calls(tx.exec(select_due_calls, course_ids, connected, priority, limit), priority);
+        read_due_calls(tx.exec(select_due_calls, course_ids, connected, priority, limit, ended), priority);
     if (due.empty())
         return {};
 

@@ -50,7 +50,12 @@ constexpr db::statement lock_claimed_students{"access.lock_claimed_students", R"
       s.reconciled_at < now() - interval '5 minutes' as reconciled_long_ago,
       clock_timestamp() as at, u.email, u.stepik_user_id,
       coalesce(u.has_code, false) as has_code,
-      u.boom_code_version
+      u.boom_code_version,
+      array(
+        select array[course_id, lesson_id]
+        from accounts.v_moved_lessons m
+        where m.user_id = s.user_id
+      ) as moved_lessons
     from students s
     left join accounts.v_users u using (user_id)
     where s.user_id = any (array(table named_students))
@@ -260,6 +265,9 @@ private:
             learner.who.has_code = get<bool>(row, "has_code");
             learner.who.boom_code_version = get<int>(row, "boom_code_version");
             learner.priority = priority_;
+            const auto pairs = get<std::vector<std::int64_t>>(row, "moved_lessons");
+            for (std::size_t i = 0; i + 1 < pairs.size(); i += 2)
+                learner.done[pairs[i]].moved_lessons.insert(pairs[i + 1]);
             out_.now = get<base::time_point>(row, "at");
             out_.emails.emplace(learner.who.user_id, get<std::string>(row, "email"));
             // Was the Stepik account linked or changed since the last reconciliation?

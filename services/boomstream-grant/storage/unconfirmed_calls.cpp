@@ -38,7 +38,10 @@ constexpr db::statement select_unresolved{"access.select_unresolved", R"(
               from provider_health q
               join catalog.v_courses c using (course_id)
               where q.ok
-                and c.state = 'connected'
+                and (
+                  c.state = 'connected'
+                  or coalesce(c.access_until > now(), true) and c.course_id in (table courses_with_grants)
+                )
                 and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'
               order by q.last_ok_at
               limit 1

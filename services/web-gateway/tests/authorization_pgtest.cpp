@@ -334,6 +334,8 @@ struct authorization_fixture : classroom
             {"POST /admin/courses/{course_id}/rules",
                 {"/admin/courses/5/rules", resource_owner::course_5,
                     {{"step", "save"}, {"place", "course"}, {"rule", "always"}, {"days", ""}}}},
+            {"POST /admin/courses/{course_id}/resume",
+                {"/admin/courses/5/resume", resource_owner::course_5, {{"action", "resume"}}}},
         };
     }
 

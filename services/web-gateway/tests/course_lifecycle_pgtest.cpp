@@ -156,6 +156,65 @@ TEST_CASE("an archived course is not listed, keeps its unlocked videos, and resu
     CHECK_FALSE(restored.contains("is paused"));
 }
 
+TEST_CASE("an archived course reports only what stops its unlocked videos")
+{
+    running_course c;
+    c.g.sql(R"(
+    update fixture.v_course_health set ok = false, problems = '{The course is paused.}', problem_names = '{paused}';
+    insert into access.media (course_id, boom_media, status, status_since, earned_count)
+    values (5, 'AAAAAAAA', 'missing', now(), 1), (5, 'DDDDDDDD', 'not_in_subscription', now(), 0))");
+    REQUIRE(c.g.call("PUT", "/v1/courses/5/archive").status == 200);
+    const auto reported = [&] {
+        return c.g.query_value("select string_agg(kind, ' ') from catalog.v_open_problems");
+    };
+    CHECK(reported() == "video_missing");
+    CHECK(c.at.get("/admin/problems").contains("is missing"));
+    CHECK(c.at.get("/admin/courses").contains("needs attention"));
+    c.g.sql("update fixture.v_provider_health set ok = false, problem = 'The key is refused.'");
+    CHECK(c.at.get("/admin/problems").contains("The key is refused."));
+    c.g.sql(GENERATE(as<std::string>(), "update fixture.v_grants set state = 'revoked'",
+        "update catalog.courses set access_until = now()"));
+    CHECK(reported() == "(none)");
+}
+
+TEST_CASE("a pause is shown to the author with a button that ends it, and to students as what it is")
+{
+    running_course c;
+    c.sign_in();
+    REQUIRE(c.g.call("PUT", "/v1/courses/5", R"({"state": "paused"})").status == 200);
+    c.g.sql("update fixture.v_course_health set ok = false");
+    for (const std::string path : {"/admin", "/admin/problems"})
+        CHECK(c.at.get(path).contains(R"(action="/admin/courses/5/resume")"));
+    const auto home = c.b.get("/dashboard");
+    CHECK(home.contains("Your progress will sync when it resumes."));
+    CHECK_FALSE(home.contains("Stepik is currently unavailable"));
+    CHECK_FALSE(home.contains("Refresh progress"));
+    CHECK(c.of_boris.get("/go/5/501").contains("Your progress will sync when it resumes."));
+
+    const auto resume = [&] { return c.submit(c.at, "/admin/courses/5/resume", {{"action", "resume"}}); };
+    CHECK(resume().status == 303);
+    CHECK(c.g.call("GET", "/v1/courses/5").at("/state") == "connected");
+    REQUIRE(c.g.call("PUT", "/v1/courses/5/archive").status == 200);
+    CHECK_FALSE(has(c.g.call("GET", "/v1/problems").text, "course_paused"));
+    CHECK(resume().status == 400); // the page was opened before the course was archived
+}
+
+TEST_CASE("a merge records the lessons that move, and they are shown as unlocking in an archived course")
+{
+    running_course c;
+    REQUIRE(c.g.call("PUT", "/v1/courses/5/archive").status == 200);
+    const std::string merge = R"({"from": "anna@example.org", "reason": "x", "dry_run": false})";
+    REQUIRE(c.g.call("POST", "/v1/users/" + c.boris + "/merge", merge).status == 200);
+    CHECK(c.g.query_value("select string_agg(lesson_id::text, ' ' order by lesson_id)"
+                          " from accounts.v_moved_lessons where user_id = '" +
+                          c.boris + "'") == "501 502");
+    c.g.sql("update fixture.v_grants set state = 'pending', user_id = '" + c.boris +
+            "'; insert into fixture.v_lesson_decision (user_id, course_id, lesson_id, open, reason)"
+            " select user_id, 5, 501, true, 'stays_open' from fixture.v_grants limit 1");
+    CHECK(c.of_boris.get("/lessons/501").contains("queued"));
+    CHECK(c.of_boris.get("/lessons/502").contains("is archived"));
+}
+
 TEST_CASE("a course is transferred only by an open offer, with keys that manage it and see its videos")
 {
     running_course c;

@@ -69,3 +69,10 @@ create or replace view v_students_without_video as
     select course_id, lesson_id, user_id
     from lesson_decisions
     where reason = 'no_video';
+
+-- The buyers that lessons need which stay unlocked. A paused course adds no others.
+create or replace view kept_scopes as
+    select user_id, subscription_code, unnest(scopes) as scope
+    from grants
+    join lesson_decisions d using (user_id, course_id, lesson_id)
+    where d.reason = 'stays_open';

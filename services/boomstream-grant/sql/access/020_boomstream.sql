@@ -48,6 +48,19 @@ create or replace view v_provider_health as
       where g.course_id = h.course_id and g.state in ('pending', 'requested', 'failed')
     ) w on true;
 
+-- The courses in which somebody has a video, or is about to get one. They are checked even while they are paused.
+create or replace view courses_with_grants as
+    select course_id
+    from provider_health h
+    where exists (
+        select from v_grants g
+        where g.course_id = h.course_id and g.state = 'confirmed'
+      )
+      or exists (
+        select from v_grants g
+        where g.course_id = h.course_id and g.state in ('pending', 'requested', 'failed')
+      );
+
 create or replace view v_audits as
     select request_id, course_id, dry_run, state, missing, extra, wrong_expiry_count, repaired,
       started_at, finished_at, findings, detail

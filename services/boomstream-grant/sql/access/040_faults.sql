@@ -131,7 +131,7 @@ create or replace view v_problems as
     where finished_at is not null
     group by course_id
     having max(finished_at) filter (where state = 'failed') = max(finished_at)
-      and max(finished_at) > now() - interval '3 hours' -- else the course is paused or has ended
+      and max(finished_at) > now() - interval '3 hours' -- else the course is no longer audited
       and coalesce(max(finished_at) filter (where state = 'done'),
         min(requested_at) - interval '1 day') < now() - interval '2 days'
     union all

@@ -8,6 +8,7 @@
 #include "storage/outgoing_messages.hpp"
 #include "storage/progress_sync_requests.hpp"
 
+#include "coursegate/courses/dashboard_view.hpp"
 #include "coursegate/courses/next_action.hpp"
 #include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/events/sync_completed.hpp"
@@ -279,11 +280,15 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& t
     for (const auto* c : all) {
         if (!s.is_own || (requested != 0 && c->course.id != requested))
             continue;
-        const auto answered = co_await request_refresh(ctx, t, c->course.id, waiting);
         if (!out.html.empty())
             out.html += "\n\n";
         if (requested == 0 && all.size() > 1)
             out.html += "📚 " + bold_title_html(c->course.name()) + "\n";
+        if (c->course.state == courses::course_state::paused) {
+            out.html += escape_html(courses::make_course_view(t.tr, s.view, *c).last_synced_text);
+            continue;
+        }
+        const auto answered = co_await request_refresh(ctx, t, c->course.id, waiting);
         if (!answered.is_ok()) {
             out.html += sync_error_text(t, answered);
             continue;

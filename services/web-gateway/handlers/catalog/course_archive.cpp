@@ -1,5 +1,7 @@
 #include "handlers/catalog/course_archive.hpp"
 
+#include "domain/catalog/rule_validation.hpp"
+#include "handlers/catalog/course_pages.hpp"
 #include "handlers/catalog/course_settings_page.hpp"
 #include "handlers/middleware/json_serializers.hpp"
 #include "storage/catalog/courses.hpp"
@@ -36,6 +38,24 @@ async::task<http::response> archive_course_form(gateway& g, http::request& reque
         co_return co_await render_course_settings(g, who, id, std::move(wrong));
     }
     co_return http::response::redirect(course_settings_path(id) + (is_archived ? "" : "?done=restored"));
+}
+
+async::task<http::response> resume_course_form(gateway& g, http::request& request, const visitor& who)
+{
+    course_settings desired;
+    desired.id = path_id(request, "course_id");
+    desired.state = course_state::connected;
+    require_can_edit(who, desired.id);
+    auto f = submitted_form(request);
+    site::validate_one_of(f.text("action"), "action", {"resume"});
+    f.reject_unread_fields();
+    const auto source = credentials_source(desired, g.environment_course);
+    const auto by = who.as_actor(request);
+    co_await g.db.transact([&](db::transaction& tx) {
+        require_course(tx, desired.id, "course_id");
+        put_course(tx, g.keys, by, desired, source);
+    });
+    co_return http::response::redirect(path_of_course(desired.id) + "?done=resumed");
 }
 
 async::task<http::response> archive_course_route(gateway& g, api_call& c)

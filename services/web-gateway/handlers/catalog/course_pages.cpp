@@ -10,6 +10,7 @@
 #include "storage/stepik_progress.hpp"
 
 #include "coursegate/courses/access_trail.hpp"
+#include "coursegate/faults/faults.hpp"
 #include "coursegate/site/request_reader.hpp"
 
 #include <nlohmann/json.hpp>
@@ -23,21 +24,37 @@ namespace {
 
 nlohmann::json course_list_item(const page_translator& tr, const course& c, const course_summary& summary,
     const std::optional<course_health>& reading, const std::optional<provider_health>& provider,
-    bool has_faulty_lesson)
+    bool has_fault)
 {
     auto out = course_summary_json(tr, summary);
     out["path"] = path_of_course(c.id);
     out["course_title"] = c.name();
-    const bool is_well = reading && reading->ok && (!provider || provider->ok) && !has_faulty_lesson;
     const bool is_paused = c.state == course_state::paused;
-    const bool is_starting = reading && !reading->ok && reading->problems.empty();
+    const bool is_well = !has_fault && (is_paused || (reading && reading->ok && (!provider || provider->ok)));
+    const bool is_starting = !is_paused && reading && !reading->ok && reading->problems.empty();
     out["look"] = is_starting ? "locked" : !is_well ? "failed" : is_paused ? "locked" : "open";
     out["state"] = tr.text(is_starting ? say("syncing")
                            : !is_well  ? say("needs attention")
                            : is_paused ? say("paused")
                                        : say("operational"));
-    if (c.archived_at)
-        out.update({{"is_archived", true}, {"look", "locked"}, {"state", tr.text(say("archived"))}});
+    out["is_archived"] = c.archived_at.has_value();
+    if (c.archived_at && is_well)
+        out["state"] = tr.text(say("archived"));
+    return out;
+}
+
+// Only the reported problems tell which faults of a paused course still matter.
+std::set<std::int64_t> faulty_paused_courses(db::transaction& tx, const std::vector<course>& courses)
+{
+    std::vector<std::int64_t> paused;
+    for (const auto& c : courses)
+        if (c.state == course_state::paused)
+            paused.push_back(c.id);
+    std::set<std::int64_t> out;
+    if (!paused.empty())
+        for (const auto& fault : faults::read_by_course(tx, {.authors_of = paused}))
+            if (fault.course_id && fault.is_critical())
+                out.insert(*fault.course_id);
     return out;
 }
 
@@ -131,6 +148,7 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
     std::map<std::int64_t, provider_health> provider;
     co_await g.db.snapshot([&](db::transaction& tx) {
         courses = list_courses(tx);
+        faulty = faulty_paused_courses(tx, courses);
         for (const auto& c : courses)
             if (may.can_view(c.id)) {
                 summaries[c.id] = load_course_summary(tx, c.id);

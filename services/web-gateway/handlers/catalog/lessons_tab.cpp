@@ -116,7 +116,8 @@ void add_course_notices(nlohmann::json& data, const gateway& g, const visitor& w
     if (v.unenrolled > 0 && rights_of(who, right::students).can_view(id))
         data["left"] = {
             {"sentence", unenrolled_summary(tr, v.unenrolled)}, {"path", unenrolled_page_path(id)}};
-    data["problems"] = connection_problems(tr, v.sync_health, v.provider);
+    data["problems"] = connection_problems(
+        tr, v.table.course.state == course_state::paused ? std::nullopt : v.sync_health, v.provider);
     for (const auto& code : v.table.missing_subscriptions)
         data["problems"].push_back(missing_subscription_text(tr, code));
     if (v.sync_health && v.sync_health->grade_book_plan)
@@ -136,6 +137,8 @@ std::string_view lessons_tab_message(const std::string& done)
 {
     if (done == "videos")
         return say("Videos saved.");
+    if (done == "resumed")
+        return say("Course resumed. Lessons that were passed in the meantime will unlock.");
     if (done == "rule")
         return say("Rule saved.");
     return done.starts_with("connected") ? say("API keys verified and saved.") : say("Saved.");

@@ -89,6 +89,12 @@ site::alert problem_alert(const texts::localizer& tr, const staff_problem& probl
         out.button = {tr.text(say("Allow more devices")), "/admin/problems/devices"};
         out.fields = {{"user", student}, {"course", course}};
     }
+    else if (problem.kind->name == "course_paused" &&
+             rights_of(who, right::course).can_edit(*problem.course_id))
+    {
+        out.button = {tr.text(say("Resume course")), "/admin/courses/" + course + "/resume"};
+        out.fields = {{"action", "resume"}};
+    }
     else if (const auto path = problem_message_path(problem, who); !path.empty())
         out.button = {tr.text(say("Message these students")), path};
     else if (problem.user_id || !may_fix(who, problem))

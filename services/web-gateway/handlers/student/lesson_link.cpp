@@ -4,6 +4,7 @@
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/sign_in/return_path.hpp"
 #include "handlers/student/lesson_lookup.hpp"
+#include "storage/catalog/courses.hpp"
 #include "storage/catalog/free_lessons.hpp"
 #include "storage/catalog/setup_checklist.hpp"
 #include "storage/lifecycle/course_copies.hpp"
@@ -71,7 +72,13 @@ nlohmann::json join_course_data(db::transaction& tx, const gateway& g, const stu
     out["lesson_id"] = lesson_id;
     out["lesson_link"] = lesson_link_path(course_id, lesson_id);
     out["has_stepik"] = stepik_user_id.has_value();
-    out["is_checking"] = read_student_snapshot(tx, *view.student.user_id).student.is_unchecked(course_id);
+    // Nobody reads enrollments during a pause, so the student may well have joined.
+    const auto linked = require_course(tx, course_id, "course_id");
+    const bool is_paused = linked.state == course_state::paused;
+    out["is_paused"] = is_paused;
+    out["is_archived"] = linked.archived_at.has_value();
+    out["is_checking"] =
+        !is_paused && read_student_snapshot(tx, *view.student.user_id).student.is_unchecked(course_id);
     out["connect_stepik"] = with_return_to_lesson(
         stepik_user_id && g.urls.has_stepik_sign_in ? "/profile/identities" : g.urls.link_stepik_url(),
         course_id, lesson_id);

@@ -45,6 +45,7 @@ begin
     if new.deleted_at is not null then
         delete from accounts.former_stepik_links where user_id = new.id;
         delete from accounts.merged_grants where user_id = new.id;
+        delete from accounts.moved_lessons where user_id = new.id;
     elsif old.stepik_user_id is not null and old.stepik_user_id is distinct from new.stepik_user_id then
         insert into accounts.former_stepik_links values (new.id, old.stepik_user_id) on conflict do nothing;
     end if;
@@ -110,3 +111,5 @@ language sql stable as $$
           and not exists (select from accounts.merged_grants m where (m.user_id, m.request_id) = (person, r.request_id))
         order by requested_at desc limit 1), false)
 $$;
+
+create or replace view v_moved_lessons as select user_id, course_id, lesson_id from moved_lessons;

@@ -45,13 +45,23 @@ create or replace view v_course_titles as
 create or replace view v_access_expiries as
     select course_id, access_until from courses where access_until is not null;
 
--- All readers of problems agree on which courses count (libs/faults). A paused course has no problems.
+-- The courses whose videos have to play: those that run, and paused ones in which somebody has a video or is getting it back.
+create or replace view served_courses as
+    select course_id from courses c
+    where state = 'connected' or coalesce(access_until > now(), true) and (
+        exists (select from access.v_grants g where g.course_id = c.course_id and g.state = 'confirmed')
+        or exists (select from access.v_grants g where g.course_id = c.course_id and g.state in ('pending', 'requested', 'failed')));
+
+-- All readers of problems agree on which courses count (libs/faults). A paused course leaves out what concerns only new
+-- passes and new students.
 create or replace view v_open_problems as
     select f.slice, f.kind, f.course_id, coalesce(nullif(c.title, ''), c.course_id::text, '') as course_title, f.user_id, f.since,
            coalesce(f.n, 0) as n, coalesce(f.people, 0) as people, coalesce(f.detail, '') as detail,
            coalesce(f.reasons, '[]') as reasons
     from accounts.v_problems f left join courses c using (course_id)
-    where f.course_id is null or c.state = 'connected';
+    where f.course_id is null or c.state = 'connected' or f.kind in ('course_paused', 'revocations_failing')
+       or f.slice <> 'stepik-sync' and f.kind <> 'external_buyers'
+          and exists (select from served_courses s where s.course_id = f.course_id);
 
 -- The subscriptions that a course names now, with what its students get through them.
 create or replace view used_subscriptions as
@@ -143,9 +153,13 @@ create or replace view v_problems as
     from used_subscriptions s join courses c using (course_id)
     where s.kind is null and s.set_at < now() - interval '1 minute' and c.boomstream_api_key_ciphertext is not null
     union all
-    select kind, course_id, null, min(since), null, max(students), left(string_agg(distinct (select lesson_title
+    select kind, course_id, null, min(since), null, max(affected.students), left(string_agg(distinct (select lesson_title
         from learning.v_structure s where (s.course_id, s.lesson_id) = (p.course_id, p.lesson_id)), '; '), 300), null
-    from lesson_problems p where course_id in (select course_id from courses where coalesce(access_until > now(), true))
+    from lesson_problems p join courses c using (course_id)
+    cross join lateral (select case when c.state = 'connected' or kind <> 'lesson_without_video' then p.students
+        else (select count(distinct user_id) from access.v_grants g -- during a pause, only they would get the video
+              where (g.course_id, g.lesson_id, g.state) = (p.course_id, p.lesson_id, 'confirmed')) end as students) affected
+    where coalesce(c.access_until > now(), true) and (c.state = 'connected' or affected.students > 0)
     group by kind, course_id
     union all
     select case when course_id in (select course_id from player_statuses) then 'playback_failing' else 'playback_not_confirmed' end,
@@ -153,6 +167,9 @@ create or replace view v_problems as
         from learning.v_structure s where (s.course_id, s.lesson_id) = (f.course_id, f.lesson_id)), '; '), 300), null
     from failing_playback f where course_id in (select course_id from courses where coalesce(access_until > now(), true))
     group by course_id
+    union all
+    select 'course_paused', course_id, null, null, null, null, null, null from courses
+    where state = 'paused' and archived_at is null and coalesce(access_until > now(), true)
     union all
     select 'former_author_keys', course_id, null, null, null, null, null, null from courses c
     where former_author_id is not null

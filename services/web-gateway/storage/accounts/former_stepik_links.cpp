@@ -32,6 +32,12 @@ constexpr db::statement copy_former_stepik_links{"accounts.copy_former_stepik_li
 constexpr db::statement insert_merged_grant{"accounts.insert_merged_grant",
     "insert into accounts.merged_grants select $1, $2, $3::bigint, $4::bigint where not accounts.has_manual_decision($5, $3, $4)"};
 
+// $1: the new account; $2: the former one, whose own moved lessons may not be unlocked yet.
+constexpr db::statement insert_moved_lessons{"accounts.insert_moved_lessons", R"(
+    insert into accounts.moved_lessons select $1::uuid, course_id, lesson_id from access.v_grants
+      where user_id = $2 and state in ('requested', 'confirmed') and revoked_by is null
+    union select $1, course_id, lesson_id from accounts.moved_lessons where user_id = $2 on conflict do nothing)"};
+
 void notify_of_moved_videos(db::transaction& tx, const base::uuid& user_id)
 {
     events::notification_requested notification(events::sender::reply(), user_id,
@@ -53,6 +59,7 @@ void reset_former_accounts(db::transaction& tx, const base::uuid& user_id)
         const auto former = db::get<base::uuid>(link, "user_id");
         if (former == user_id)
             continue;
+        tx.exec(insert_moved_lessons, user_id, former);
         const auto courses =
             tx.exec(select_lessons_of_stepik_id, former, db::get<std::int64_t>(link, "stepik_user_id"));
         for (const auto& course : courses) {
@@ -69,6 +76,7 @@ void reset_former_accounts(db::transaction& tx, const base::uuid& user_id)
 void carry_over_lessons(db::transaction& tx, const actor& by, const merge_plan& plan)
 {
     tx.exec(copy_former_stepik_links, plan.target.id, plan.source.id);
+    tx.exec(insert_moved_lessons, plan.target.id, plan.source.id);
     for (const auto& [course_id, lesson_id] : plan.to_unlock) {
         const auto request_id = request_grant(tx, by, plan.target.id, course_id, lesson_id);
         tx.exec(insert_merged_grant, plan.target.id, request_id, course_id, lesson_id, plan.source.id);

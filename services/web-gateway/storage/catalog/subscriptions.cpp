@@ -38,7 +38,8 @@ constexpr db::statement take_type_check{"catalog.take_type_check", R"(
     update catalog.subscriptions set check_at = now() + case when kind is not null then interval '1 hour'
         else least(greatest(now() - set_at, interval '2 seconds'), interval '5 minutes') end
     where course_id = (select c.course_id from catalog.subscriptions s join catalog.courses c using (course_id)
-      where s.check_at <= now() and c.state = 'connected' and c.boomstream_api_key_ciphertext is not null
+      where s.check_at <= now() and c.boomstream_api_key_ciphertext is not null
+        and exists (select from catalog.served_courses v where v.course_id = c.course_id)
       order by s.set_at desc limit 1 for no key update of c skip locked)
     returning course_id)"};
 
@@ -60,7 +61,8 @@ constexpr db::statement select_missing_subscriptions{"access.select_missing_subs
 
 const db::due_condition type_check_is_due{std::chrono::seconds(1), R"(
     exists (select from catalog.subscriptions s join catalog.courses c using (course_id)
-      where s.check_at <= now() and c.state = 'connected' and c.boomstream_api_key_ciphertext is not null))"};
+      where s.check_at <= now() and c.boomstream_api_key_ciphertext is not null
+        and exists (select from catalog.served_courses v where v.course_id = c.course_id)))"};
 
 subscription_status subscription_status_of(db::transaction& tx, std::int64_t course_id)
 {

@@ -39,7 +39,8 @@ std::map<std::int64_t, base::uuid> look_for_new_courses(
 std::optional<base::uuid> request_limited_refresh(
     db::transaction& tx, const actor& by, const courses::trail_student& student, std::int64_t course_id)
 {
-    if (!student.stepik_user_id)
+    const auto target = find_course(tx, course_id);
+    if (!student.stepik_user_id || (target && target->state == course_state::paused))
         return std::nullopt;
     const auto recent = load_recent_refreshes(tx, *student.stepik_user_id, course_id);
     if (recent.is_in_cooldown || recent.in_last_hour >= max_refreshes_per_hour)

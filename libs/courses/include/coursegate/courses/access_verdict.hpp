@@ -5,6 +5,9 @@
 // access, and the end of an entitlement (bought, given or won) if nothing else has unlocked the lesson. A grant that
 // has not been requested yet follows rules, structure and enrollment in both directions.
 //
+// A paused course unlocks nothing new. A lesson that the student already has is treated as in a running course, so that
+// its video can be replaced and repaired, and can move to another account.
+//
 // The end of access is the course's, or the student's own if that is earlier. A student's own end never cuts an
 // entitlement short: end_of_access().
 //
@@ -72,6 +75,7 @@ struct lesson_status
     bool lapsed = false;          // was lent, and has been closed since
     bool confirmed = false;       // unlocked
     std::optional<bool> manual{}; // the last manual decision: true for open, false for closed
+    bool has_moved = false;       // was unlocked in the account from which the student has come
 };
 
 // The facts about one student in one course that affect the verdict.

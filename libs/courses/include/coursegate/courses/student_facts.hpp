@@ -27,6 +27,7 @@ struct student_lesson
     // For a confirmed grant only the subscription, the videos, the state and the time are filled in.
     std::vector<trail_grant> grants;
     std::vector<trail_watching> watching{}; // parts that have been begun
+    bool stays_open = false; // the reason that boomstream-grant has published; read with the manual decisions
 };
 
 // The student's last "Refresh progress" request.

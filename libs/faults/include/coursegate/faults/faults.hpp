@@ -51,7 +51,7 @@ struct fault
     std::string help_page_path() const;             // the path on the site where help is
 };
 
-// The first `limit` faults: by the order of kinds(), then the oldest first. A paused course has no faults.
+// The first `limit` faults: by the order of kinds(), then the oldest first.
 // Throws as db::transaction::exec does.
 std::vector<fault> load_faults(db::transaction& tx, const readers& who, int limit);
 // The same with one fault for each course and kind: numbers are summed, and details are joined. A

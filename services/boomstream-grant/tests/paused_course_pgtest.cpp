@@ -1,0 +1,114 @@
+// A paused or archived course unlocks nothing new, and cares for what it has unlocked.
+#include "fixture.hpp"
+
+#include "handlers/provider_probes.hpp"
+
+using namespace coursegate;
+using namespace coursegate::boomstream_grant;
+using namespace coursegate::boomstream_grant::test;
+
+namespace {
+
+// Anna has the video of lesson 11.
+struct old_cohort : world
+{
+    base::uuid anna;
+
+    old_cohort()
+    {
+        add_small_course(*this);
+        anna = add_user(101);
+    }
+
+    async::task<void> unlock_and_archive()
+    {
+        co_await record_and_deliver_pass(101, 11);
+        co_await wait_for_grant_state(anna, 11, "confirmed");
+        sql("update catalog.courses set state = 'paused', archived_at = now()");
+        co_await deliver_media_changed();
+        co_await until("kept", [&] { return decision_reason(anna, 11) == "stays_open" && is_idle(); });
+    }
+};
+
+} // namespace
+
+TEST_CASE("an archived course gives a replaced video to those who had the lesson, and to nobody else")
+{
+    old_cohort w;
+    const auto boris = w.add_user(102, "222222222");
+    w.run_scenario([&]() -> async::task<void> {
+        co_await w.unlock_and_archive();
+        w.write_pass(102, 11);
+        w.sql(
+            "update catalog.lesson_media set boom_media = 'MEDIANEW', subscription_code = 'NEW' where lesson_id = 11");
+        co_await w.deliver_media_changed();
+        co_await w.until("replaced", [&] {
+            return w.stub.count_buyers("NEW") == 1 && w.stub.count_buyers("SUB11") == 0 &&
+                   w.decision_reason(boris, 11) == "course_paused";
+        });
+        CHECK(w.grant_states_of(boris, 11) == "(none)");
+    });
+}
+
+TEST_CASE("an archived course restores a buyer that Boomstream has lost")
+{
+    old_cohort w;
+    w.add_course(course_id + 1);
+    w.sql("update catalog.courses set connected_at = now() - interval '1 year'");
+    w.run_scenario([&]() -> async::task<void> {
+        co_await w.unlock_and_archive();
+        w.stub.buyers["SUB11"].clear();
+        co_await request_daily_audits(w.daemons[0]->context);
+        CHECK(w.query_value("select string_agg(distinct course_id::text, ' ') from access.audits") ==
+              std::to_string(course_id)); // nobody has a video of the other course
+        co_await w.until("restored", [&] { return w.stub.count_buyers("SUB11") == 1; });
+    });
+}
+
+TEST_CASE("an archived course notices that its key was revoked")
+{
+    old_cohort w;
+    w.run_scenario([&]() -> async::task<void> {
+        co_await w.unlock_and_archive();
+        w.sql("insert into catalog.subscriptions (course_id, subscription_code, kind)"
+              " select course_id, 'SUB11', 'group' from catalog.courses on conflict do nothing;"
+              "update access.provider_health set next_subscription_check_at = now()");
+        w.stub.key = "another-key";
+        co_await start_subscription_check(w.daemons[0]->context);
+        co_await w.until("reported", [&] {
+            return w.query_value("select count(*) from catalog.v_open_problems where kind = 'boomstream'") ==
+                   "1";
+        });
+    });
+}
+
+TEST_CASE("an archived course unlocks the lessons that have moved to an account, as far as its rules do")
+{
+    old_cohort w;
+    const auto boris = w.add_user(102, "222222222");
+    w.run_scenario([&]() -> async::task<void> {
+        co_await w.unlock_and_archive();
+        w.sql("insert into accounts.moved_lessons select '" + base::to_string(boris) +
+              "', course_id, lesson_id from catalog.lesson_media where lesson_id in (11, 13)");
+        w.write_pass(102, 12);
+        co_await w.record_and_deliver_pass(102, 11);
+        co_await w.wait_for_grant_state(boris, 11, "confirmed");
+        CHECK(w.grant_states_of(boris, 12) == "(none)"); // passed, but new
+        CHECK(w.grant_states_of(boris, 13) == "(none)"); // moved, but not passed
+    });
+}
+
+TEST_CASE("a pause withdraws the grants that still wait")
+{
+    old_cohort w;
+    w.sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'a test')");
+    w.run_scenario([&]() -> async::task<void> {
+        co_await w.record_and_deliver_pass(101, 11);
+        co_await w.wait_for_grant_state(w.anna, 11, "pending");
+        w.sql("update catalog.courses set state = 'paused'; delete from accounts.boomstream_pause");
+        co_await w.deliver_media_changed();
+        co_await w.wait_for_grant_state(w.anna, 11, "(none)");
+        CHECK(w.query_value("select count(*) from access.v_waiting_buyers") == "0");
+    });
+    CHECK(w.stub.calls["addbuyer"] == 0);
+}
