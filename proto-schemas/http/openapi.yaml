@@ -1580,6 +1580,90 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
+  /v1/users/{id}/courses/{course_id}/closure:
+    parameters:
+      - $ref: '#/components/parameters/UserId'
+      - $ref: '#/components/parameters/CourseId'
+    get:
+      tags: [users]
+      operationId: getCourseClosure
+      x-stability: beta
+      x-scope: read
+      summary: Get whether a course is closed for a student
+      responses:
+        '200': {$ref: '#/components/responses/CourseClosure'}
+        '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/UserNotFound'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    put:
+      tags: [users]
+      operationId: closeCourseForStudent
+      x-stability: beta
+      x-scope: grants
+      summary: Close a course for a student
+      description: >-
+        The student's videos stop playing, and their Boomstream codes are deleted. No pass, rule, manual grant or purchase
+        unlocks anything, and the course is not sold to the student. Nothing is refunded: see `paid_orders`. Sending this
+        again replaces the message.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [reason]
+              properties:
+                reason: {$ref: '#/components/schemas/Reason'}
+                message_to_student: {$ref: '#/components/schemas/MessageToStudent'}
+            example: {reason: shared the videos, message_to_student: Please write to me.}
+      responses:
+        '200': {$ref: '#/components/responses/CourseClosure'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/UserNotFound'}
+        '409': {$ref: '#/components/responses/KeyReused'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    delete:
+      tags: [users]
+      operationId: reopenCourseForStudent
+      x-stability: beta
+      x-scope: grants
+      summary: Reopen a course for a student
+      description: The student gets back the videos that they had, and those that they have earned since.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [reason]
+              properties:
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {reason: it was a misunderstanding}
+      responses:
+        '200': {$ref: '#/components/responses/CourseClosure'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/UserNotFound'}
+        '409': {$ref: '#/components/responses/KeyReused'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
   /v1/users/{id}/merge:
     parameters:
       - $ref: '#/components/parameters/UserId'
@@ -5664,6 +5748,29 @@ components:
       schema: {$ref: '#/components/schemas/StepikId'}
 
   responses:
+    CourseClosure:
+      description: Whether the course is closed for the student.
+      content:
+        application/json:
+          schema:
+            type: object
+            additionalProperties: false
+            required: [course_id, is_closed, closed_at, message_to_student, paid_orders]
+            properties:
+              course_id: {$ref: '#/components/schemas/StepikId'}
+              is_closed: {type: boolean}
+              closed_at: {$ref: '#/components/schemas/NullableTime'}
+              message_to_student: {type: string, nullable: true}
+              paid_orders:
+                type: array
+                description: The IDs of the paid orders that a closure blocks, and that can still be refunded.
+                items: {type: string}
+          example:
+            course_id: 247644
+            is_closed: true
+            closed_at: '2026-01-05T12:00:00.000000Z'
+            message_to_student: Please write to me.
+            paid_orders: [018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e01]
     StudentEnd:
       description: The current expiry.
       content:
@@ -6479,6 +6586,7 @@ components:
         - open
         - revoked
         - access_ended
+        - course_closed
         - no_video
         - no_subscription
         - no_account

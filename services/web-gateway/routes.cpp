@@ -53,6 +53,7 @@
 #include "handlers/operations/unlock_latency.hpp"
 #include "handlers/operations/work_requests_api.hpp"
 #include "handlers/people/bot_invitation.hpp"
+#include "handlers/people/course_closure.hpp"
 #include "handlers/people/former_students.hpp"
 #include "handlers/people/merge_accounts.hpp"
 #include "handlers/people/restore_access.hpp"
@@ -218,6 +219,12 @@ std::vector<http::route> routes(gateway& g)
             tools(grants, access_level::course_staff, right::students, update_student_expiry_route)},
         {"DELETE", "/v1/users/{id}/courses/{course_id}/access-expiry",
             tools(grants, access_level::course_staff, right::students, update_student_expiry_route)},
+        {"GET", "/v1/users/{id}/courses/{course_id}/closure",
+            tools(read, access_level::course_staff, right::students, course_closure_route)},
+        {"PUT", "/v1/users/{id}/courses/{course_id}/closure",
+            tools(grants, access_level::course_staff, right::students, update_course_closure_route)},
+        {"DELETE", "/v1/users/{id}/courses/{course_id}/closure",
+            tools(grants, access_level::course_staff, right::students, update_course_closure_route)},
 
         {"GET", "/v1/imports", tools(read, access_level::any_staff, right::owner, list_imports_route)},
         {"POST", "/v1/imports", tools(people, access_level::any_staff, right::owner, create_import_route),
@@ -480,6 +487,10 @@ std::vector<http::route> routes(gateway& g)
             list_limit},
         {"POST", "/admin/students/{id}/access-expiry",
             with_staff_auth(g, right::students, student_expiry_form)},
+        {"GET", "/admin/students/{id}/courses/{course_id}/closure",
+            with_staff_auth(g, right::students, course_closure_page)},
+        {"POST", "/admin/students/{id}/courses/{course_id}/closure",
+            with_staff_auth(g, right::students, course_closure_form)},
         {"POST", "/admin/undo/{id}", with_staff_auth(g, right::students, undo_form)},
         {"POST", "/admin/students/{id}/rotate-code",
             with_staff_auth(g, right::owner, reset_access_code_form)},

@@ -81,6 +81,7 @@ const plans = {
     },
     'Invite guests': { Course: otherCase, 'Number of people': '10', 'Link expiry date': see, 'Guest access end date': see, 4: shows('Disable invite link') },
     'Unlock lessons and set access expiry': { 0: openContact('Boris Orlov'), 'Videos available until': '2090-01-01', 'Internal note': (page) => page.locator('form[action$="/access-expiry"]').getByLabel('Internal note').fill('Paid for a year') },
+    'Remove a student from a course': { 0: openContact('Boris Orlov'), 'Message to the student': 'Please write to me.', 'Internal note': 'Shared the videos', 2: inTurn(fill('Internal note', 'A misunderstanding'), press('Reopen course')) },
     'Restore access and merge accounts': { 0: openContact('Boris Orlov'), 'Email or Stepik ID of the other account': 'second@example.org', Reason: 'The same person' },
     'Add team members': { 0: openCourse, Students: see, Homework: see, Course: see, Sales: see, 'Sensitive permissions': see, 3: joinTeam, 4: shows('Clara Curator') },
   },

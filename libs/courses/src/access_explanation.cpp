@@ -14,6 +14,7 @@ using texts::say;
 constexpr auto solve_tasks = say("Solve the tasks in this lesson on Stepik.");
 constexpr auto write_to_author = say("Contact the course author: {contact}");
 constexpr auto ask_for_code = say("Ask the course author for a code: {contact}");
+constexpr auto closed_course = say("The author has closed “{course}” for you.");
 constexpr auto ask_admin = say("Ask a site admin to link your Stepik account.");
 
 struct explanation_texts
@@ -57,6 +58,8 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
             write_to_author};
     case stage::access_ended:
         return {say("Access to the videos in “{course}” expired on {date}."), write_to_author};
+    case stage::course_closed:
+        return {closed_course, write_to_author};
     case stage::no_video:
         if (t.course.archived_at && !t.current_verdict.open)
             return {say("“{lesson}” has no video yet."),
@@ -251,7 +254,9 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
             {{"lesson", t.lesson.name()}, {"cause", tr.text(t.entitlement->cause)}});
     if (s == stage::open && t.decision && t.decision->message_to_student)
         out.sentence += " " + *t.decision->message_to_student;
-    if (t.current_verdict.has_lapsed)
+    if (t.closure && t.closure->message_to_student)
+        out.sentence += " " + *t.closure->message_to_student;
+    if (!t.closure && t.has_entitlement_ended())
         out.sentence = tr.text(say("Your access has ended.")) + " " + out.sentence;
     out.action = tr.text(action, args);
     return out;
@@ -274,6 +279,14 @@ access_explanation explain_no_courses(
             tr.text(say(
                 "Enroll in your course on Stepik with your linked account. The course will appear here within minutes."))};
     return {sentence, tr.text(say("I use a different Stepik account")), "/profile/identities#method-stepik"};
+}
+
+access_explanation explain_closure(const texts::localizer& tr, const course& c, const course_closure& closure)
+{
+    access_trail t;
+    t.course = c;
+    t.closure = closure;
+    return explain_access(tr, t, stage::course_closed);
 }
 
 access_explanation explain_device_limit(const texts::localizer& tr, std::string_view lesson)

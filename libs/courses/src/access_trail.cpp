@@ -82,6 +82,8 @@ stage stage_of_reason(reason why, const access_trail& t)
         return stage::revoked;
     case reason::access_ended:
         return stage::access_ended;
+    case reason::course_closed:
+        return stage::course_closed;
     case reason::left_course:
         return stage::left_course;
     case reason::teaches:
@@ -142,6 +144,11 @@ bool trail_student::is_unchecked(std::int64_t course_id) const
     return std::ranges::count(unchecked_courses, course_id) > 0;
 }
 
+bool access_trail::has_entitlement_ended() const
+{
+    return current_verdict.has_lapsed && std::ranges::none_of(grants, &trail_grant::is_reset);
+}
+
 std::string_view to_string(stage s)
 {
     return base::name_of(s);
@@ -200,12 +207,14 @@ std::string describe_decision(const access_trail& t, const trail_decision& d)
         about.by = t.entitlement ? t.entitlement->slice : "?";
         about.because = t.entitlement ? t.entitlement->source : "";
     }
-    about.has_lapsed = !d.open && t.current_verdict.has_lapsed;
+    about.has_lapsed = !d.open && t.has_entitlement_ended();
     return describe_decision(*why, about);
 }
 
 stage stage_of(const access_trail& t)
 {
+    if (t.closure)
+        return stage::course_closed;
     // A manual close, the end of access or the lesson's removal from the course overrides everything else
     // until it is undone.
     if (t.current_verdict.why == reason::locked_manually || t.current_verdict.why == reason::access_ended ||

@@ -199,6 +199,19 @@ void apply_expiry(verdict& v, const std::optional<base::time_point>& end, base::
     v.ends_at = end;
 }
 
+// A lock and the end of an entitlement still revoke the grant, so that reopening does not bring it back.
+void apply_closure(verdict& v)
+{
+    if (v.why == reason::locked_manually)
+        return;
+    auto closed = deny_verdict(reason::course_closed);
+    closed.previous = v.previous;
+    closed.missing = v.missing;
+    closed.has_lapsed = v.has_lapsed;
+    closed.ends_at = v.ends_at;
+    v = closed;
+}
+
 } // namespace
 
 std::string_view to_string(reason r)
@@ -280,6 +293,8 @@ std::vector<verdict> evaluate_access(const course& c, const std::vector<unlock_c
     // Afterwards, so that a lesson that has ended does not hold back a bought lesson that unlocks with it.
     for (std::size_t i = 0; i < lessons.size(); ++i)
         apply_expiry(out[i], end_of_access(c, who.own_end, who.entitlements, lessons[i].lesson_id, now), now);
+    if (who.is_closed)
+        std::ranges::for_each(out, apply_closure);
     return out;
 }
 
@@ -335,6 +350,8 @@ std::string describe_decision(reason why, const reason_details& d)
         return "The user teaches the course, so Stepik does not track their progress.";
     case reason::access_ended:
         return "Access to the course videos has expired.";
+    case reason::course_closed:
+        return "The course is closed for this student.";
     case reason::no_video:
         return "No video is attached to the lesson yet.";
     case reason::no_subscription:

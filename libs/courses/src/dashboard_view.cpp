@@ -294,6 +294,10 @@ private:
 std::optional<expired_access_view> make_expired_access_view(
     const texts::localizer& tr, const student_course& c, bool has_videos)
 {
+    if (c.closure) {
+        auto why = explain_closure(tr, c.course, *c.closure);
+        return expired_access_view{std::move(why.sentence), std::move(why.action), why.link.value_or("")};
+    }
     const auto expired = find_expired_access(c, has_videos, tr.now());
     if (!expired)
         return std::nullopt;

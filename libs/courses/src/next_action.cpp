@@ -31,6 +31,8 @@ action_kind action_for_locked(const visible_lesson& lesson)
     case stage::not_enrolled:
     case stage::left_course:
         return action_kind::join;
+    case stage::course_closed:
+        return action_kind::closed;
     case stage::teaches:
         return lesson.t.may_open_own ? action_kind::join : action_kind::none;
     default:
@@ -170,12 +172,12 @@ next_action choose_next_action(
 std::optional<expired_access> find_expired_access(
     const student_course& course, bool has_videos, base::time_point now)
 {
-    if (!course.entitlements.empty() || access_expired_at(course, now))
+    if (course.closure || !course.entitlements.empty() || access_expired_at(course, now))
         return std::nullopt;
     const trail_grant* last = nullptr;
     for (const auto& lesson : course.lessons)
         for (const auto& grant : lesson.grants)
-            if (grant.has_lapsed && grant.revoked_at &&
+            if (grant.has_lapsed && !grant.is_reset && grant.revoked_at &&
                 (last == nullptr || grant.revoked_at > last->revoked_at))
                 last = &grant;
     if (last == nullptr || (has_videos && now - *last->revoked_at > expired_access_period))

@@ -16,7 +16,8 @@ namespace {
 // paid for with each page. Shared data is read once, not for each student.
 //
 // What is known of the lessons comes in arrays: one element, or one row of numbers, for each. Times are in
-// microseconds; 0 is none. `lent` is 0 where a grant stays, 1 where it is lent, 2 where that has ended.
+// microseconds; 0 is none. `lent` is 0 where a grant stays, 1 where it is lent, 2 where that has ended, and 4
+// more after a reset.
 //
 // Planning takes ten times as long as running. By default PostgreSQL would plan six times on each new connection,
 // and the pool opens those just when the site gets busy.
@@ -50,6 +51,7 @@ constexpr db::statement select_students{"student.select_students", R"(
     left join lateral (
       select c.*, e.course_id is not null as enrolled, e.date_joined, e.last_viewed, e.last_read_at, e.left_at, e.is_teacher,
         coalesce(e.date_joined, e.first_seen_at) as joined_at, own.access_until as own_end,
+        closure.closed_at, closure.message_to_student as closure_message,
         (select request_id from accounts.v_requests where kind = 'sync' and stepik_user_id = u.stepik_user_id
             and course_id = c.course_id and requested_at > now() - interval '10 minutes'
           order by requested_at desc limit 1) as last_check,
@@ -60,6 +62,7 @@ constexpr db::statement select_students{"student.select_students", R"(
       from heads c left join learning.v_enrollments e on e.course_id = c.course_id
         and e.stepik_user_id = u.stepik_user_id and coalesce(c.course_id = any (note.courses), true)
       left join accounts.v_student_expiries own on own.user_id = u.user_id and own.course_id = c.course_id
+      left join accounts.v_course_closures closure on closure.user_id = u.user_id and closure.course_id = c.course_id
       cross join lateral (
         select array_agg(array[lesson_id, passed::int, steps_passed, steps_total, backfill::int,
             coalesce((date_part('epoch', earliest_passed_at) * 1000000)::bigint, 0)]) as progress,
@@ -78,7 +81,8 @@ constexpr db::statement select_students{"student.select_students", R"(
           json_agg(json_build_object('lesson_id', lesson_id, 'subscription_code', subscription_code, 'state', state,
             'next_attempt_at', next_attempt_at, 'requested_at', requested_at, 'lent', lent, 'entitled_by', entitled_by,
             'revoked_at', revoked_at)) filter (where state <> 'confirmed') as not_open
-        from (select *, (entitled_by is not null)::int + has_lapsed::int as lent from access.v_grants) g
+        from (select *, (entitled_by is not null)::int + has_lapsed::int
+            + 4 * (entitled_by is not distinct from 'rules')::int as lent from access.v_grants) g
         where user_id = u.user_id and course_id = c.course_id) given
       cross join lateral (
         select json_agg(json_build_array(lesson_id, least(greatest(since, 'epoch'), '9999-12-31'),
@@ -89,7 +93,7 @@ constexpr db::statement select_students{"student.select_students", R"(
           (date_part('epoch', last_at) * 1000000)::bigint]) as watching
         from accounts.v_playback_positions where user_id = u.user_id and course_id = c.course_id) seen
       where e.course_id is not null or open is not null or not_open is not null or entitlements is not null
-        or own.access_until is not null) s on true
+        or own.access_until is not null or closure.closed_at is not null) s on true
     where u.user_id = any (array(select unnest($1::uuid[]))) order by u.user_id, s.course_id)",
     db::keep_plan()};
 
@@ -150,6 +154,8 @@ student_course read_course(const pqxx::row& r)
     out.course.access_until = db::get_optional<base::time_point>(r, "access_until");
     out.course.reserved = read_reservation(r);
     out.own_end = db::get_optional<base::time_point>(r, "own_end");
+    if (const auto closed_at = db::get_optional<base::time_point>(r, "closed_at"))
+        out.closure = course_closure{*closed_at, db::get_optional<std::string>(r, "closure_message")};
     if (db::get<bool>(r, "enrolled")) {
         auto& e = out.enrollment.emplace();
         e.date_joined = db::get_optional<base::time_point>(r, "date_joined");
@@ -270,8 +276,10 @@ private:
 
     static void set_entitlement_flags(trail_grant& g, std::int64_t lent)
     {
+        constexpr std::int64_t reset = 4;
         g.is_lent = lent > 0;
-        g.has_lapsed = lent > 1;
+        g.has_lapsed = lent % reset > 1;
+        g.is_reset = lent >= reset;
     }
 
     static trail_grant read_grant(const nlohmann::json& from)

@@ -53,6 +53,7 @@ access_trail make_base_trail(const student_snapshot& v, const student_course& c)
     out.may_open_own = c.may_open_own;
     out.reading = c.reading;
     out.provider = c.provider;
+    out.closure = c.closure;
     return out;
 }
 
@@ -210,6 +211,7 @@ student_status student_status_of(const trail_student& who, const student_course&
     }
     out.entitlements = c.entitlements;
     out.own_end = c.own_end;
+    out.is_closed = c.closure.has_value();
     return out;
 }
 
@@ -223,6 +225,8 @@ std::optional<base::time_point> access_expired_at(const student_course& c, base:
 
 std::string access_expiry_text(const texts::localizer& tr, const student_course& c)
 {
+    if (c.closure)
+        return tr.text(say("Closed by the author"));
     auto seen = c.course;
     const auto end_of = [&](std::int64_t lesson_id) {
         return end_of_access(c.course, c.own_end, c.entitlements, lesson_id, tr.now());
@@ -259,6 +263,7 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& t)
     }
     const auto verdicts =
         evaluate_access(c, there.syllabus->terms, student_status_of(who, there), base::now());
+    t.closure = there.closure;
     apply_verdict(t, there, verdicts.at(there.syllabus->index_by_lesson.at(t.lesson.id)));
 }
 

@@ -77,6 +77,7 @@ void evaluate_trail(access_trail& t)
     who.has_account = t.student.user_id.has_value();
     who.has_stepik = t.student.stepik_user_id.has_value();
     who.has_code = t.student.has_code;
+    who.is_closed = t.closure.has_value();
     if (t.enrollment) {
         who.joined_at = t.enrollment->joined_at;
         who.has_left = t.enrollment->left_at.has_value();
@@ -289,6 +290,15 @@ TEST_CASE("a lesson is at exactly one stage")
                 t.course.access_until = noon;
             },
             stage::access_ended},
+        {"the course is closed for the student, whatever else holds",
+            [](access_trail& t) {
+                add_grant(t, grant_state::confirmed);
+                t.progress->passed = true;
+                t.course.access_until = noon;
+                t.course.archived_at = noon;
+                t.closure = course_closure{noon, "Write to me."};
+            },
+            stage::course_closed},
         {"its end is to come",
             [](access_trail& t) {
                 add_grant(t, grant_state::confirmed);

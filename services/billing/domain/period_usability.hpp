@@ -14,7 +14,7 @@ namespace coursegate::billing {
 enum class hold_reason
 {
     covered,       // the buyer has the same from another source for now
-    blocked,       // staff have banned the buyer, or locked all the videos
+    blocked,       // staff have banned the buyer, locked all the videos, or closed a course
     unavailable,   // the course is paused, or the goods are gone or cannot be delivered
     course_ending, // access to the course ends within the period
     archived,      // the only reason that ends the subscription: the seller has confirmed that

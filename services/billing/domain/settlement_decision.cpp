@@ -24,6 +24,8 @@ settlement decide_settlement(const settlement_input& o)
         return back(auto_refund_reason::ended);
     if (o.is_off_sale)
         return back(auto_refund_reason::off_sale);
+    if (o.has_closed_course)
+        return back(auto_refund_reason::course_closed);
     if (o.is_unusable)
         return back(auto_refund_reason::unusable);
     if (!o.has_seats)
@@ -56,6 +58,8 @@ std::string_view refund_reason_label(auto_refund_reason s)
         return say("The order was cancelled");
     case auto_refund_reason::unusable:
         return say("The subscription was on hold");
+    case auto_refund_reason::course_closed:
+        return say("The course was closed for the buyer");
     }
     throw std::logic_error("billing: unknown refund reason");
 }
@@ -91,6 +95,9 @@ std::string_view refund_explanation(auto_refund_reason s)
     case auto_refund_reason::unusable:
         return say(
             "Renewal of “{title}” is on hold, so {amount} will be refunded to your original payment method.");
+    case auto_refund_reason::course_closed:
+        return say(
+            "The school has restricted your access to “{title}”, so {amount} will be refunded to your original payment method.");
     case auto_refund_reason::cancelled:
         return say("Your order for “{title}” was cancelled, so {amount} will be refunded to your original "
                    "payment method.");

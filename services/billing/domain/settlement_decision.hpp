@@ -23,19 +23,21 @@ enum class auto_refund_reason
     off_sale,       // the product's listing is no longer sold, as when an event is cancelled or over
     cancelled,      // the order was cancelled
     unusable,       // a subscription's period would have given the buyer nothing
+    course_closed,  // staff have closed the course for the buyer
 };
 
 struct settlement_input
 {
     order_state state = order_state::open;
     std::int64_t total = 0;
-    std::int64_t at_hand = 0;   // received, and neither spent nor being refunded
-    bool is_owned = false;      // the buyer already owns the contents for at least as long
-    bool has_ended = false;     // the product's end date has passed
-    bool holds_code_use = true; // the order holds a use of its promo code, or needs none
-    bool has_seats = true;      // the order holds its seats, or they are still free, or it needs none
-    bool is_off_sale = false;   // see billing.is_off_sale()
-    bool is_unusable = false;   // see domain/period_usability.hpp
+    std::int64_t at_hand = 0;       // received, and neither spent nor being refunded
+    bool is_owned = false;          // the buyer already owns the contents for at least as long
+    bool has_ended = false;         // the product's end date has passed
+    bool holds_code_use = true;     // the order holds a use of its promo code, or needs none
+    bool has_seats = true;          // the order holds its seats, or they are still free, or it needs none
+    bool is_off_sale = false;       // see billing.is_off_sale()
+    bool is_unusable = false;       // see domain/period_usability.hpp
+    bool has_closed_course = false; // see billing.has_closed_course()
 };
 
 struct settlement

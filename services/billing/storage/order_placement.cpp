@@ -63,7 +63,8 @@ constexpr db::statement select_offer{"billing.select_offer", R"(
       jsonb_build_object('seller_id', seller_id, 'title', title, 'term', term, 'days', days, 'until', until,
         'contents', contents) as terms, case when $4 then billing.terms_version($1) else '' end as terms_version,
       not exists (select from billing.unowned_contents($2, contents, p.until, w.progress_gated_course_ids)) as is_owned,
-      (select bool_and(billing.is_part_blocked($2, part)) is true from jsonb_array_elements(contents) part) as is_blocked
+      (select bool_and(billing.is_part_blocked($2, part)) is true from jsonb_array_elements(contents) part)
+        or billing.has_closed_course($2, contents) as is_blocked
     from billing.products p, billing.product_unlock_mode($1) w, billing.product_goods($1) g, lateral (
       select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'module_id', module_id,
         'lesson_id', lesson_id, 'item_id', item_id)) order by course_id, module_id, lesson_id, item_id), '[]') as contents

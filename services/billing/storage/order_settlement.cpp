@@ -41,6 +41,7 @@ constexpr db::statement select_settlement_input{"billing.select_settlement_input
     select o.*, (select code from billing.promo_codes where code_id = o.code_id), at_hand,
       code_id is not null and not reserves_promo_code as lacks_use, coalesce(coalesce(until, ends_at) <= now(), false) as has_ended,
       o.subscription_id is null and billing.is_off_sale(o.product_id, o.user_id, o.currency) as is_off_sale,
+      billing.has_closed_course(o.user_id, o.contents) as has_closed_course,
       not exists (select from billing.unowned_contents(o.user_id, o.contents, o.until, o.progress_gated_course_ids))
         or o.state = 'expired' and (select had > 0 and o.quantity > max_count from billing.quantity_limit(o.product_id, o.user_id))
         or o.state = 'expired' and o.begins_at is not null and exists (select from billing.orders e
@@ -287,6 +288,8 @@ void settle_order(db::transaction& tx, const base::uuid& order_id, const events:
     settlement_input status{o.state, o.total.parts, db::get<std::int64_t>(r, "at_hand"),
         db::get<bool>(r, "is_owned"), db::get<bool>(r, "has_ended")};
     status.is_off_sale = db::get<bool>(r, "is_off_sale");
+    status.has_closed_course =
+        !o.is_renewal() && db::get<bool>(r, "has_closed_course"); // a renewal is held instead
     if (decide_settlement(status).pays_order && o.is_renewal() &&
         tx.exec(select_own_charge, order_id).empty())
         status.is_unusable = is_payment_unwanted(load_renewal_state(tx, o.subscription_id.value()));

@@ -24,6 +24,14 @@ constexpr db::statement update_blocked{"billing.update_blocked", R"(
       for no key update skip locked))
     returning subscription_id)"};
 
+// A locked order is being paid: settle_order() refunds it.
+constexpr db::statement end_orders_of_closed_courses{"billing.end_orders_of_closed_courses", R"(
+    update billing.orders set expires_at = now() where order_id = any (array(
+      select order_id from billing.orders
+      where user_id = any (array(select user_id from accounts.v_course_closures)) and state = 'open' and expires_at > now()
+        and coalesce(subscription_id = order_id, true) and billing.has_closed_course(user_id, contents)
+      for no key update skip locked)))"};
+
 constexpr db::statement select_refund_offers{"billing.select_refund_offers",
     "select order_id, seller_id, title, number from billing.refund_offers where subscription_id = $1"};
 
@@ -51,6 +59,7 @@ void offer_refund(db::transaction& tx, const pqxx::row& offer)
 
 void track_blocked_subscribers(db::transaction& tx)
 {
+    tx.exec(end_orders_of_closed_courses);
     for (const auto& id : db::column<base::uuid>(tx.exec(update_blocked), "subscription_id"))
         for (const auto& offer : tx.exec(select_refund_offers, id))
             offer_refund(tx, offer);

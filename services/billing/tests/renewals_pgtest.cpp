@@ -304,6 +304,31 @@ TEST_CASE("a buyer cannot order what is all locked or banned")
     CHECK_FALSE(t.try_place_order(t.make_order_input(t.buyer, "month")).refusal);
 }
 
+TEST_CASE("a course that is closed for the buyer is neither sold nor renewed, until it is reopened")
+{
+    subscriber_fixture t;
+    const auto unpaid = t.try_place_order(t.make_order_input(t.buyer, "lesson")).order;
+    t.id = t.subscribe("month");
+    t.sql("insert into accounts.course_closures (user_id, course_id) select id, 5 from accounts.users;"
+          "insert into billing.product_contents (product_id, course_id)"
+          " select product_id, 6 from billing.products where title = 'module'");
+    for (const auto* product : {"course", "module"})
+        CHECK(t.try_place_order(t.make_order_input(t.buyer, product)).refusal == order_error::blocked);
+    CHECK(
+        t.query_number("select count(*) from billing.v_redundant_products") == 0); // no page says it is owned
+    t.transact(track_blocked_subscribers);
+    CHECK(t.query_number("select count(*) from billing.refund_offers") == 1);
+    CHECK(t.query_number("select count(*) from billing.orders where state = 'open' and expires_at > now()") ==
+          0);
+    t.pay_in_full(unpaid);
+    CHECK(t.query_value("select reason from billing.refunds") == "The course was closed for the buyer");
+    t.at_renewal();
+    CHECK(t.column("hold_reason") == "blocked");
+    CHECK(t.charges() == 0);
+    t.sql("delete from accounts.course_closures");
+    CHECK_FALSE(t.try_place_order(t.make_order_input(t.buyer, "course")).refusal);
+}
+
 TEST_CASE("an offer knows the subscription that it replaces, and the days that remain of it")
 {
     subscriber_fixture t;

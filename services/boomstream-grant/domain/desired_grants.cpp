@@ -121,6 +121,7 @@ private:
         }
         out.entitlements = done_.entitlements;
         out.own_end = done_.own_end;
+        out.is_closed = done_.is_closed;
         return out;
     }
 
@@ -138,7 +139,7 @@ private:
             about.by = done_.entitlements[*ruling.entitlement].slice;
             about.because = done_.entitlements[*ruling.entitlement].source;
         }
-        about.has_lapsed = ruling.has_lapsed;
+        about.has_lapsed = ruling.has_lapsed && !held_.at(lesson.lesson_id).is_reset;
         return describe_decision(ruling.why, about);
     }
 

@@ -82,6 +82,7 @@ struct progress
     std::vector<courses::entitlement> entitlements;
     std::optional<base::time_point> own_end{}; // as in courses::student_facts
     std::set<std::int64_t> moved_lessons{};    // unlocked in the account from which the student has come
+    bool is_closed = false;                    // staff have closed the course for this student
 };
 
 // A lesson's existing grants, for the rule "what is open stays open". The rule does not cover a grant that has not
@@ -94,6 +95,7 @@ struct existing_access
     bool is_entitlement_only = false;         // like is_granted, but only through an entitlement
     bool has_lapsed = false;                  // closed because the entitlement ended
     std::map<std::string, coverage> grants{}; // confirmed or requested ones, by subscription
+    bool is_reset = false;                    // it has lapsed because it was reset to follow the rules
 };
 
 // The last manual request for a lesson. A revoked grant also yields one, because a revoke is sticky.

@@ -181,7 +181,9 @@ void planner::remove_slot_buyers(buyer_slot& slot)
         return planned->closing == closing_step::starting || planned->is_closing();
     });
     if (slot.live)
-        (is_closing ? plan_.buyers_to_close : plan_.buyers_to_leave).push_back(slot.live->id);
+        (is_closing || progress_in(slot.live->course_id).is_closed ? plan_.buyers_to_close
+                                                                   : plan_.buyers_to_leave)
+            .push_back(slot.live->id);
     for (const auto* existing : slot.closing)
         if (existing->is_spare)
             plan_.buyers_to_close.push_back(existing->id);

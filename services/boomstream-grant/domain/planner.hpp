@@ -158,7 +158,7 @@ private:
     static void update_cause(
         planned_grant& planned, cause because, const std::string& entitled_by, const grant& before);
     void retry_grant(planned_grant& planned);
-    // Gives the grant the videos that its lesson has in its subscription now.
+    // Gives the grant the videos that its lesson has in its subscription now, or suspends it in a closed course.
     void sync_grant_videos(planned_grant& planned);
 
     // video_changes.cpp

@@ -40,7 +40,7 @@ void add_existing_access(existing_access& access, const grant& stored, bool is_r
     access.confirmed = access.confirmed || stored.state == grant_state::confirmed;
     access.since = std::min(access.since, stored.queued_at);
     if (stored.entitled_by == rules_source)
-        access.has_lapsed = true;
+        access.has_lapsed = access.is_reset = true;
     else if (is_revoke_undone || is_sent(stored.state))
         (stored.entitled_by.empty() ? access.is_granted : access.is_entitlement_only) = true;
     if (is_sent(stored.state))
@@ -125,7 +125,9 @@ void planner::plan_course(const course_settings& course)
 void planner::review_stored_grant(const grant& stored, planned_grant& planned, access_history& history)
 {
     if (stored.has_lapsed()) {
-        history.access_to(stored.lesson_id, stored).has_lapsed = true;
+        auto& access = history.access_to(stored.lesson_id, stored);
+        access.has_lapsed = true;
+        access.is_reset = access.is_reset || stored.entitled_by == rules_source;
         return;
     }
     const auto* undone = undone_request({stored.course_id, stored.lesson_id});
@@ -451,7 +453,10 @@ void planner::sync_grant_videos(planned_grant& planned)
         return;
     const auto& course = *courses_.at(planned.course_id);
     auto next = planned.covers;
-    if (const auto* desired = find_desired(decision->second, planned.subscription)) {
+    const bool is_closed = progress_in(planned.course_id).is_closed;
+    if (is_closed)
+        next.scopes.clear();
+    else if (const auto* desired = find_desired(decision->second, planned.subscription)) {
         next.videos = desired->covers.videos;
         next.scopes = desired->covers.scopes;
         planned.is_leaving = desired->is_leaving;
@@ -463,12 +468,19 @@ void planner::sync_grant_videos(planned_grant& planned)
             return parts == course.media.end() ||
                    std::ranges::count(parts->second, video, &courses::media_part::boom_media) == 0;
         });
-        if (!next.needs_scope(whole_group) ||
-            course.subscription_type_of(planned.subscription) == subscription_type::single ||
-            (next.videos.empty() && has_left_subscription(course, planned.subscription)))
+        const auto type = course.subscription_type_of(planned.subscription);
+        if (next.is_suspended()) {
+            // If the lesson has moved to another subscription meanwhile, that grant replaces this one.
+            if (decision->second.desired.empty() && type != subscription_type::unknown)
+                next.scopes =
+                    type == subscription_type::single ? next.videos : std::vector<std::string>{whole_group};
+        }
+        else if (!next.needs_scope(whole_group) || type == subscription_type::single ||
+                 (next.videos.empty() && has_left_subscription(course, planned.subscription)))
             next.scopes = next.videos;
     }
-    keep_outgoing_videos(planned, next);
+    if (!is_closed)
+        keep_outgoing_videos(planned, next);
     if (planned.state == grant_state::requested && next.scopes != planned.covers.scopes)
         recheck_soon(); // the call in flight finds its grant by these scopes
     else
@@ -510,7 +522,8 @@ void planner::respond_to_grant(const grant_request& request, const lesson_key& k
     const auto decision = decided_.find(key);
     if (decision == decided_.end())
         return add_response(request, request_state::pending, "");
-    if (decision->second.lacks || decision->second.why == reason::access_ended)
+    if (decision->second.lacks || decision->second.why == reason::access_ended ||
+        decision->second.why == reason::course_closed)
         return add_response(
             request, request_state::pending, "Saved; it takes effect later. " + decision->second.detail);
     bool is_done = !decision->second.open ||

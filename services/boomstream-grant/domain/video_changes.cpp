@@ -11,6 +11,11 @@ bool plays_video(const coverage& covers, const std::string& video)
     return covers.is_scope_open(video) || (covers.is_scope_open(whole_group) && covers.has_video(video));
 }
 
+bool is_suspended(const grant& stored)
+{
+    return stored.state == grant_state::confirmed && !stored.closing && stored.covers.is_suspended();
+}
+
 bool is_version_of(const courses::media_part& part, const std::string& video)
 {
     return part.boom_media == video || std::ranges::count(part.previous_videos, video) > 0;
@@ -43,7 +48,8 @@ void planner::inherit_moved_videos(const course_settings& course, access_history
             for (const auto& stored : student_.grants)
                 if (stored.course_id == course.id && was_moved_from(part, stored.lesson_id) &&
                     std::ranges::any_of(stored.covers.videos, [&](const std::string& video) {
-                        return is_version_of(part, video) && plays_video(stored.covers, video);
+                        return is_version_of(part, video) &&
+                               (plays_video(stored.covers, video) || is_suspended(stored));
                     }))
                 {
                     auto& access = history.access_to(lesson_id, stored);

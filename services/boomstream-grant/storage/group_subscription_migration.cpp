@@ -27,6 +27,10 @@ constexpr db::statement end_former{"access.end_former", R"(
             where e.user_id = b.user_id and e.course_id = b.course_id and e.access_until < b.ends_at
           )
           or exists (
+            select from accounts.v_course_closures k
+            where k.user_id = b.user_id and k.course_id = b.course_id
+          )
+          or exists (
             select from grants g
             where g.user_id = b.user_id
               and g.course_id = b.course_id

@@ -101,9 +101,14 @@ constexpr db::statement select_entitlements{"access.select_entitlements", R"(
       and (until is null or until > now())
     group by 1, 2)"};
 
-constexpr db::statement select_student_expiries{"access.select_student_expiries", R"(
+// A row without a date is a closure.
+constexpr db::statement select_restrictions{"access.select_restrictions", R"(
     select user_id, course_id, access_until
     from accounts.v_student_expiries
+    where user_id = any (array(table named_students))
+    union all
+    select user_id, course_id, null
+    from accounts.v_course_closures
     where user_id = any (array(table named_students)))"};
 
 constexpr db::statement select_grants{"access.select_grants", R"(
@@ -197,7 +202,7 @@ public:
         read_buyers(found[5]);
         read_decisions(found[6]);
         read_requests(found[7]);
-        read_student_expiries(found[8]);
+        read_restrictions(found[8]);
         out_.settings = known.get(tx_, out_.courses, course_ids_);
         return std::move(out_);
     }
@@ -208,7 +213,7 @@ private:
     {
         const std::vector<db::query> reads{{lock_claimed_students, {}}, {select_courses, {}},
             {select_progress, {}}, {select_entitlements, {}}, {select_grants, {}}, {select_buyers, {}},
-            {select_decisions, {}}, {select_requests, {}}, {select_student_expiries, {}}};
+            {select_decisions, {}}, {select_requests, {}}, {select_restrictions, {}}};
         std::vector<db::query> all{{claim_dirty, {priority_, limit}}};
         for (const auto& q : reads)
             all.push_back(q);
@@ -293,12 +298,16 @@ private:
             }
     }
 
-    void read_student_expiries(const pqxx::result& rows)
+    void read_restrictions(const pqxx::result& rows)
     {
         for (const auto& row : rows)
-            if (auto* learner = student_of_row(row); learner != nullptr)
-                learner->done[get<std::int64_t>(row, "course_id")].own_end =
-                    get<base::time_point>(row, "access_until");
+            if (auto* learner = student_of_row(row); learner != nullptr) {
+                auto& done = learner->done[get<std::int64_t>(row, "course_id")];
+                if (row["access_until"].is_null())
+                    done.is_closed = true;
+                else
+                    done.own_end = get<base::time_point>(row, "access_until");
+            }
     }
 
     void read_progress(const pqxx::result& rows)

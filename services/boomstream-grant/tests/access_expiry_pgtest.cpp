@@ -80,6 +80,35 @@ TEST_CASE("Boomstream gets a student's own expiry, and nothing unlocks after it 
     });
 }
 
+TEST_CASE("a closed course has no buyers, and reopening restores what the student had")
+{
+    world w;
+    set_up_course(w, {11, 12});
+    events::entitlement_changed changed;
+    changed.user_id = w.add_user(101);
+    changed.course_id = course_id;
+    const auto buyers = [&] { return w.stub.buyers["SUB11"].size() + w.stub.buyers["SUB12"].size(); };
+    w.run_scenario([&]() -> async::task<void> {
+        co_await w.record_and_deliver_pass(101, 11);
+        co_await w.until("open", [&] { return buyers() == 1 && w.is_idle(); });
+        w.sql("insert into accounts.course_closures (user_id, course_id) select id, " +
+              std::to_string(course_id) + " from accounts.users");
+        co_await w.deliver(changed);
+        co_await w.until("closed", [&] { return buyers() == 0 && w.is_idle(); });
+        w.sql("delete from learning.lesson_progress"); // only its grant unlocks lesson 11 now
+        co_await w.record_and_deliver_pass(101, 12);
+        co_await w.until("nothing is due", [&] { return w.is_idle(); });
+        CHECK(buyers() == 0);
+        CHECK(w.decision_reason(changed.user_id, 12) == "course_closed");
+        w.sql("delete from accounts.course_closures");
+        co_await w.deliver(changed);
+        co_await w.until("open again", [&] { return buyers() == 2 && w.is_idle(); });
+        CHECK(w.decision_reason(changed.user_id, 11) == "stays_open");
+        CHECK(w.query_number("select count(*) from access.v_grants where has_group_code") == 2);
+        CHECK(w.count_events("grant_issued") == 2);
+    });
+}
+
 TEST_CASE("a changed expiry reaches Boomstream, in both directions and without an audit")
 {
     world w;

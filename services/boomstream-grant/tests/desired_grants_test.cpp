@@ -39,9 +39,26 @@ TEST_CASE("a purchased grant names its entitling slice, and ends only with that 
     CHECK(w.decision_for(12).detail ==
           "The entitlement that granted access has ended. Unlocks when all tasks in the lesson are passed "
           "on Stepik.");
+    w.held[12].is_reset = true;
+    CHECK(w.decision_for(12).detail == "Unlocks when all tasks in the lesson are passed on Stepik.");
     pass_lesson(w, 12);
     CHECK(w.decision_for(12).desired.at(0).entitled_by.empty());
     CHECK_FALSE(w.decision_for(12).has_lapsed);
+}
+
+TEST_CASE("a closure outweighs passes, purchases and manual grants, but locks and lapses still revoke")
+{
+    world w;
+    w.done.is_closed = true;
+    pass_lesson(w, 12);
+    w.done.entitlements = {gift_entitlement(12)};
+    w.manual[12] = make_manual_decision(true);
+    CHECK(w.decision_for(12).why == reason::course_closed);
+    CHECK(w.decision_for(12).desired.empty());
+    w.manual[12] = make_manual_decision(false);
+    CHECK(w.decision_for(12).why == reason::locked_manually);
+    w.held[13] = {true, t0 - 1h, false, true};
+    CHECK(w.decision_for(13).has_lapsed);
 }
 
 TEST_CASE("in a paid course a pass keeps its timestamps, and its grant ends with the purchase")

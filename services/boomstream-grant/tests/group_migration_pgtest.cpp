@@ -65,7 +65,9 @@ TEST_CASE(
     "an existing student migrates without an event, and keeps the old code until they watch or a lesson "
     "closes")
 {
-    const bool closes = GENERATE(false, true);
+    const std::string change = GENERATE("watches", "lesson closes", "course closes");
+    CAPTURE(change);
+    const bool closes = change == "lesson closes";
     grouped_course c;
     c.run_scenario([&]() -> async::task<void> {
         co_await c.record_and_deliver_pass(101, 11);
@@ -85,6 +87,10 @@ TEST_CASE(
 
         if (closes)
             co_await c.request_manual_change(c.ann, 11, false);
+        else if (change == "course closes") {
+            c.sql("insert into accounts.course_closures values ('" + base::to_string(c.ann) + "', 247644)");
+            co_await migrate_from_groups(c.daemons.at(0)->context);
+        }
         else {
             c.sql("insert into accounts.lesson_views (course_id, lesson_id, user_id, last_at)"
                   " values (247644, 11, '" +

@@ -36,6 +36,7 @@ constexpr db::statement select_unnotified_expiries{"telegram.select_unnotified_e
     left join telegram.notifications first on first.notification_id = ids.by_bot
     where ends.access_until between now() and now() + interval '7 days' and coalesce(first.state = 'failed', true)
       and not exists (select from telegram.notifications n where n.notification_id = ids.by_mail)
+      and not exists (select from accounts.v_course_closures k where k.user_id = s.user_id and k.course_id = c.course_id)
       and exists (select from access.v_grants g
         where g.user_id = s.user_id and g.course_id = c.course_id and g.state = 'confirmed'
           and case when ends.is_own or own.access_until < ends.access_until then ends.is_own <> exists (

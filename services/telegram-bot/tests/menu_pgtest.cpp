@@ -389,6 +389,17 @@ TEST_CASE("the bot shows the access expiry date both before and after it", "[tel
         render_as_text(s.press_button("courses")), Contains("⏳ Video access expired on 5 January 2026"));
 }
 
+TEST_CASE("the bot shows the author's message about a closed course", "[telegram]")
+{
+    student_fixture s;
+    s.sql("insert into accounts.course_closures (user_id, course_id, message_to_student)"
+          " select id, 5, 'Write to me.' from accounts.users");
+    const std::string sentence = "The author has closed “C++ from the start” for you. Write to me.";
+    const auto menu = render_as_text(s.run_command(handle_start));
+    CHECK_THAT(menu, Contains("0 videos unlocked") && Contains(sentence) && !Contains("Next:"));
+    CHECK_THAT(render_as_text(s.run_command(show_my_videos)), Contains(sentence));
+}
+
 TEST_CASE("/why lists lessons separately when the author's messages differ", "[telegram]")
 {
     student_fixture s;

@@ -95,6 +95,7 @@ trail_grant read_grant(const pqxx::row& r)
     out.has_group_code = db::get<bool>(r, "has_group_code");
     out.is_lent = db::get<bool>(r, "is_lent");
     out.has_lapsed = db::get<bool>(r, "has_lapsed");
+    out.is_reset = db::get_optional<std::string>(r, "entitled_by") == "rules";
     return out;
 }
 

@@ -166,7 +166,59 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
     CHECK(c.g.count_rows("accounts.student_expiries") == 0);
 }
 
-TEST_CASE("an expiry follows an unverified Stepik ID, in the courses where the ID applied")
+TEST_CASE("a closed course shows the author's message everywhere and plays nothing, until it is reopened")
+{
+    classroom c;
+    c.sign_in();
+    c.add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
+    auto clara = c.signed_in_browser("clara@example.net", "333333333");
+    const auto page = "/admin/students/" + c.anna + "/courses/5/closure";
+    const auto api = "/v1/users/" + c.anna + "/courses/5/closure";
+    const auto close = [&](const std::string& reason) {
+        return clara.post(page, {{"csrf", clara.csrf()}, {"what", "close"}, {"reason", reason},
+                                    {"message_to_student", "Write to me."}});
+    };
+    const auto has_access = [&] {
+        return c.g.query_value(
+            "select bool_or(has_access) from accounts.v_course_students where user_id = '" + c.anna + "'");
+    };
+    c.g.sql("insert into fixture.v_entitlements (slice, user_id, course_id, since, source, cause)"
+            " values ('billing', '" +
+            c.anna + "', 5, '2026-01-01', '17', 'bought')");
+    CHECK(clara.get("/admin/students/" + c.anna).contains(page));
+    const auto refused = close("");
+    CHECK((refused.status == 422 && refused.contains("value=\"Write to me.\"")));
+    CHECK(close("leaks videos").status == 303);
+    CHECK(close("leaks videos").status == 303);
+    CHECK(c.g.count_events("entitlement_changed") == 1);
+
+    const std::string sentence = "” for you. Write to me.";
+    CHECK((c.dashboard().contains(sentence) && !c.dashboard().contains("Next lesson")));
+    CHECK(c.b.get("/lessons/501").contains(sentence));
+    CHECK(explain_access(c, 501).at("/stage") == "course_closed");
+    CHECK_FALSE(c.b.post("/lessons/501/watch", {{"csrf", c.b.csrf()}, {"course", "5"}, {"part", "1"}})
+            .contains("/play/"));
+    CHECK(has_access() == "f");
+    const auto data = c.b.get("/profile/export");
+    CHECK((data.contains("Write to me.") && !data.contains("leaks videos")));
+    CHECK(clara.get("/admin/students/" + c.anna).contains("Course closed for the student"));
+
+    CHECK(c.g.call("DELETE", api, "{}").error_summary() == "400 missing_field reason");
+    CHECK(c.g.call("DELETE", api, R"({"reason": "x"})").at("/is_closed") == "false");
+    CHECK(explain_access(c, 501).at("/open") == "true");
+    CHECK(has_access() == "t");
+
+    CHECK(
+        c.g.call("PUT", api, R"({"reason": "x", "message_to_student": "Bye."})").at("/is_closed") == "true");
+    const auto other = c.add_member("other@example.org", "555555555");
+    CHECK(c.g.call("POST", "/v1/users/" + other + "/merge",
+                 R"({"from": "anna@example.org", "dry_run": false, "reason": "x"})")
+              .status == 200);
+    CHECK(c.g.call("GET", "/v1/users/" + other + "/courses/5/closure").at("/message_to_student") == "Bye.");
+    CHECK(c.g.count_rows("accounts.course_closures") == 1);
+}
+
+TEST_CASE("an expiry and a closure follow an unverified Stepik ID, in the courses where the ID applied")
 {
     const std::string change = GENERATE("none", "unlinked", "erased", "corrected by staff");
     CAPTURE(change);
@@ -176,7 +228,8 @@ TEST_CASE("an expiry follows an unverified Stepik ID, in the courses where the I
     const auto second = c.add_member("second@example.org", "555555555");
     c.g.sql(R"(
     update accounts.users set stepik_user_id = 77, stepik_verified_at = null, stepik_id_scope_course_ids = '{5}' where first_name = 'Anna';
-    insert into accounts.student_expiries select id, generate_series(5, 6), '2026-01-05' from accounts.users where stepik_user_id = 77)");
+    insert into accounts.student_expiries select id, generate_series(5, 6), '2026-01-05' from accounts.users where stepik_user_id = 77;
+    insert into accounts.course_closures select user_id, course_id from accounts.student_expiries)");
     if (change == "corrected by staff")
         REQUIRE(c.g.call("PATCH", "/v1/users/" + c.anna, R"({"stepik_user_id": 78})").status == 200);
     c.g.run([&]() -> async::task<void> {
@@ -194,9 +247,18 @@ TEST_CASE("an expiry follows an unverified Stepik ID, in the courses where the I
         });
     });
     const auto of_second = " where user_id = '" + second + "'";
-    CHECK(c.g.query_value("select array(select course_id from accounts.student_expiries" + of_second + ")") ==
-          (change == "corrected by staff" ? "{}" : "{5}"));
+    for (const auto* table : {"student_expiries", "course_closures"})
+        CHECK(c.g.query_value(std::string("select array(select course_id from accounts.") + table +
+                              of_second + ")") == (change == "corrected by staff" ? "{}" : "{5}"));
     CHECK(c.g.count_rows("accounts.v_same_person" + of_second) == 1); // no bans or quotas are shared
+    if (change != "erased")
+        return;
+    // After a reopening, nothing is left that a third account could inherit.
+    const auto* retained = "accounts.retained_restrictions where course_id = 5 and lesson_id = 0";
+    CHECK(c.g.count_rows(retained) == 1);
+    CHECK(
+        c.g.call("DELETE", "/v1/users/" + second + "/courses/5/closure", R"({"reason": "x"})").status == 200);
+    CHECK(c.g.count_rows(retained) == 0);
 }
 
 TEST_CASE("the calendar has each expiry on its last day, for those who see its course", "[calendar]")

@@ -122,6 +122,23 @@ std::set<std::string> sections_of(const page_response& page)
 
 } // namespace
 
+TEST_CASE("closing a course names the paid orders that it blocks", "[contacts][with-all]")
+{
+    contact_fixture c;
+    c.add_order(c.anna, 5, "('RUB', 100000, 'paid', null)");
+    c.add_order(c.anna, 5, "('RUB', 0, 'paid', null)");
+    c.add_order(c.anna, 6, "('RUB', 100000, 'paid', null)");
+    c.g.sql(
+        "insert into fixture.v_entitlements (slice, user_id, course_id, since, source)"
+        " select 'billing', user_id, course, now(), order_id from billing.orders join fixture.shops on id = seller_id");
+    const auto order =
+        c.g.query_value("select order_id from billing.orders where title = 'Own thing' and total > 0");
+    const auto page = c.clara.get(c.page_of(c.anna) + "/courses/5/closure");
+    CHECK((page.contains(order + "#refund\">Refund ") && !page.contains("Rival")));
+    CHECK(c.g.call("GET", "/v1/users/" + c.anna + "/courses/5/closure").at("/paid_orders") ==
+          "[\"" + order + "\"]");
+}
+
 TEST_CASE("authors and members read only their own sections of a shared contact", "[contacts][with-all]")
 {
     contact_fixture c;

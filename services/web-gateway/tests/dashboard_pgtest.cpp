@@ -262,6 +262,18 @@ TEST_CASE("passed and watched have marks of their own, and a module counts the c
     CHECK(c.dashboard().contains("<small>1 of 1</small>"));
 }
 
+TEST_CASE("after a rule is taken back, no page says that access has ended")
+{
+    classroom c;
+    c.sign_in();
+    const std::string progress = GENERATE("state = 'confirmed'", "state = 'confirmed', has_lapsed = true",
+        "state = 'revoked', has_lapsed = true, revoked_at = now()");
+    c.g.sql("update fixture.v_grants set entitled_by = 'rules', " + progress +
+            "; delete from fixture.v_lesson_state");
+    for (const auto& page : {c.dashboard(), c.b.get("/lessons/501")})
+        CHECK((page.contains("Solve on Stepik") && !page.contains("Your access")));
+}
+
 TEST_CASE("after a refund the card says when the access ended, and offers to buy again", "[with-all]")
 {
     classroom c;

@@ -274,17 +274,19 @@ create or replace view v_library_items as
 create or replace function product_gains(buyer uuid, wanted uuid[])
 returns table (product_id uuid, videos int, new_videos int, has_new_goods boolean, adds_nothing boolean)
 language plpgsql stable security definer set search_path = billing, pg_temp as $$
+declare
+    closed bigint[] := array(select k.course_id from accounts.v_course_closures k where k.user_id = buyer);
 begin
     return query
     with unlocked as materialized (
         select g.course_id, g.lesson_id, g.entitled_by from access.v_grants g
-        where g.user_id = buyer and g.state = 'confirmed' and g.revoked_by is null),
+        where g.user_id = buyer and g.state = 'confirmed' and g.revoked_by is null and g.course_id <> all (closed)),
     held as materialized (
         select u.course_id, u.lesson_id, coalesce(x.access_until, 'infinity') as until, false as follows_unlock_rules
         from unlocked u left join accounts.v_student_expiries x on x.user_id = buyer and x.course_id = u.course_id
         where u.entitled_by is null
         union all select e.course_id, e.lesson_id, coalesce(e.until, 'infinity'), e.follows_unlock_rules
-        from access.v_entitlements e where e.user_id = buyer and e.since <= now()),
+        from access.v_entitlements e where e.user_id = buyer and e.since <= now() and e.course_id <> all (closed)),
     lessons as materialized (
         select distinct p.product_id, s.course_id, s.lesson_id,
             (select count(*) from catalog.v_lesson_media m where m.course_id = s.course_id and m.lesson_id = s.lesson_id) as n,

@@ -55,6 +55,13 @@ begin
     return (select bool_and(is_locked) is true from billing.video_lessons(buyer, part));
 end $$;
 
+-- Whether any of the lessons are in a course that is closed for the buyer. Such contents are neither sold nor renewed,
+-- even in a bundle, because their price includes that course.
+create or replace function has_closed_course(buyer uuid, contents jsonb) returns boolean language sql stable as $$
+    select exists (select from accounts.v_course_closures k
+        join jsonb_to_recordset(contents) as c(course_id bigint, item_id uuid) using (course_id)
+        where k.user_id = buyer and c.item_id is null) $$;
+
 -- Until when the buyer has all of the part's playable videos without any purchase: they are public, granted by hand,
 -- or earned. Null: some video needs the purchase.
 create or replace function free_access_end(o orders, part jsonb) returns timestamptz language sql stable as $$
@@ -101,7 +108,7 @@ begin
         not exists (select from billing.unowned_contents(o.user_id, jsonb_build_array(part), null, o.progress_gated_course_ids))
             or exists (select from billing.preferred_subscriptions(o) e where billing.holds_part(e, o, part)),
         t.archived_at is not null,
-        billing.is_part_blocked(o.user_id, part),
+        billing.is_part_blocked(o.user_id, part) or billing.has_closed_course(o.user_id, o.contents),
         case when c.item_id is null
             then t.state is distinct from 'connected' or not included.has_goods
                 and not exists (select from billing.video_lessons(o.user_id, part) l where not l.is_broken and not l.is_locked)
@@ -121,10 +128,11 @@ begin
             and not billing.is_part_blocked(o.user_id, jsonb_build_object('item_id', i.item_id))) as has_goods) included;
 end $$;
 
--- Subscriptions with access of which a ban or a manual lock withholds anything.
+-- Subscriptions with access of which a ban, a manual lock or a closure withholds anything.
 create or replace view blocked_subscriptions as
     select o.subscription_id from (
         select e.order_id from access.v_lesson_decision d join entitlements e using (user_id, course_id)
         where d.reason = 'locked_manually' and coalesce(e.lesson_id = d.lesson_id, true) and e.until > now()
+        union select e.order_id from accounts.v_course_closures join entitlements e using (user_id, course_id) where e.until > now()
         union select g.order_id from v_goods_bans join v_bought_goods g using (user_id, item_id) where g.until > now()) blocked
     join orders o using (order_id) where o.subscription_id is not null;

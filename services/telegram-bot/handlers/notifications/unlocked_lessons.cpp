@@ -47,6 +47,8 @@ lesson_unlock::lesson_status lesson_status_of(const courses::visible_lesson& l)
 
 std::string_view suppression_reason(const courses::student_snapshot& v, const courses::student_course& c)
 {
+    if (c.closure)
+        return "the course is closed for the student";
     if (courses::access_expired_at(c, v.now))
         return "access has ended";
     return c.enrollment && c.enrollment->left_at && c.entitlements.empty() ? "the student has left the course"

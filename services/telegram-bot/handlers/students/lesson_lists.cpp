@@ -5,6 +5,7 @@
 #include "handlers/students/menu.hpp"
 #include "handlers/students/screens.hpp"
 
+#include "coursegate/courses/access_explanation.hpp"
 #include "coursegate/input/search.hpp"
 #include "handlers/students/next_step.hpp"
 
@@ -90,7 +91,10 @@ std::string no_unlocked_videos_text(const update_context& t, const visible_cours
 {
     std::string out;
     for (const auto* c : s.courses_of(t.bot))
-        if (const auto since = courses::access_expired_at(*c, t.tr.now()))
+        if (c->closure)
+            out += (out.empty() ? "" : "\n") +
+                   escape_html(courses::explain_closure(t.tr, c->course, *c->closure).sentence);
+        else if (const auto since = courses::access_expired_at(*c, t.tr.now()))
             out += (out.empty() ? "" : "\n") +
                    translate_html(t.tr, say("Access to the videos in “{course}” expired on {date}."),
                        {{"course", c->course.name()}, {"date", t.tr.format_day(*since)}});

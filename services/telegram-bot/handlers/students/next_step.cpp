@@ -3,6 +3,7 @@
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/conversation/play_button.hpp"
 #include "handlers/conversation/site_links.hpp"
+#include "handlers/students/menu.hpp"
 
 #include "coursegate/courses/access_explanation.hpp"
 
@@ -41,6 +42,11 @@ void add_next_step(
     if (!next.lesson)
         return;
     const auto& card = *next.lesson;
+    if (next.action.what == courses::next_action::kind::closed) {
+        if (!is_group) // the author's message is for the student alone
+            to.html += "\n\n" + escape_html(card.sentence) + "\n👉 " + next_action_text(card);
+        return;
+    }
     to.html += "\n\n👉 " + translate_html(tr, say("Next:")) + " " + bold_title_html(card.lesson.title);
     if (next.action.has_video() && !is_group) {
         to.rows.push_back({play_button(

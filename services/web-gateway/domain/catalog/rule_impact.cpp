@@ -40,12 +40,13 @@ std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& c,
     const auto is_held = [](const lesson_status& lesson) { return lesson.granted || lesson.lent; };
     if (std::ranges::none_of(who.lessons, is_held))
         return {};
-    // Leaving and the end of access would hide what the rules say, and both can be reversed.
+    // Leaving, a closure and the end of access would hide what the rules say, and each can be reversed.
     auto running = c;
     running.access_until.reset();
     auto newcomer = who;
     newcomer.has_left = false;
     newcomer.own_end.reset();
+    newcomer.is_closed = false;
     for (auto& lesson : newcomer.lessons)
         lesson.granted = lesson.lent = false;
     const auto is = evaluate_access(running, before, newcomer, now);

@@ -65,6 +65,8 @@ constexpr auto audit_action_labels = std::to_array<std::pair<std::string_view, s
     {"grant.undo", say("Action undone")},
     {"access_expiry.set", say("Access expiry date set")},
     {"access_expiry.remove", say("Access expiry date removed")},
+    {"course_closure.set", say("Course closed for the student")},
+    {"course_closure.remove", say("Course reopened for the student")},
     {"contact_note.add", say("Note added")},
     {"contact_note.delete", say("Note deleted")},
     {"devices.increase_limit", say("Device limit increased")},

@@ -153,6 +153,7 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
     nlohmann::json out;
     out["course_id"] = c.course.id;
     out["course_title"] = c.course.name();
+    out["closed_on"] = c.closure ? tr.format_day(c.closure->closed_at) : std::string();
     out["modules"] = nlohmann::json::array();
     out["lessons"] = nlohmann::json::array();
     std::int64_t module = 0;

@@ -27,6 +27,7 @@ std::string_view describe_retention(const std::string& part)
         {"audit", "retained with personal data removed"},
         {"user", "anonymized"},
         {"ends_of_access", "retained for a year under a hash of the identity"},
+        {"closed_courses", "retained for a year under a hash of the identity, without the message"},
     };
     static constexpr std::string_view gone =
         "deleted; legally required records are retained anonymously, and sanctions and used quotas for a year";

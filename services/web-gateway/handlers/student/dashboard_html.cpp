@@ -215,7 +215,8 @@ public:
             return c_.progress.is_complete();
         if (name == "cover")
             return std::string_view(c_.cover);
-        if (name == "card" && card_)
+        if (name == "card" && card_ &&
+            c_.next.what != courses::next_action::kind::closed) // `lapse` says that
             return &*card_;
         if (name == "lapse") // never missing, or the switcher would repeat the selected course's
             return c_.lapse ? std::string_view(c_.lapse->sentence) : std::string_view();

@@ -55,7 +55,8 @@ std::optional<lesson_copy> better_copy(const student_snapshot& view, const std::
             if (found && found->seen == display_state::open)
                 return copy;
             if (found && !out &&
-                (!own || (copy.is_running && (own->t.course.archived_at || own->at == stage::access_ended))))
+                (!own || (copy.is_running && (own->t.course.archived_at || own->at == stage::access_ended ||
+                                                 own->at == stage::course_closed))))
                 out = copy;
         }
     return out;

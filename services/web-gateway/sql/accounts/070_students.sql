@@ -234,6 +234,8 @@ create or replace view v_at_risk_students as select risk_type, course_id, stepik
 
 create or replace view v_student_expiries as select user_id, course_id, access_until from student_expiries;
 
+create or replace view v_course_closures as select user_id, course_id, message_to_student, closed_at from course_closures;
+
 create or replace view v_invitation_emails as select invitee_id, sent_at from invitation_emails;
 
 -- Whether only a Stepik ID entered by an author ties the account's owner to that author's courses. The owner confirms

@@ -86,7 +86,8 @@ create or replace trigger inherit_sender_blocks after insert on user_roles for e
 -- The next functions read views of schemas that are migrated later.
 set local check_function_bodies = off;
 
--- In the form of retained_restrictions. An expiry after the course's own is a favor, and is not passed on.
+-- In the form of retained_restrictions. An expiry after the course's own is a favor, and is not passed on. The
+-- lesson 0 stands for a closed course.
 create or replace function restrictions_of(person uuid) returns table (course_id bigint, lesson_id bigint, access_until timestamptz)
 language sql stable as $$
     select d.course_id, d.lesson_id, null::timestamptz
@@ -96,6 +97,8 @@ language sql stable as $$
     union all
     select e.course_id, null, e.access_until from accounts.student_expiries e where e.user_id = person
         and not exists (select from catalog.v_access_expiries c where c.course_id = e.course_id and c.access_until <= e.access_until)
+    union all
+    select course_id, 0, null from accounts.course_closures where user_id = person
     union all
     select course_id, lesson_id, access_until from accounts.retained_restrictions where user_id = person
 $$;

@@ -142,7 +142,8 @@ begin
                 union all select distinct g.user_id, course_id, c.access_until
                 from catalog.courses c join access.v_grants g using (course_id) where g.state = 'confirmed') e
             join accounts.v_students using (user_id)
-            where course_id = any (in_courses) and until > now() and until <= now() + of_number * interval '1 day';
+            where (user_id, course_id) not in (select user_id, course_id from accounts.course_closures)
+                and course_id = any (in_courses) and until > now() and until <= now() + of_number * interval '1 day';
     else
         -- Two statements, because a kept plan cannot use an index for "of_item is null or item_id = of_item".
         if of_item is null then

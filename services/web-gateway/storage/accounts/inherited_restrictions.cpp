@@ -32,8 +32,10 @@ constexpr db::statement copy_restrictions{"accounts.copy_restrictions", R"(
         and r.course_id in (select course_id from catalog.courses)),
     expiries as (insert into accounts.student_expiries (user_id, course_id, access_until)
       select $1::uuid, course_id, max(access_until) from inherited where lesson_id is null group by course_id
-      on conflict do nothing)
-    select course_id, lesson_id from inherited where lesson_id is not null
+      on conflict do nothing),
+    closures as (insert into accounts.course_closures (user_id, course_id)
+      select $1::uuid, course_id from inherited where lesson_id = 0 on conflict do nothing)
+    select course_id, lesson_id from inherited where lesson_id <> 0
     except select course_id, lesson_id from access.v_lesson_decision
       where user_id = $1 and reason in ('locked_manually', 'granted_manually'))"};
 

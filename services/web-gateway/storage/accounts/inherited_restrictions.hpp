@@ -1,5 +1,5 @@
 // Passes on Stepik unlock videos for any account that links the Stepik ID. So the lessons that staff have locked for a
-// student, and the student's access expiry, follow the person to the next account.
+// student, the student's access expiry and closed courses follow the person to the next account.
 //
 // Each function runs in the transaction that changes the account: a crash leaves both changes or neither.
 #pragma once

@@ -138,6 +138,10 @@ constexpr db::statement move_student_expiries{"accounts.move_student_expiries", 
     select $1, course_id, access_until from accounts.student_expiries where user_id = $2
     on conflict (user_id, course_id) do update set access_until = greatest(e.access_until, excluded.access_until))"};
 
+constexpr db::statement move_course_closures{"accounts.move_course_closures", R"(
+    insert into accounts.course_closures (user_id, course_id, message_to_student, closed_at)
+    select $1, course_id, message_to_student, closed_at from accounts.course_closures where user_id = $2 on conflict do nothing)"};
+
 struct account_credentials
 {
     std::optional<std::string> email{};
@@ -338,6 +342,7 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     tx.exec(move_watched, target_id, source);
     tx.exec(move_watching, target_id, source);
     tx.exec(move_student_expiries, target_id, source);
+    tx.exec(move_course_closures, target_id, source);
     move_questions(tx, target_id, source);
     tx.exec(move_contact_notes, target_id, source);
     if (authority == merge_authority::author) // the author may have chosen the other settings

@@ -106,6 +106,8 @@ constexpr db::statement select_all{"accounts.select_all", R"(
           'calendar_link_made_at', (select created_at from accounts.calendar_links where user_id = $1),
           'ends_of_access', (select coalesce(jsonb_agg(to_jsonb(e) - 'user_id'), '[]') from accounts.student_expiries e
           where e.user_id = $1),
+          'closed_courses', (select coalesce(jsonb_agg(to_jsonb(k) - 'user_id'), '[]') from accounts.course_closures k
+          where k.user_id = $1),
           'questions', (select coalesce(jsonb_agg(jsonb_build_object('question_id', question_id, 'course_id', q.course_id,
                   'lesson_id', q.lesson_id, 'homework_number', q.homework_number,
                   'is_answer', m.is_answer, 'text', m.text, 'written_at', m.written_at) order by question_id, m.ordinal), '[]')
@@ -209,6 +211,9 @@ constexpr db::statement delete_blocked_senders{
 
 constexpr db::statement delete_student_expiries{
     "accounts.delete_student_expiries", "delete from accounts.student_expiries where user_id = $1"};
+
+constexpr db::statement erase_course_closures{
+    "accounts.erase_course_closures", "delete from accounts.course_closures where user_id = $1"};
 
 constexpr db::statement erase_contact_notes{
     "accounts.erase_contact_notes", "delete from accounts.contact_notes where user_id = $1"};
@@ -396,6 +401,7 @@ anonymize_result anonymize_account(db::transaction& tx, const actor& by, const b
     tx.exec(delete_attempts_of_user, user_id);
     tx.exec(delete_blocked_senders, user_id);
     tx.exec(delete_student_expiries, user_id);
+    tx.exec(erase_course_closures, user_id);
     tx.exec(anonymize_user, user_id);
     tx.exec(anonymize_audit, user_id);
     return out;

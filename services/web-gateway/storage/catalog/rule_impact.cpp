@@ -40,7 +40,8 @@ constexpr db::statement select_people_for_preview{"gains.select_people_for_previ
       (select array_agg(r.lesson_id) from access.v_requests r where r.user_id = p.id and r.course_id = $1 and r.kind = 'grant'
         and not exists (select from access.v_requests x where (x.user_id, x.course_id, x.lesson_id) = (p.id, $1, r.lesson_id)
           and x.kind in ('revoke', 'reset') and x.requested_at > r.requested_at)) as granted_manually,
-      (select access_until from accounts.student_expiries where user_id = p.id and course_id = $1) as own_end
+      (select access_until from accounts.student_expiries where user_id = p.id and course_id = $1) as own_end,
+      exists (select from accounts.course_closures where user_id = p.id and course_id = $1) as is_closed
     from page p left join learning.v_enrollments e on e.course_id = $1 and e.stepik_user_id = p.stepik_user_id
     order by p.id)"};
 
@@ -114,6 +115,7 @@ student_status read_student_status(
     if (db::get<bool>(r, "enrolled"))
         out.joined_at = db::get<base::time_point>(r, "joined_at");
     out.own_end = db::get_optional<base::time_point>(r, "own_end");
+    out.is_closed = db::get<bool>(r, "is_closed");
     out.lessons.resize(positions.size());
     const auto each = [&](const char* column, const auto& note) {
         for (const auto id :

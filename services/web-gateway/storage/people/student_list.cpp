@@ -100,7 +100,7 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
     batch_end as (select case when count(*) = $3 then max(stepik_user_id) end as last_id from batch),
     found as materialized (
       select e.stepik_user_id, e.last_viewed, case when u.id is null then 'no_account'
-          when least(c.access_until, own.access_until) <= now() or e.last_viewed is null then null
+          when least(c.access_until, own.access_until, closure.closed_at) <= now() or e.last_viewed is null then null
           when e.last_viewed > now() - interval '14 days' and (coalesce(e.date_joined, e.first_seen_at) >= now() - interval '7 days'
             or exists (select from learning.v_lesson_state l where l.course_id = $1
               and l.stepik_user_id = e.stepik_user_id and l.passed and l.latest_passed_at > now() - interval '7 days' offset 0)) then null
@@ -114,6 +114,7 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
         and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))
       left join catalog.courses c on c.course_id = $1
       left join accounts.student_expiries own on own.user_id = u.id and own.course_id = $1
+      left join accounts.course_closures closure on closure.user_id = u.id and closure.course_id = $1
       where e.left_at is null and not e.is_teacher and c.archived_at is null),
     gone as (
       delete from accounts.at_risk_students where course_id = $1 and stepik_user_id > $2

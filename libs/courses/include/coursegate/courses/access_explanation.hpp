@@ -28,6 +28,10 @@ using day_formatter = std::function<std::string(base::time_point)>;
 access_explanation explain_access(const texts::localizer& tr, const access_trail& t, stage s,
     const day_formatter& day = {}, std::string_view link_stepik = {});
 
+// Explains that the course is closed for the student, with the author's message.
+access_explanation explain_closure(
+    const texts::localizer& tr, const course& c, const course_closure& closure);
+
 // Explains that an unlocked video does not play because the student has reached Boomstream's device limit.
 access_explanation explain_device_limit(const texts::localizer& tr, std::string_view lesson);
 

@@ -44,6 +44,13 @@ struct trail_enrollment
     bool is_student() const { return !left_at && !is_teacher; }
 };
 
+// Staff have closed the course for one student.
+struct course_closure
+{
+    base::time_point closed_at{};
+    std::optional<std::string> message_to_student{};
+};
+
 struct trail_progress
 {
     bool passed = false;
@@ -86,6 +93,7 @@ struct trail_grant
 
     std::vector<std::string> videos{}; // the lesson's videos that have a working code through this grant
     bool has_group_code = true;        // its code also unlocks videos that join the subscription later
+    bool is_reset = false; // it was reset to follow the rules, so it lapses although no entitlement has ended
 };
 
 // The student's progress in one part of the lesson's video, across all devices.
@@ -142,7 +150,10 @@ struct access_trail
     std::optional<trail_health> reading{};  // Stepik's health; empty: never read
     std::optional<trail_health> provider{}; // Boomstream
     std::vector<trail_event> events;        // newest first
+    std::optional<course_closure> closure{};
 
+    // The lesson is locked because a purchase or a gift has ended, and not because staff have taken it back.
+    bool has_entitlement_ended() const;
     // Unlocked by an entitlement alone: the student has done nothing for it.
     bool is_entitlement_only() const { return entitlement && current_verdict.allowed_by == reason::entitled; }
 };
@@ -154,6 +165,7 @@ enum class stage
     open,              // every part has its confirmed grant
     revoked,           // closed by a person
     access_ended,      // the course's access has ended, or the student's
+    course_closed,     // staff have closed the course for this student
     no_video,          // the author attached none
     no_subscription,   // a part names no subscription and the course has no default one
     no_account,        // known on Stepik only
@@ -180,7 +192,7 @@ enum class stage
     video_unavailable, // earned, but Boomstream cannot play a part: see its video_status
     being_decided,     // all conditions are met; the next evaluation unlocks the lesson
 };
-BOOST_DESCRIBE_ENUM(stage, open, revoked, access_ended, no_video, no_subscription, no_account,
+BOOST_DESCRIBE_ENUM(stage, open, revoked, access_ended, course_closed, no_video, no_subscription, no_account,
     no_stepik_account, no_code, course_paused, not_enrolled, not_connected, not_checked, left_course, teaches,
     stepik_unreadable, purchase_required, steps_missing, waits_for_days, waits_for_previous, waits_for_author,
     cannot_be_passed, not_in_course, pending, requested, retrying, needs_author, video_unavailable,

@@ -11,6 +11,8 @@
 // The end of access is the course's, or the student's own if that is earlier. A student's own end never cuts an
 // entitlement short: end_of_access().
 //
+// While staff have closed the course for a student, nothing is unlocked. The student's grants are kept for its reopening.
+//
 // For a student who joined a reserved course later and has no entitlement, nothing new unlocks except the free
 // lessons. With an entitlement the lesson's rule may decide, as for everybody else, and the access that the rule
 // unlocks ends with the entitlement.
@@ -90,6 +92,7 @@ struct student_status
     std::vector<lesson_status> lessons; // one for each lesson of the course
     std::vector<entitlement> entitlements;
     std::optional<base::time_point> own_end{}; // the end of access that staff have set for this student
+    bool is_closed = false;                    // staff have closed the course for this student
 };
 
 // --- Output ----------------------------------------------------------------------------------------
@@ -119,6 +122,7 @@ enum class reason
     left_course,       // the student has left the course on Stepik: nothing new unlocks
     teaches,           // the account is the course's staff on Stepik: there is no progress to look at
     access_ended,      // the course's access has ended, or the student's
+    course_closed,     // staff have closed the course for this student; a locked lesson stays locked_manually
 
     no_video,        // no video is attached
     no_subscription, // videos are attached, but neither they nor the course name a Boomstream subscription
@@ -129,7 +133,7 @@ enum class reason
 BOOST_DESCRIBE_ENUM(reason, passed, always, enrolled, with_previous, days_passed, granted_manually, entitled,
     stays_open, purchase_required, not_passed, cannot_be_passed, previous_not_open, not_enrolled, too_early,
     waits_for_author, locked_manually, not_in_course, no_stepik_account, left_course, teaches, access_ended,
-    no_video, no_subscription, no_account, no_code, course_paused)
+    course_closed, no_video, no_subscription, no_account, no_code, course_paused)
 std::string_view to_string(reason r);
 std::optional<reason> parse_reason(std::string_view word);
 
@@ -143,7 +147,7 @@ struct verdict
     std::optional<std::size_t> previous{};      // index of the previous lesson, skipping vanished lessons
     std::optional<base::time_point> opens_at{}; // the future day that this lesson or its predecessor awaits
     std::optional<std::size_t> entitlement{}; // index of the entitlement that unlocks the lesson and ends it
-    // An entitlement had unlocked the lesson and has ended; `why` says what unlocks it now.
+    // An entitlement had unlocked the lesson and has ended, or its grant was reset; `why` says what unlocks it now.
     bool has_lapsed = false;
     bool once_bought = false; // purchase_required, and the rule would unlock the lesson after a purchase
     std::optional<base::time_point> ends_at{}; // end_of_access() of the lesson

@@ -65,7 +65,7 @@ struct next_step_card
     std::string label;  // the lesson's progress, in words
 };
 
-// An entitlement has expired, and no other has replaced it.
+// An entitlement has expired and no other has replaced it, or the course is closed for the student.
 struct expired_access_view
 {
     std::string sentence; // "Your access expired on 22 December 2026."

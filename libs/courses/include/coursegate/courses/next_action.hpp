@@ -11,7 +11,8 @@ struct next_action
     enum class kind
     {
         none,
-        renew, // a purchase has expired; there is no lesson
+        closed, // staff have closed the course for the student; its first lesson says so
+        renew,  // a purchase has expired; there is no lesson
         buy,
         join, // connect Stepik, or enroll there
         wait, // the video is delayed

@@ -50,6 +50,7 @@ struct student_course
     std::optional<base::time_point> own_end{}; // as in `student_status`
     std::optional<student_check> last_check{}; // only a check of the last ten minutes
     std::optional<course_certificate> certificate{};
+    std::optional<course_closure> closure{};
 };
 
 struct student_facts
@@ -58,8 +59,8 @@ struct student_facts
     bool has_code = false;
     std::vector<std::int64_t> courses_to_connect{}; // as in trail_student
     std::vector<std::int64_t> unchecked_courses{};  // the same
-    // The courses where Stepik lists the student, or where the student has a grant, an entitlement
-    // or an end of access; ascending.
+    // The courses where Stepik lists the student, or where the student has a grant, an entitlement,
+    // an end of access or a closure; ascending.
     std::vector<student_course> courses;
     std::vector<library_item> home_items{};
 };

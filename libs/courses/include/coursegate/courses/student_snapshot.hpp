@@ -73,7 +73,8 @@ student_status student_status_of(const trail_student& who, const student_course&
 // Since when no video of the course is unlocked for the student because access has ended; empty: it has not.
 std::optional<base::time_point> access_expired_at(const student_course& c, base::time_point now);
 
-// access_expiry_text() of access_explanation.hpp for a whole course, with the student's own end.
+// access_expiry_text() of access_explanation.hpp for a whole course, with the student's own end. Of a closed
+// course it says that.
 std::string access_expiry_text(const texts::localizer& tr, const student_course& c);
 
 // Decides whether this student may access this lesson. `t` must name the student, the course and the lesson. Reads the

@@ -1,0 +1,184 @@
+#include "handlers/people/course_closure.hpp"
+
+#include "domain/errors.hpp"
+#include "handlers/middleware/admin_menu.hpp"
+#include "handlers/middleware/staff_auth.hpp"
+#include "handlers/people/student_page.hpp"
+#include "storage/people/contact_activity.hpp"
+#include "storage/people/course_closures.hpp"
+#include "storage/people/student_expiry.hpp"
+#include "storage/people/student_search_and_timeline.hpp"
+
+#include "coursegate/courses/access_explanation.hpp"
+#include "coursegate/site/choice.hpp"
+#include "coursegate/site/json_of.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/page_translator.hpp"
+#include "coursegate/site/request_reader.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+struct closure_page_data
+{
+    std::string student;
+    courses::student_course facts;
+    std::vector<std::string> paid_orders;
+    std::vector<activity_section> activity; // that the reader may see
+};
+
+// The form as it was sent, if it was refused.
+struct closure_input
+{
+    std::string error{};
+    std::string reason{};
+    std::string message_to_student{};
+};
+
+void add_blocked_orders(nlohmann::json& data, const site::page_translator& tr, const closure_page_data& about)
+{
+    auto orders = nlohmann::json::array();
+    for (const auto& section : about.activity)
+        for (const auto& row : section.rows) {
+            const auto id = row.path.substr(row.path.rfind('/') + 1);
+            if (!row.paid || std::ranges::count(about.paid_orders, id) == 0)
+                continue;
+            const base::money left{*row.paid, base::parse_currency(row.currency.value()).value()};
+            orders.push_back({{"order_path", row.path}, {"number", row.number.value_or(0)},
+                {"order_title", row.title}, {"sum", base::format_money(left, tr.language())}});
+        }
+    const auto hidden = static_cast<int>(about.paid_orders.size()) - static_cast<int>(orders.size());
+    if (hidden > 0)
+        data["hidden_orders"] = tr.plural(
+            say("{n} paid order is visible only to staff who manage sales. Ask them about a refund."),
+            say("{n} paid orders are visible only to staff who manage sales. Ask them about a refund."),
+            hidden);
+    data["has_paid_orders"] = !about.paid_orders.empty();
+    data["orders"] = std::move(orders);
+}
+
+async::task<http::response> render_closure_page(
+    gateway& g, http::request& request, const visitor& who, const closure_input& refused)
+{
+    const auto id = path_uuid(request, "id");
+    const auto course_id = path_id(request, "course_id");
+    const auto about = co_await g.db.snapshot([&](db::transaction& tx) {
+        closure_page_data out;
+        out.facts = require_student_course(tx, staff_member_of(who), id, course_id);
+        out.student = full_name(require_student(tx, scope_of(staff_member_of(who)), id).user);
+        out.paid_orders = list_paid_orders(tx, id, course_id);
+        if (!out.paid_orders.empty())
+            out.activity = load_contact_activity(tx, who, id);
+        return out;
+    });
+    const site::page_translator tr(g.pages, who);
+    const auto& closure = about.facts.closure;
+    nlohmann::json data;
+    data["heading"] =
+        tr.text(closure ? say("“{course}” is closed for {student}") : say("Close “{course}” for {student}?"),
+            {{"course", about.facts.course.name()}, {"student", about.student}});
+    data["student"] = about.student;
+    data["student_path"] = student_page_path(id);
+    data["course_id"] = course_id;
+    data["is_closed"] = closure.has_value();
+    data["sentence"] =
+        courses::explain_closure(tr, about.facts.course, closure.value_or(courses::course_closure()))
+            .sentence;
+    data["may_change"] = rights_of(who).can_edit(course_id);
+    data["error"] = refused.error;
+    data["reason"] = refused.reason;
+    data["message_to_student"] = refused.message_to_student;
+    add_blocked_orders(data, tr, about);
+    co_return render_admin_page(
+        g, who, students_path, "course_closure", std::move(data), refused.error.empty() ? 200 : 422);
+}
+
+nlohmann::json load_closure_json(
+    db::transaction& tx, const staff_member& who, const base::uuid& id, std::int64_t course_id)
+{
+    const auto closure = require_student_course(tx, who, id, course_id).closure;
+    nlohmann::json out{{"course_id", course_id}, {"is_closed", closure.has_value()}, {"closed_at", nullptr},
+        {"message_to_student", nullptr}};
+    if (closure) {
+        out["closed_at"] = base::to_iso8601(closure->closed_at);
+        out["message_to_student"] = site::json_of(closure->message_to_student);
+    }
+    out["paid_orders"] = list_paid_orders(tx, id, course_id);
+    return out;
+}
+
+} // namespace
+
+async::task<http::response> course_closure_page(gateway& g, http::request& request, const visitor& who)
+{
+    query_reader(request).reject_unread_fields();
+    const closure_input empty;
+    co_return co_await render_closure_page(g, request, who, empty);
+}
+
+// One transaction. Sending the form a second time changes nothing.
+async::task<http::response> course_closure_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_uuid(request, "id");
+    const auto course_id = path_id(request, "course_id");
+    closure_input sent;
+    bool reopens = false;
+    auto work = [&]() -> async::task<void> {
+        auto f = submitted_form(request, form::signed_in_limits);
+        sent.reason = f.text_or("reason", "");
+        sent.message_to_student = f.text_or("message_to_student", "");
+        reopens = site::validate_one_of(f.text("what"), "what", {"close", "reopen"}) == "reopen";
+        auto by = actor_with_reason(who, request, f);
+        by.message_to_student = note_for_student(f);
+        f.reject_unread_fields();
+        co_await g.db.transact([&](db::transaction& tx) {
+            (reopens ? reopen_course : close_course)(tx, staff_member_of(who), by, id, course_id);
+        });
+    };
+    sent.error = co_await catch_form_error_text(g.pages, who, work());
+    if (!sent.error.empty())
+        co_return co_await render_closure_page(g, request, who, sent);
+    // After closing, the page still offers the refunds.
+    co_return http::response::redirect(
+        student_page_path(id) + (reopens ? "?done=1" : "/courses/" + std::to_string(course_id) + "/closure"));
+}
+
+async::task<http::response> course_closure_route(gateway& g, api_call& c)
+{
+    const auto id = path_uuid(c.request, "id");
+    const auto course_id = path_id(c.request, "course_id");
+    query_reader(c.request).reject_unread_fields();
+    const auto found = co_await g.db.snapshot(
+        [&](db::transaction& tx) { return load_closure_json(tx, c.staff, id, course_id); });
+    co_return http::response::json(200, found);
+}
+
+async::task<http::response> update_course_closure_route(gateway& g, api_call& c)
+{
+    const auto id = path_uuid(c.request, "id");
+    const auto course_id = path_id(c.request, "course_id");
+    const bool closes = c.request.method == "PUT";
+    body_reader body(c.request);
+    if (closes)
+        c.by.message_to_student = body.note_for_student();
+    c.by.why = body.reason();
+    body.reject_unread_fields();
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+        if (!closes) {
+            // Read first: a closure may be the student's only tie to the course.
+            auto out = load_closure_json(tx, c.staff, id, course_id);
+            reopen_course(tx, c.staff, c.by, id, course_id);
+            out["is_closed"] = false;
+            out["closed_at"] = out["message_to_student"] = nullptr;
+            return json_response(200, out);
+        }
+        close_course(tx, c.staff, c.by, id, course_id);
+        return json_response(200, load_closure_json(tx, c.staff, id, course_id));
+    });
+}
+
+} // namespace coursegate::web_gateway
