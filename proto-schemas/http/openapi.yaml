@@ -397,7 +397,7 @@ paths:
                   steps_passed: 1
                   steps_total: 2
                   missing_steps:
-                    - {step_id: 4818237, position: 4, link: 'https://stepik.org/lesson/1140055/step/4'}
+                    - {step_id: 4818237, position: 4, state: unsolved, link: 'https://stepik.org/lesson/1140055/step/4'}
                   earliest_passed_at: null
                   latest_passed_at: null
                   seen_at: null
@@ -2228,6 +2228,7 @@ paths:
                     default_subscription: SBXGROUP
                     access_until: null
                     sweep_interval_seconds: null
+                    unlock_on_review: false
                     contact: '@anna_ivanova'
                     connected_at: '2026-01-02T03:04:05.678901Z'
                     updated_at: '2026-01-02T03:04:05.678901Z'
@@ -2287,6 +2288,7 @@ paths:
                 default_subscription: SBXGROUP
                 access_until: null
                 sweep_interval_seconds: null
+                unlock_on_review: false
                 contact: '@anna_ivanova'
                 connected_at: '2026-01-02T03:04:05.678901Z'
                 updated_at: '2026-01-02T03:04:05.678901Z'
@@ -2378,6 +2380,11 @@ paths:
                   maximum: 86400
                   nullable: true
                   description: The interval between full progress syncs; null uses the stepik-sync default.
+                unlock_on_review:
+                  type: boolean
+                  default: false
+                  description: >-
+                    Unlocks a video once all unsolved tasks of its lesson wait for review on Stepik. That is not a pass.
                 state: {type: string, enum: [connected, paused], default: connected}
                 copy_from:
                   type: integer
@@ -2423,6 +2430,7 @@ paths:
                 default_subscription: SBXGROUP
                 access_until: null
                 sweep_interval_seconds: null
+                unlock_on_review: false
                 contact: '@anna_ivanova'
                 connected_at: '2026-01-02T03:04:05.678901Z'
                 updated_at: '2026-01-02T03:04:05.678901Z'
@@ -4247,7 +4255,7 @@ paths:
         - {name: provider_reason, in: query, schema: {type: string}, description: "Exactly as it appears in a grant, or in `/v1/failures`."}
         - {name: from, in: query, schema: {type: string, format: date-time}, description: Confirmed at or after this time.}
         - {name: to, in: query, schema: {type: string, format: date-time}, description: Confirmed before this time.}
-        - {name: cause, in: query, schema: {type: string}, description: "The cause: on_pass, always, on_enrollment, with_previous, after_days, manual, entitled (bought, given or won), backfill."}
+        - {name: cause, in: query, schema: {type: string}, description: "The cause: on_pass, on_review, always, on_enrollment, with_previous, after_days, manual, entitled (bought, given or won), backfill."}
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Cursor'
       responses:
@@ -4603,7 +4611,8 @@ paths:
                         kind:
                           type: string
                           description: |
-                            problem, stuck, stuck_student, away, ends. Daemons add their own kinds, such as sales and homework.
+                            problem, stuck, stuck_student, stuck_on_tasks, away, ends.
+                            Daemons add their own kinds, such as sales and homework.
                         sentence: {type: string}
                         facts: {type: string, description: May be empty.}
                         cause: {type: string, description: The cause of a problem; may be empty.}
@@ -5641,7 +5650,7 @@ paths:
                     steps_passed: 11
                     steps_total: 12
                     missing_steps:
-                      - {step_id: 4818237, position: 12, link: 'https://stepik.org/lesson/1140055/step/12'}
+                      - {step_id: 4818237, position: 12, state: unsolved, link: 'https://stepik.org/lesson/1140055/step/12'}
                     earliest_passed_at: null
                     latest_passed_at: null
                     seen_at: null
@@ -6246,7 +6255,7 @@ components:
 
     Course:
       type: object
-      required: [course_id, title, state, source, stepik_client_id, has_boomstream_key, default_subscription, access_until, sweep_interval_seconds, contact, connected_at, updated_at]
+      required: [course_id, title, state, source, stepik_client_id, has_boomstream_key, default_subscription, access_until, sweep_interval_seconds, unlock_on_review, contact, connected_at, updated_at]
       properties:
         course_id: {$ref: '#/components/schemas/StepikId'}
         title: {type: string}
@@ -6258,6 +6267,7 @@ components:
         default_subscription: {type: string, nullable: true}
         access_until: {$ref: '#/components/schemas/NullableTime'}
         sweep_interval_seconds: {type: integer, nullable: true}
+        unlock_on_review: {type: boolean}
         contact: {type: string, nullable: true, description: "The author's contact: an email address, a Telegram username or a URL."}
         connected_at: {$ref: '#/components/schemas/Time'}
         updated_at: {$ref: '#/components/schemas/Time'}
@@ -6570,10 +6580,14 @@ components:
           type: array
           items:
             type: object
-            required: [step_id, position, link]
+            required: [step_id, position, state, link]
             properties:
               step_id: {$ref: '#/components/schemas/StepikId'}
               position: {type: integer, nullable: true}
+              state:
+                type: string
+                enum: [unsolved, not_open, closed, no_attempts_left, waiting_for_review]
+                description: Only an `unsolved` task can be solved now. The last two states need the Stepik gradebook.
               link: {type: string, format: uri}
         earliest_passed_at: {$ref: '#/components/schemas/NullableTime'}
         latest_passed_at: {$ref: '#/components/schemas/NullableTime'}
@@ -6601,6 +6615,10 @@ components:
         - stepik_unreadable
         - purchase_required
         - steps_missing
+        - waiting_for_review
+        - no_attempts_left
+        - tasks_not_open
+        - tasks_closed
         - waits_for_days
         - waits_for_previous
         - waits_for_author

@@ -1,6 +1,7 @@
 #include "coursegate/courses/access_explanation.hpp"
 
 #include "coursegate/courses/author_contact.hpp"
+#include "coursegate/courses/task_state.hpp"
 
 #include <algorithm>
 #include <stdexcept>
@@ -115,11 +116,26 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
             return {say("The video unlocks when you solve all tasks in “{lesson}”."), solve_tasks};
         return {say("The video unlocks when you solve all tasks in “{lesson}”: {passed} of {total} so far."),
             say("Solve step {step} of this lesson on Stepik.")};
+    case stage::waiting_for_review:
+        return {
+            say("Your work in “{lesson}” is waiting for review on Stepik. The video unlocks when it is accepted."),
+            say("Check the review on Stepik")};
+    case stage::no_attempts_left:
+        return {
+            say("You have no attempts left for a task in “{lesson}”, so only the author can unlock its video."),
+            write_to_author};
+    case stage::tasks_not_open:
+        return {say("“{lesson}” opens on Stepik on {day} at {time}."), say("Check back on that date.")};
+    case stage::tasks_closed:
+        return {
+            say("The tasks in “{lesson}” closed on Stepik on {day}, so only the author can unlock its video."),
+            write_to_author};
     case stage::waits_for_days:
         return {say("The video for “{lesson}” unlocks on {date}."), say("Check back on that date.")};
     case stage::waits_for_previous:
         return {say("The video for “{lesson}” unlocks together with “{previous}”."),
-            say("Pass “{previous}” on Stepik.")};
+            t.is_previous_blocked ? say("The page of “{previous}” says what it is waiting for.")
+                                  : say("Pass “{previous}” on Stepik.")};
     case stage::waits_for_author:
         return {say("The author unlocks the video for “{lesson}” manually."), write_to_author};
     case stage::cannot_be_passed:
@@ -132,6 +148,9 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
             return {say("The video for “{lesson}” is queued and will unlock soon."),
                 say("Your videos unlock one at a time, in course order. Open a lesson to unlock its video "
                     "first.")};
+        if (t.progress && t.progress->in_review) // the texts below would speak of a pass
+            return {say("The video for “{lesson}” is queued and will unlock soon."),
+                say("Your video will unlock automatically.")};
         if (t.provider && t.provider->is_paused)
             return {say("You passed “{lesson}”. New videos are delayed today due to Boomstream maintenance."),
                 say("Your video will unlock automatically.")};
@@ -195,6 +214,25 @@ texts::values placeholder_values(const access_trail& t, stage s, const day_forma
     return out;
 }
 
+// Adds the date of a lesson that is not open on Stepik to the values for its sentence.
+void add_stepik_date(
+    const texts::localizer& tr, const access_trail& t, stage s, const day_formatter& day, texts::values& args)
+{
+    const auto at = (s == stage::tasks_closed ? t.lesson.closes_at : t.lesson.begins_at).value_or(t.now);
+    args.emplace_back("day", day ? day(at) : tr.format_day(at));
+    args.emplace_back("time", tr.format_clock(at));
+}
+
+// `task` has a caveat.
+std::string caveat_text(const texts::localizer& tr, const next_task& task)
+{
+    return tr.text(
+        task.exhausted_position
+            ? say("You have no attempts left for step {step}, so you will also need the author’s help.")
+            : say("Step {step} counts as solved only after its review."),
+        {{"step", std::to_string(task.exhausted_position.value_or(*task.step.position))}});
+}
+
 // The page that offers the lesson. The link names the lesson for the slice that reserves the course.
 std::string purchase_link(const access_trail& t)
 {
@@ -221,7 +259,7 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
                                             : say("Contact the course author.");
         args.emplace_back("contact", author.label);
     }
-    if (s == stage::waits_for_previous)
+    if (s == stage::waits_for_previous && !t.is_previous_blocked)
         out.link = stepik_step_url(t.previous->id, {});
     if (s == stage::no_stepik_account) {
         if (link_stepik.empty())
@@ -238,17 +276,20 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
         out.link = connect_stepik_path;
     if (s == stage::purchase_required)
         out.link = purchase_link(t);
-    if (s == stage::steps_missing) {
-        std::optional<int> step;
-        if (t.progress && !t.progress->missing.empty())
-            step = t.progress->missing.front().position;
-        if (step)
-            args.emplace_back("step", std::to_string(*step));
-        else
+    if (s == stage::tasks_not_open || s == stage::tasks_closed)
+        add_stepik_date(tr, t, s, day, args);
+    next_task task;
+    if (s == stage::steps_missing || s == stage::waiting_for_review) {
+        task = next_task_of(t);
+        out.link = stepik_step_url(t.lesson.id, task.step.position);
+        if (task.step.position)
+            args.emplace_back("step", std::to_string(*task.step.position));
+        else if (s == stage::steps_missing)
             action = solve_tasks;
-        out.link = stepik_step_url(t.lesson.id, step);
     }
     out.sentence = tr.text(sentence, args);
+    if (s == stage::steps_missing && task.has_caveat())
+        out.sentence += " " + caveat_text(tr, task);
     if (s == stage::open && t.is_entitlement_only() && !t.entitlement->cause.empty())
         out.sentence = tr.text(say("The video for “{lesson}” is unlocked ({cause})."),
             {{"lesson", t.lesson.name()}, {"cause", tr.text(t.entitlement->cause)}});

@@ -1,5 +1,7 @@
 #include "coursegate/courses/access_trail.hpp"
 
+#include "coursegate/courses/task_state.hpp"
+
 #include <algorithm>
 
 namespace coursegate::courses {
@@ -66,6 +68,23 @@ bool waits_for_stepik(reason why)
            why == reason::left_course;
 }
 
+stage stage_of_tasks(const access_trail& t)
+{
+    switch (next_task_of(t).state) {
+    case task_state::not_open:
+        return stage::tasks_not_open;
+    case task_state::closed:
+        return stage::tasks_closed;
+    case task_state::no_attempts_left:
+        return stage::no_attempts_left;
+    case task_state::waiting_for_review:
+        return stage::waiting_for_review;
+    case task_state::unsolved:
+        break;
+    }
+    return stage::steps_missing;
+}
+
 // The stage that follows from the verdict, when the grants decide nothing.
 stage stage_of_reason(reason why, const access_trail& t)
 {
@@ -119,8 +138,11 @@ stage stage_of_reason(reason why, const access_trail& t)
             return stage::not_checked;
         return can_read ? stage::not_enrolled : stage::stepik_unreadable;
     case reason::not_passed:
-        return can_read ? stage::steps_missing : stage::stepik_unreadable;
+        return can_read ? stage_of_tasks(t) : stage::stepik_unreadable;
+    case reason::module_not_open:
+        return stage::tasks_not_open;
     case reason::passed:
+    case reason::sent_for_review:
     case reason::always:
     case reason::enrolled:
     case reason::days_passed:
@@ -243,10 +265,17 @@ stage stage_of(const access_trail& t)
     return stage_of_reason(t.current_verdict.missing.value_or(t.current_verdict.why), t);
 }
 
+bool is_blocked_by_tasks(stage s)
+{
+    return s == stage::waiting_for_review || s == stage::no_attempts_left || s == stage::tasks_not_open ||
+           s == stage::tasks_closed;
+}
+
 std::vector<std::string> queues_for_stage(stage s)
 {
     switch (s) {
     case stage::steps_missing:
+    case stage::waiting_for_review:
     case stage::not_enrolled:
     case stage::not_checked:
     case stage::stepik_unreadable:

@@ -46,8 +46,11 @@ verdict entitled_verdict(std::size_t by)
     return out;
 }
 
-verdict evaluate_previous_lesson_rule(const student_status& who, const verdict* before)
+verdict evaluate_previous_lesson_rule(
+    const unlock_conditions& l, const student_status& who, const verdict* before, base::time_point now)
 {
+    if (l.begins_at > now && (before != nullptr || who.joined_at))
+        return deny_verdict(reason::module_not_open, l.begins_at);
     if (before == nullptr)
         return evaluate_enrollment(who); // the first lesson needs only the enrollment
     if (!unlocks_next_lesson(*before))
@@ -91,8 +94,8 @@ verdict evaluate_after_days_rule(int days, const student_status& who, base::time
     return day > now ? deny_verdict(reason::too_early, day) : allow_verdict(reason::days_passed);
 }
 
-verdict evaluate_rule(const unlock_conditions& l, const student_status& who, const lesson_status& there,
-    const verdict* before, base::time_point now)
+verdict evaluate_rule(const course& c, const unlock_conditions& l, const student_status& who,
+    const lesson_status& there, const verdict* before, base::time_point now)
 {
     if (l.is_removed)
         return deny_verdict(reason::not_in_course);
@@ -115,12 +118,14 @@ verdict evaluate_rule(const unlock_conditions& l, const student_status& who, con
     case rule_kind::on_pass:
         if (there.passed)
             return allow_verdict(reason::passed);
+        if (there.in_review && c.unlock_on_review)
+            return allow_verdict(reason::sent_for_review);
         return deny_verdict(l.has_tasks ? reason::not_passed : reason::cannot_be_passed);
     case rule_kind::on_enrollment:
         return evaluate_enrollment(who);
     case rule_kind::with_previous:
         return l.passes_too && there.passed ? allow_verdict(reason::passed)
-                                            : evaluate_previous_lesson_rule(who, before);
+                                            : evaluate_previous_lesson_rule(l, who, before, now);
     case rule_kind::after_days:
         return evaluate_after_days_rule(l.days, who, now);
     case rule_kind::always:
@@ -144,7 +149,7 @@ verdict evaluate_lesson(const course& c, const unlock_conditions& l, const stude
 {
     if (there.manual == false)
         return deny_verdict(reason::locked_manually);
-    auto out = evaluate_rule(l, who, there, before, now);
+    auto out = evaluate_rule(c, l, who, there, before, now);
     const auto at_once = find_entitlement(who, l, there, false, now);
     const auto with_rule = find_entitlement(who, l, there, true, now);
     if (has_to_buy(c, l, who) && !l.is_removed && !who.has_left) {
@@ -238,6 +243,8 @@ std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& s
         t.rule = rule.rule;
         t.days = rule.days.value_or(0);
         t.passes_too = rule.scope == "default";
+        if (t.rule == rule_kind::with_previous && !t.has_tasks)
+            t.begins_at = l.begins_at;
         positions.emplace(l.id, out.size());
         out.push_back(t);
     }
@@ -309,6 +316,8 @@ std::string describe_decision(reason why, const reason_details& d)
     switch (why) {
     case reason::passed:
         return "All tasks in the lesson are passed.";
+    case reason::sent_for_review:
+        return "The remaining tasks are waiting for review, which is enough in this course.";
     case reason::always:
         return "Unlocked for everyone with an account.";
     case reason::enrolled:
@@ -331,6 +340,8 @@ std::string describe_decision(reason why, const reason_details& d)
         return "The lesson has no tasks, so it cannot be passed. Select another rule.";
     case reason::previous_not_open:
         return "Unlocks together with " + previous + ", which is still locked.";
+    case reason::module_not_open:
+        return "The lesson has no tasks, and its module has not begun on Stepik.";
     case reason::not_enrolled:
         return "Unlocks after enrolling in the course on Stepik.";
     case reason::too_early:

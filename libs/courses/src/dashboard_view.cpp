@@ -1,6 +1,7 @@
 #include "coursegate/courses/dashboard_view.hpp"
 
 #include "coursegate/courses/access_explanation.hpp"
+#include "coursegate/courses/task_state.hpp"
 
 #include <algorithm>
 #include <array>
@@ -201,8 +202,9 @@ private:
             out.to_author = explanation.to_author;
         }
         if (l.at == stage::steps_missing) {
-            out.brief = text(say("Solve all tasks to unlock the video: {passed} of {total} so far."),
-                {{"passed", tr_.number(out.solved)}, {"total", tr_.number(out.tasks)}});
+            if (!next_task_of(t).has_caveat())
+                out.brief = text(say("Solve all tasks to unlock the video: {passed} of {total} so far."),
+                    {{"passed", tr_.number(out.solved)}, {"total", tr_.number(out.tasks)}});
             out.button = solve_;
             out.task_count = plural(say("{passed} of {n} task"), say("{passed} of {n} tasks"), out.tasks,
                 {{"passed", tr_.number(out.solved)}});

@@ -24,8 +24,9 @@ action_kind action_for_locked(const visible_lesson& lesson)
 {
     switch (lesson.at) {
     case stage::steps_missing:
-    case stage::waits_for_previous:
         return action_kind::solve;
+    case stage::waits_for_previous:
+        return lesson.t.is_previous_blocked ? action_kind::none : action_kind::solve;
     case stage::no_stepik_account:
     case stage::not_connected:
     case stage::not_enrolled:
@@ -92,6 +93,16 @@ void next_action_chooser::add(const visible_lesson& lesson)
         if (!is_set(for_sale_))
             for_sale_ = action_for(lesson, action_kind::buy);
     }
+    else if (is_blocked_by_tasks(lesson.at)) {
+        const bool has_work = lesson.at == stage::waiting_for_review || lesson.at == stage::no_attempts_left;
+        if (has_work && blocked_work_id_ == 0 && !is_set(locked_))
+            blocked_work_id_ = lesson.t.lesson.id;
+        // A lesson that has closed for good must not hide one that the student still waits for.
+        if (!is_set(blocked_) || (is_blocked_for_good_ && lesson.at != stage::tasks_closed)) {
+            blocked_ = action_for(lesson, action_kind::wait);
+            is_blocked_for_good_ = lesson.at == stage::tasks_closed;
+        }
+    }
     else if (const auto what = action_for_locked(lesson); what != action_kind::none && !is_set(locked_)) {
         locked_ = action_for(lesson, what);
         has_begun_tasks_ =
@@ -139,6 +150,7 @@ next_action next_action_chooser::result() const
         {unwatched_, true},
         {renewal, expired && !expired->offer_path.empty()},
         {locked_, true},
+        {blocked_, true},
         {for_sale_, true},
     };
     next_action out;
@@ -154,7 +166,10 @@ next_action next_action_chooser::result() const
 
 std::int64_t next_action_chooser::first_locked_lesson() const
 {
-    return (is_set(locked_) ? locked_ : for_sale_).lesson_id;
+    for (const auto lesson_id : {blocked_work_id_, locked_.lesson_id, blocked_.lesson_id})
+        if (lesson_id != 0)
+            return lesson_id;
+    return for_sale_.lesson_id;
 }
 
 next_action choose_next_action(

@@ -24,7 +24,7 @@ namespace {
 constexpr db::statement select_students{"student.select_students", R"(
     with heads as materialized (
       select c.course_id, c.title, c.state, c.default_subscription, c.contact, c.archived_at, ends.access_until, reserved_since,
-        reserved_path, reserved_not, h.ok as reading_ok,
+        c.unlock_on_review, reserved_path, reserved_not, h.ok as reading_ok,
         award_path, concat_ws(' ', c.media_version, h.structure_synced_at,
           (select version from access.v_media_versions seen where seen.course_id = c.course_id)) as syllabus
       from catalog.v_course_titles c left join learning.v_course_health h on h.course_id = c.course_id
@@ -65,9 +65,11 @@ constexpr db::statement select_students{"student.select_students", R"(
       left join accounts.v_course_closures closure on closure.user_id = u.user_id and closure.course_id = c.course_id
       cross join lateral (
         select array_agg(array[lesson_id, passed::int, steps_passed, steps_total, backfill::int,
-            coalesce((date_part('epoch', earliest_passed_at) * 1000000)::bigint, 0)]) as progress,
+            coalesce((date_part('epoch', earliest_passed_at) * 1000000)::bigint, 0), (in_review_since is not null)::int]) as progress,
           '{' || string_agg(array_to_string(missing_steps, ','), ',')
-            filter (where not passed and steps_passed > 0) || '}' as missing_steps
+            filter (where not passed and (steps_passed > 0 or tried_steps <> '{}') and missing_steps <> '{}') || '}' as missing_steps,
+          json_agg(json_build_array(tried_steps, submission_counts, steps_in_review))
+            filter (where tried_steps <> '{}') as tried_steps
         from learning.v_lesson_state where course_id = c.course_id and stepik_user_id = u.stepik_user_id
           and coalesce(c.course_id = any (note.courses), true)) done
       cross join lateral (
@@ -151,6 +153,7 @@ student_course read_course(const pqxx::row& r)
     out.course.default_subscription = db::get_optional<std::string>(r, "default_subscription");
     out.course.contact = db::get<std::string>(r, "contact");
     out.course.archived_at = db::get_optional<base::time_point>(r, "archived_at");
+    out.course.unlock_on_review = db::get<bool>(r, "unlock_on_review");
     out.course.access_until = db::get_optional<base::time_point>(r, "access_until");
     out.course.reserved = read_reservation(r);
     out.own_end = db::get_optional<base::time_point>(r, "own_end");
@@ -186,6 +189,7 @@ public:
         into_.lessons.resize(into_.syllabus->lessons.size());
         read_progress();
         read_missing_steps();
+        read_tried_steps();
         read_grants();
         read_watch_progress();
     }
@@ -205,7 +209,7 @@ private:
 
     void read_progress()
     {
-        constexpr std::size_t width = 6;
+        constexpr std::size_t width = 7;
         const auto numbers = read_array<std::int64_t>("progress");
         for (const auto* n = numbers.data(); n != numbers.data() + numbers.size(); n += width) {
             const auto position = into_.syllabus->index_by_lesson.find(n[0]);
@@ -217,24 +221,56 @@ private:
             p.steps_total = static_cast<int>(n[3]);
             p.backfill = n[4] != 0;
             p.earliest_passed_at = time_from_microseconds(n[5]);
-            // If no step is passed, the first task is the first missing step.
-            const auto& first = into_.syllabus->lessons[position->second].first_task;
-            if (!p.passed && p.steps_passed == 0 && first)
-                p.missing.push_back(*first);
+            p.in_review = !p.passed && n[6] != 0;
         }
     }
 
     void read_missing_steps()
     {
+        const auto& course = *into_.syllabus;
         for (const auto id : read_array<std::int64_t>("missing_steps")) {
-            const auto step = into_.syllabus->steps.find(id);
-            if (step == into_.syllabus->steps.end())
+            const auto step = course.steps.find(id);
+            if (step == course.steps.end() || !into_.lessons[step->second.lesson].progress)
                 continue;
-            auto& progress = into_.lessons[step->second.lesson].progress;
-            if (progress && progress->missing.empty())
-                progress->missing.push_back({id, step->second.position});
-            else if (progress && step->second.position < progress->missing.front().position)
-                progress->missing.front() = {id, step->second.position};
+            auto& missing = into_.lessons[step->second.lesson].progress->missing;
+            const auto& task = step->second.task;
+            missing.insert(
+                std::ranges::upper_bound(missing, task.position, {}, &trail_progress::missing_step::position),
+                task);
+        }
+        // The statement leaves out the steps of lessons that the student has not begun.
+        for (std::size_t i = 0; i < into_.lessons.size(); ++i) {
+            auto& progress = into_.lessons[i].progress;
+            const auto& first = course.lessons[i].first_task;
+            if (progress && !progress->passed && progress->steps_passed == 0 && progress->missing.empty() &&
+                first)
+                progress->missing.push_back(*first);
+        }
+    }
+
+    trail_progress::missing_step* find_missing_step(std::int64_t id)
+    {
+        const auto step = into_.syllabus->steps.find(id);
+        if (step == into_.syllabus->steps.end() || !into_.lessons[step->second.lesson].progress)
+            return nullptr;
+        auto& missing = into_.lessons[step->second.lesson].progress->missing;
+        const auto found = std::ranges::find(missing, id, &trail_progress::missing_step::step_id);
+        return found == missing.end() ? nullptr : &*found;
+    }
+
+    // For each lesson: its tried steps, their numbers of submissions, and those in review.
+    void read_tried_steps()
+    {
+        const auto text = db::get_optional<std::string>(row_, "tried_steps");
+        if (!text)
+            return;
+        for (const auto& arrays : nlohmann::json::parse(*text)) {
+            for (std::size_t i = 0; i < arrays.at(0).size(); ++i)
+                if (auto* task = find_missing_step(arrays.at(0).at(i).get<std::int64_t>()))
+                    task->submissions = arrays.at(1).at(i).get<int>();
+            for (const auto& id : arrays.at(2))
+                if (auto* task = find_missing_step(id.get<std::int64_t>()))
+                    task->is_in_review = true;
         }
     }
 

@@ -3,6 +3,7 @@
 #include "coursegate/courses/access_explanation.hpp"
 #include "coursegate/courses/entitlements.hpp"
 #include "coursegate/courses/sync_requests.hpp"
+#include "coursegate/courses/task_state.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <algorithm>
@@ -64,6 +65,14 @@ void apply_verdict(access_trail& t, const student_course& c, const verdict& deci
     t.entitlement.reset();
     if (decision.entitlement)
         t.entitlement = c.entitlements[*decision.entitlement];
+}
+
+// By the verdict, not the stage, because a lesson without a video holds the next one back too.
+bool is_blocked(const access_trail& t)
+{
+    const auto why = t.current_verdict.why;
+    return why == reason::module_not_open || (why == reason::previous_not_open && t.is_previous_blocked) ||
+           (why == reason::not_passed && next_task_of(t).state != task_state::unsolved);
 }
 
 } // namespace
@@ -185,6 +194,7 @@ student_status student_status_of(const trail_student& who, const student_course&
     for (const auto& l : c.lessons) {
         lesson_status there;
         there.passed = l.progress && l.progress->passed;
+        there.in_review = l.progress && l.progress->in_review;
         bool revoked = false;
         bool waits = false; // Boomstream has not been called yet
         bool is_requested = false;
@@ -265,6 +275,15 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& t)
         evaluate_access(c, there.syllabus->terms, student_status_of(who, there), base::now());
     t.closure = there.closure;
     apply_verdict(t, there, verdicts.at(there.syllabus->index_by_lesson.at(t.lesson.id)));
+    if (t.current_verdict.why != reason::previous_not_open)
+        return;
+    student_snapshot view;
+    view.student = who;
+    view.now = base::now();
+    for_each_lesson(view, there, [&](const visible_lesson& l) {
+        if (l.t.lesson.id == t.lesson.id)
+            t.is_previous_blocked = l.t.is_previous_blocked;
+    });
 }
 
 void for_each_lesson(const student_snapshot& v, const student_course& c,
@@ -291,8 +310,10 @@ void for_each_lesson(const student_snapshot& v, const student_course& c,
             l.lesson.id != named)
             continue; // the lesson has left the course and is not unlocked for this student
         show({t, at, seen, follows});
-        if (!l.lesson.is_removed)
-            t.previous = l.lesson;
+        if (l.lesson.is_removed)
+            continue;
+        t.previous = l.lesson;
+        t.is_previous_blocked = is_blocked(t);
     }
 }
 

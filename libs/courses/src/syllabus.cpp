@@ -13,7 +13,7 @@ namespace {
 
 constexpr db::statement select_structure{"learning.select_structure", R"(
     select module_id, module_position, module_title, lesson_id, lesson_position, lesson_title, gradable_steps,
-      is_removed
+      is_removed, begins_at, closes_at
     from learning.v_structure where course_id = $1
     order by module_position, module_id, lesson_position, lesson_id)"};
 
@@ -28,9 +28,10 @@ constexpr db::statement select_rules{"catalog.select_rules",
     "select scope, scope_id, rule, days from catalog.v_access_rules where course_id = $1 "
     "order by scope, scope_id"};
 
-constexpr db::statement select_steps{"student.select_steps",
-    "select lesson_id, step_id, position, gradable from learning.v_steps where course_id = "
-    "$1 order by position"};
+constexpr db::statement select_steps{"student.select_steps", R"(
+    select lesson_id, step_id, position, gradable, coalesce(is_reviewed, false) as is_reviewed,
+      coalesce(max_submissions, 0) as max_submissions
+    from learning.v_steps where course_id = $1 and is_enabled is not false order by position)"};
 
 constexpr db::statement select_cover{
     "learning.select_cover", "select cover_id from learning.v_covers where course_id = $1"};
@@ -65,6 +66,8 @@ std::vector<lesson> load_course_lessons(db::transaction& tx, std::int64_t course
         l.module_position = db::get<int>(r, "module_position");
         l.gradable_steps = db::get<int>(r, "gradable_steps");
         l.is_removed = db::get<bool>(r, "is_removed");
+        l.begins_at = db::get_optional<base::time_point>(r, "begins_at");
+        l.closes_at = db::get_optional<base::time_point>(r, "closes_at");
         out.push_back(std::move(l));
     }
     return out;
@@ -131,12 +134,14 @@ std::shared_ptr<const syllabus> read_syllabus(
         const auto location = out->index_by_lesson.find(db::get<std::int64_t>(r, "lesson_id"));
         if (location == out->index_by_lesson.end())
             continue;
-        const auto id = db::get<std::int64_t>(r, "step_id");
-        const auto position = db::get<int>(r, "position");
-        out->steps.emplace(id, syllabus::step{location->second, position});
+        const trail_progress::missing_step task{.step_id = db::get<std::int64_t>(r, "step_id"),
+            .position = db::get<int>(r, "position"),
+            .is_reviewed = db::get<bool>(r, "is_reviewed"),
+            .max_submissions = db::get<int>(r, "max_submissions")};
+        out->steps.emplace(task.step_id, syllabus::step{location->second, task});
         auto& first = out->lessons[location->second].first_task;
-        if (!first && db::get<bool>(r, "gradable"))
-            first = {id, position};
+        if (db::get<bool>(r, "gradable") && (!first || (first->is_reviewed && !task.is_reviewed)))
+            first = task; // as next_task_of() would choose
     }
     const auto cover = tx.exec(select_cover, c.id);
     out->cover =

@@ -85,6 +85,7 @@ void evaluate_trail(access_trail& t)
     }
     auto& there = who.lessons.emplace_back();
     there.passed = t.progress && t.progress->passed;
+    there.in_review = t.progress && t.progress->in_review;
     for (const auto& g : t.grants) {
         there.granted =
             there.granted || g.state == grant_state::requested || g.state == grant_state::confirmed;
@@ -105,6 +106,20 @@ access_explanation explain(
     return explain_access(texts::localizer(all, {language}), t, s, {}, link_stepik);
 }
 
+void send_for_review(access_trail& t)
+{
+    t.progress->missing = {{.position = 2, .max_submissions = 1, .submissions = 1, .is_in_review = true}};
+    t.progress->in_review = true;
+}
+
+// The lesson has no tasks, and its predecessor is unlocked.
+void begin_theory_at(access_trail& t, base::time_point begins_at)
+{
+    t.lesson.gradable_steps = 0;
+    t.lesson.begins_at = begins_at;
+    t.previous->module_id = opens_to_all;
+}
+
 struct row
 {
     const char* when;
@@ -118,6 +133,46 @@ TEST_CASE("a lesson is at exactly one stage")
 {
     const std::vector<row> rows{
         {"tasks are missing", [](access_trail&) {}, stage::steps_missing},
+        {"the last task waits for its review", send_for_review, stage::waiting_for_review},
+        {"a review goes on after the module has ended",
+            [](access_trail& t) {
+                send_for_review(t);
+                t.lesson.closes_at = noon;
+            },
+            stage::waiting_for_review},
+        {"a task sent for review is enough in this course",
+            [](access_trail& t) {
+                send_for_review(t);
+                t.course.unlock_on_review = true;
+            },
+            stage::being_decided},
+        {"no attempts are left",
+            [](access_trail& t) { t.progress->missing = {{.max_submissions = 3, .submissions = 3}}; },
+            stage::no_attempts_left},
+        {"one attempt is left",
+            [](access_trail& t) { t.progress->missing = {{.max_submissions = 3, .submissions = 2}}; },
+            stage::steps_missing},
+        {"the module has not begun",
+            [](access_trail& t) {
+                t.progress.reset();
+                t.lesson.begins_at = noon + 1s;
+            },
+            stage::tasks_not_open},
+        {"the module has ended", [](access_trail& t) { t.lesson.closes_at = noon; }, stage::tasks_closed},
+        {"dates never take a pass away",
+            [](access_trail& t) {
+                t.progress->passed = true;
+                t.lesson.begins_at = noon + 1s;
+            },
+            stage::being_decided},
+        {"a lesson without tasks waits for its module",
+            [](access_trail& t) { begin_theory_at(t, noon + 1s); }, stage::tasks_not_open},
+        {"the author's rule ignores the module's date",
+            [](access_trail& t) {
+                begin_theory_at(t, noon + 1s);
+                t.rule = {rule_kind::on_enrollment, "lesson", 7};
+            },
+            stage::being_decided},
         {"nothing of the lesson was ever read", [](access_trail& t) { t.progress.reset(); },
             stage::steps_missing},
         {"tasks are missing and Stepik can't be read", [](access_trail& t) { t.reading->ok = false; },
@@ -560,4 +615,30 @@ TEST_CASE("a title with braces is shown as it is")
     auto t = make_trail();
     t.lesson.title = "{total} {x";
     CHECK(explain("en", t, stage::no_video).sentence == "“{total} {x” has no video yet.");
+}
+
+TEST_CASE("the step that is offered can be solved now")
+{
+    auto t = make_trail();
+    t.progress->missing = {{.position = 1, .is_in_review = true},
+        {.position = 2, .max_submissions = 1, .submissions = 1}, {.position = 3, .is_reviewed = true},
+        {.position = 4}};
+    const auto explanation = explain("en", t, stage::steps_missing);
+    CHECK(explanation.action == "Solve step 4 of this lesson on Stepik.");
+    CHECK_THAT(explanation.sentence, Catch::Contains("You have no attempts left for step 2"));
+
+    t.progress->missing = {{.position = 3, .is_reviewed = true}};
+    CHECK_THAT(explain("en", t, stage::steps_missing).sentence,
+        Catch::EndsWith("Step 3 counts as solved only after its review."));
+}
+
+TEST_CASE("a lesson without tasks is decided again when its module begins")
+{
+    auto t = make_trail();
+    begin_theory_at(t, noon + 1h);
+    evaluate_trail(t);
+    CHECK(t.current_verdict.opens_at == noon + 1h);
+    t.now = noon + 1h;
+    evaluate_trail(t);
+    CHECK(t.current_verdict.open);
 }

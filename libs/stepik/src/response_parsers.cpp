@@ -136,6 +136,15 @@ read_time read_date(od::value& v)
     return out;
 }
 
+// An unreadable date counts as none, so it holds nothing back.
+void read_period_field(std::string_view key, od::value& v, open_period& period)
+{
+    if (key == "begin_date")
+        period.begins_at = read_date(v).value;
+    else if (key == "end_date")
+        period.closes_at = read_date(v).value;
+}
+
 digest digest_of(const void* bytes, std::size_t size)
 {
     XXH128_canonical_t canonical;
@@ -361,6 +370,8 @@ base::result<grade_results> parse_results(std::string_view raw)
             else {
                 std::optional<bool> passed;
                 bool is_null = false;
+                bool is_review_started = false;
+                bool has_all_reviews = false;
                 each_field(value_or_throw(value.get_object()), [&](std::string_view key, od::value& v) {
                     if (key == "step_id")
                         result.step_id = read_id(v).value_or(0);
@@ -368,7 +379,14 @@ base::result<grade_results> parse_results(std::string_view raw)
                         is_null = value_or_throw(v.type()) == json_type::null;
                         passed = read_bool(v);
                     }
+                    else if (key == "total_submissions")
+                        result.submissions = std::max(0, read_int(v).value_or(0));
+                    else if (key == "is_review_started")
+                        is_review_started = read_bool(v).value_or(false);
+                    else if (key == "is_review_taking_finished")
+                        has_all_reviews = read_bool(v).value_or(false);
                 });
+                result.is_in_review = is_review_started && !has_all_reviews;
                 if (result.step_id == 0 || (!passed && !is_null))
                     ++out.malformed;
                 // An entry without an id counts as not passed, so it can only hold a lesson back.
@@ -459,6 +477,8 @@ base::result<list_response<section_response>> parse_sections(std::string& body)
                 s.title = read_title(v);
             else if (key == "units")
                 s.units = read_ids(v);
+            else
+                read_period_field(key, v, s.period);
         });
 }
 
@@ -472,6 +492,8 @@ base::result<list_response<unit_response>> parse_units(std::string& body)
                 u.lesson = read_id(v).value_or(0);
             else if (key == "position")
                 u.position = read_int(v);
+            else
+                read_period_field(key, v, u.period);
         });
 }
 
@@ -502,6 +524,12 @@ base::result<list_response<step_response>> parse_steps(std::string& body)
                 s.position = read_int(v);
             else if (key == "is_enabled")
                 s.is_enabled = read_bool(v).value_or(true);
+            else if (key == "instruction_type")
+                s.is_reviewed = !read_string(v).value_or("").empty();
+            else if (key == "has_submissions_restrictions")
+                s.has_submission_limit = read_bool(v).value_or(false);
+            else if (key == "max_submissions_count")
+                s.max_submissions = std::max(0, read_int(v).value_or(0));
             else if (key == "block" && value_or_throw(v.type()) == json_type::object)
                 each_field(value_or_throw(v.get_object()), [&](std::string_view name, od::value& block) {
                     if (name == "name")

@@ -21,6 +21,13 @@ struct origin
     std::string entitled_by{};
 };
 
+// A lesson that has waited for its module is new on that day, and the wait is no delay of ours.
+origin once_begun(const unlock_conditions& lesson, const origin& by_rule)
+{
+    return lesson.begins_at > by_rule.since ? origin{by_rule.grant_cause, *lesson.begins_at, false, {}}
+                                            : by_rule;
+}
+
 class access_decider
 {
 public:
@@ -109,6 +116,7 @@ private:
             courses::lesson_status status;
             status.passed = done_.passed.contains(lesson.lesson_id);
             status.has_moved = done_.moved_lessons.contains(lesson.lesson_id);
+            status.in_review = done_.in_review_since.contains(lesson.lesson_id);
             if (const auto h = held_.find(lesson.lesson_id); h != held_.end()) {
                 status.granted = h->second.is_granted;
                 status.lent = h->second.is_entitlement_only;
@@ -165,15 +173,21 @@ private:
             const auto& p = done_.passed.at(lesson.lesson_id);
             return {cause::on_pass, p.seen_at, p.backfill, p};
         }
+        case reason::sent_for_review: {
+            const auto since = done_.in_review_since.at(lesson.lesson_id);
+            return {
+                cause::on_review, since, done_.enrolled->first_sweep && since <= done_.enrolled->seen_at, {}};
+        }
         case reason::always:
             return {cause::always, who_ != nullptr ? who_->since : now_, false, {}};
         case reason::enrolled:
-            return {cause::on_enrollment, done_.enrolled->seen_at, done_.enrolled->first_sweep, {}};
+            return once_begun(
+                lesson, {cause::on_enrollment, done_.enrolled->seen_at, done_.enrolled->first_sweep, {}});
         case reason::with_previous: {
             auto out = *previous; // with its timestamps and age: one pass unlocked both lessons
             out.grant_cause = cause::with_previous;
             out.entitled_by.clear();
-            return out;
+            return once_begun(lesson, out);
         }
         case reason::days_passed: {
             // Allowed from that day, or from when we first saw the student if that was later.

@@ -28,7 +28,7 @@ BOOST_DEFINE_ENUM_CLASS(call_priority, fresh, backfill)
 // What unlocked the lesson: one of the rules, a person, another slice's entitlement, or `backfill` (the pass is older
 // than the account, than the video, or than our first sync of the course).
 BOOST_DEFINE_ENUM_CLASS(
-    cause, on_pass, always, on_enrollment, with_previous, after_days, manual, entitled, backfill)
+    cause, on_pass, on_review, always, on_enrollment, with_previous, after_days, manual, entitled, backfill)
 
 // A student at Boomstream: one row per (student, subscription, scope) that is not gone.
 // Column: access.buyers.state.

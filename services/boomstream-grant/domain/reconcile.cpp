@@ -358,8 +358,8 @@ void planner::leave_former_subscriptions()
 
 call_priority planner::priority_of(const desired_grant& desired) const
 {
-    if (desired.grant_cause == cause::on_pass || desired.grant_cause == cause::after_days ||
-        desired.grant_cause == cause::entitled)
+    if (desired.grant_cause == cause::on_pass || desired.grant_cause == cause::on_review ||
+        desired.grant_cause == cause::after_days || desired.grant_cause == cause::entitled)
         return desired.priority;
     return student_.priority == call_priority::backfill ? call_priority::backfill : desired.priority;
 }

@@ -10,6 +10,7 @@
 #include "coursegate/events/entitlement_changed.hpp"
 #include "coursegate/events/lesson_media_changed.hpp"
 #include "coursegate/events/lesson_passed.hpp"
+#include "coursegate/events/lesson_sent_for_review.hpp"
 #include "coursegate/events/student_enrolled.hpp"
 #include "coursegate/events/student_left.hpp"
 #include "handlers/on_requests.hpp"
@@ -40,12 +41,12 @@ constexpr std::chrono::milliseconds flush_delay{20};
 using dirty_passes = async::batcher<dirty_pass>;
 
 // Passes come in bursts: those that arrive during one commit are batched into the next.
-struct on_lesson_passed
+template <class E>
+struct on_lesson_finished
 {
     std::shared_ptr<dirty_passes> passes;
 
-    async::task<events::verdict> operator()(
-        const events::lesson_passed& event, events::message_context&) const
+    async::task<events::verdict> operator()(const E& event, events::message_context&) const
     {
         dirty_pass mark;
         mark.stepik_user_id = event.stepik_user_id;
@@ -192,7 +193,9 @@ void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, co
         std::make_shared<dirty_passes>(ex, 200, write_passes, async::batch_options{.concurrency = 2});
     const auto students = std::make_shared<dirty_students>(ex, 200, write_students);
     subs.on<events::lesson_passed>(
-        passes_queue, "boomstream_grant.on_lesson_passed", on_lesson_passed{passed});
+        passes_queue, "boomstream_grant.on_lesson_passed", on_lesson_finished<events::lesson_passed>{passed});
+    subs.on<events::lesson_sent_for_review>(passes_queue, "boomstream_grant.on_lesson_sent_for_review",
+        on_lesson_finished<events::lesson_sent_for_review>{passed});
     subs.on<events::student_enrolled>(changes_queue, "boomstream_grant.on_student_enrolled",
         on_enrollment<events::student_enrolled>{students});
     subs.on<events::student_left>(

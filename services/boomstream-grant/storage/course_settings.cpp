@@ -8,7 +8,8 @@
 namespace coursegate::boomstream_grant {
 
 BOOST_DESCRIBE_STRUCT(course_row, (),
-    (course_id, connected, default_subscription, has_ended, key_works, writes_paused, opens_to_all, version))
+    (course_id, connected, default_subscription, has_ended, key_works, writes_paused, opens_to_all, version,
+        unlock_on_review))
 
 using db::get;
 using db::get_optional;
@@ -57,6 +58,7 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
     if (course.ends_at != no_expiry_date())
         out->access_until = course.ends_at;
     out->reserved = course.reserved;
+    out->unlock_on_review = course.unlock_on_review;
     const auto media = courses::load_course_media(tx, course.course_id);
     read_subscriptions(tx, *out); // after the videos, so that a subscription that they name has its row
     out->terms = unlock_conditions_of(courses::load_course_lessons(tx, course.course_id),
@@ -103,7 +105,7 @@ constexpr db::statement select_courses{"access.select_courses", R"(
         select from catalog.v_access_rules r
         where r.course_id = c.course_id and r.rule = 'always'
       ) as opens_to_all,
-      reserved_since, reserved_path, reserved_not
+      c.unlock_on_review, reserved_since, reserved_path, reserved_not
     from catalog.v_courses c
     left join provider_health h using (course_id)
     left join course_versions v using (course_id)
@@ -152,6 +154,7 @@ loaded_settings settings_cache::get(
                 now - it->second.read_at < cache_ttl &&
                 (it->second.what->state == courses::course_state::connected) == course.connected &&
                 it->second.what->ends_at == course.ends_at && it->second.what->reserved == course.reserved &&
+                it->second.what->unlock_on_review == course.unlock_on_review &&
                 it->second.what->default_subscription == course.default_subscription)
             {
                 out.all.emplace(course.course_id, it->second.what);

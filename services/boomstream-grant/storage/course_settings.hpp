@@ -40,6 +40,7 @@ struct course_row
     // Some rule of the course is `always`: it concerns accounts that are not enrolled too.
     bool opens_to_all = false;
     std::int64_t version = 0;
+    bool unlock_on_review = false;
 };
 
 // Every course of the catalog; the result is small.

@@ -65,17 +65,18 @@ constexpr db::statement lock_claimed_students{"access.lock_claimed_students", R"
 constexpr db::statement select_known_students{
     "access.select_known_students", "select user_id from students where user_id = any($1::uuid[])"};
 
-// One row per passed lesson. An enrollment without passes has one row with a NULL lesson.
+// One row per lesson that is passed or in review. An enrollment without any has one row with a NULL lesson.
 constexpr db::statement select_progress{"access.select_progress", R"(
     select e.course_id, e.stepik_user_id,
       coalesce(e.date_joined, e.first_seen_at) as joined_at,
       e.first_seen_at, e.in_first_sweep, e.left_at is not null as has_left, e.is_teacher, p.lesson_id,
       p.earliest_passed_at, p.latest_passed_at,
       coalesce(p.seen_at, p.latest_passed_at, now()) as seen_at,
-      p.backfill
+      p.backfill, p.passed, p.in_review_since
     from learning.v_enrollments e
     left join learning.v_lesson_state p
-      on p.course_id = e.course_id and p.stepik_user_id = e.stepik_user_id and p.passed
+      on p.course_id = e.course_id and p.stepik_user_id = e.stepik_user_id
+        and (p.passed or p.in_review_since is not null)
     where e.course_id = any (array(select course_id from catalog.v_courses))
       and e.stepik_user_id = any (array(
         select stepik_user_id
@@ -336,8 +337,10 @@ private:
             for (auto* learner : by_stepik[get<std::int64_t>(row, "stepik_user_id")]) {
                 auto& done = learner->done[course_id];
                 done.enrolled = enrolled;
-                if (lesson)
+                if (lesson && get<bool>(row, "passed"))
                     done.passed.emplace(*lesson, passed);
+                else if (lesson)
+                    done.in_review_since.emplace(*lesson, get<base::time_point>(row, "in_review_since"));
             }
         }
     }

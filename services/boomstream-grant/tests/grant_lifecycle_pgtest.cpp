@@ -1,6 +1,8 @@
 // The grant lifecycle: the daemon's own handlers and workers, PostgreSQL, and a Boomstream over HTTP.
 #include "fixture.hpp"
 
+#include "coursegate/events/lesson_sent_for_review.hpp"
+
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;
 using namespace coursegate::boomstream_grant::test;
@@ -220,6 +222,25 @@ TEST_CASE("two instances never make one call twice")
         CHECK(times == 1);
     CHECK(w.stub.calls["listbuyers"] == 0);
     CHECK(w.count_events("grant_issued") == students * 4);
+}
+
+TEST_CASE("a task sent for review unlocks the video only in a course that allows it")
+{
+    world w;
+    add_small_course(w);
+    const auto anna = w.add_user(101);
+    w.write_pass(101, 11);
+    w.sql("update learning.lesson_progress set passed = false, in_review_since = now()");
+    w.run_scenario([&]() -> async::task<void> {
+        const events::lesson_sent_for_review sent{course_id, 101, 11};
+        co_await w.deliver(sent, "boomstream-grant.passes");
+        co_await w.until("decided", [&] { return w.decision_reason(anna, 11) == "not_passed"; });
+        w.sql("update catalog.courses set unlock_on_review = true;"
+              "update learning.lesson_progress set in_review_since = now()");
+        co_await w.deliver(sent, "boomstream-grant.passes");
+        co_await w.wait_for_grant_state(anna, 11, "confirmed");
+        CHECK(w.query_value("select cause || ' ' || priority from access.v_grants") == "on_review fresh");
+    });
 }
 
 TEST_CASE("after_days unlocks on its day")

@@ -6,7 +6,7 @@ std::vector<step_result> unpassed_steps(const std::vector<step_result>& row)
 {
     std::set<std::int64_t> started_lessons;
     for (const auto& step : row)
-        if (step.is_passed)
+        if (step.is_passed || step.is_in_review)
             started_lessons.insert(step.lesson_id);
     std::vector<step_result> unpassed;
     for (const auto& step : row)

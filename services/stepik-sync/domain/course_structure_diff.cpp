@@ -47,7 +47,9 @@ void compare_steps(const known_structure& known, const std::map<std::int64_t, co
                            std::tie(before->second->lesson_id, before->second->position,
                                before->second->block) != std::tie(lesson.id, step.position, step.block) ||
                            before->second->gradable != step.gradable ||
-                           before->second->is_enabled != step.is_enabled;
+                           before->second->is_enabled != step.is_enabled ||
+                           before->second->is_reviewed != step.is_reviewed ||
+                           before->second->max_submissions != step.max_submissions;
         }
     for (const auto& step : known.steps) {
         // Keep the steps of lessons that were not read (skipped module, unreadable unit).
@@ -56,6 +58,18 @@ void compare_steps(const known_structure& known, const std::map<std::int64_t, co
         out.vanished_steps.push_back(step.id);
         out.differs = true;
     }
+}
+
+// For a step that Stepik did not return.
+void keep_known_details(const std::map<std::int64_t, const known_step*>& known_steps, course_step& step)
+{
+    const known_step unknown{.block = "unknown"};
+    const auto found = known_steps.find(step.id);
+    const auto& was = found == known_steps.end() ? unknown : *found->second;
+    step.block = was.block;
+    step.is_enabled = was.is_enabled;
+    step.is_reviewed = was.is_reviewed;
+    step.max_submissions = was.max_submissions;
 }
 
 } // namespace
@@ -92,17 +106,14 @@ structure_change diff_structure(const known_structure& known, const structure_sn
         if (lesson.opaque) {
             if (lesson.steps.empty())
                 for (const known_step* step : steps_before[lesson.id])
-                    lesson.steps.push_back(
-                        {step->id, step->position, step->block, step->gradable, step->is_enabled});
+                    lesson.steps.push_back({step->id, step->position, step->block, step->gradable,
+                        step->is_enabled, step->is_reviewed, step->max_submissions});
             if (lesson.title.empty() && before != nullptr)
                 lesson.title = before->title;
         }
         for (auto& step : lesson.steps) {
-            if (step.block.empty()) {
-                const auto was = known_steps.find(step.id);
-                step.block = was == known_steps.end() ? "unknown" : was->second->block;
-                step.is_enabled = was == known_steps.end() || was->second->is_enabled;
-            }
+            if (step.block.empty())
+                keep_known_details(known_steps, step);
             step.gradable = !is_theory(step.block) || seen_in_grades.contains(step.id);
         }
         out.steps += static_cast<int>(lesson.steps.size());
@@ -116,7 +127,7 @@ structure_change diff_structure(const known_structure& known, const structure_sn
                                   module_before->second->position != module_position[lesson.module_id];
         if (before->module_id != lesson.module_id || before->position != lesson.position || module_moved)
             out.moved.push_back(lesson.id);
-        out.differs |= before->title != lesson.title;
+        out.differs |= before->title != lesson.title || before->period != lesson.period;
     }
 
     // Lessons missing from the snapshot

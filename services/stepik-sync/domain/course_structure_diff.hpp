@@ -20,6 +20,8 @@ struct course_step
     std::string block; // empty: Stepik did not give the step
     bool gradable = false;
     bool is_enabled = true; // a disabled task still counts in gradable_steps(), but is not required
+    bool is_reviewed = false;
+    int max_submissions = 0; // 0: no limit
 };
 
 struct course_lesson
@@ -30,6 +32,7 @@ struct course_lesson
     std::string title;
     std::vector<course_step> steps;
     bool opaque = false; // Stepik hid the lesson or its steps: the stored data stays
+    open_period period{};
 
     // At least 1 for an opaque lesson with no known steps. A rule may open a lesson without tasks, so a
     // hidden lesson must not look like one.
@@ -68,6 +71,7 @@ struct known_lesson
     int steps_amount = 0;
     int gradable_steps = 0;
     bool is_removed = false;
+    open_period period{};
 };
 struct known_step
 {
@@ -78,6 +82,8 @@ struct known_step
     bool gradable = false;
     bool is_removed = false;
     bool is_enabled = true;
+    bool is_reviewed = false;
+    int max_submissions = 0;
 };
 struct known_structure
 {

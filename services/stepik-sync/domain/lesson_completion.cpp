@@ -86,6 +86,23 @@ void keep_pass_times(const lesson_state& stored, lesson_state& state)
     state.backfill = stored.backfill;
 }
 
+void record_tried_tasks(
+    lesson_results results, const lesson_state& stored, const read_context& reading, lesson_state& state)
+{
+    for (const auto task : state.missing_steps) {
+        const auto* const result = find_step_result(results, task);
+        if (result == nullptr || (result->submissions == 0 && !result->is_in_review))
+            continue;
+        state.tried_steps.push_back(task);
+        state.submission_counts.push_back(result->submissions);
+        if (result->is_in_review)
+            state.steps_in_review.push_back(task);
+    }
+    const auto in_review = std::ssize(state.steps_in_review);
+    if (in_review > 0 && in_review == state.steps_total - state.steps_passed)
+        state.in_review_since = stored.in_review_since.value_or(reading.read_at);
+}
+
 struct lesson_decision
 {
     lesson_state state;
@@ -110,6 +127,7 @@ lesson_decision evaluate_lesson(lesson_results results, const lesson_state& stor
     const bool is_passed_in_row = state.steps_passed == state.steps_total && state.steps_total > 0;
     const bool awaits_recent_task = !current.tasks && count_unlisted_recent_tasks(results, recent, state);
     std::ranges::sort(state.missing_steps);
+    record_tried_tasks(results, stored, reading, state);
     decision.is_undecided |= awaits_recent_task;
     state.passed = is_passed_in_row && !awaits_recent_task;
 
@@ -148,7 +166,8 @@ row_decision evaluate_lessons(const std::vector<step_result>& steps,
             row.changes.push_back({.lesson_id = lesson_id,
                 .state = state,
                 .newly_passed = state.passed && !stored.passed,
-                .has_solved_more = state.steps_passed > stored.steps_passed});
+                .has_solved_more = state.steps_passed > stored.steps_passed,
+                .newly_in_review = state.in_review_since && !stored.in_review_since});
         first = last;
     }
     return row;

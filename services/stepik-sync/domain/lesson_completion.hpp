@@ -28,6 +28,12 @@ struct lesson_state
     std::optional<base::time_point> latest_passed_at;
     std::optional<base::time_point> seen_at;
     bool backfill = false;
+    // The missing steps with submissions, and how many each has. The counts are stored instead of "no attempts left",
+    // because an author can change a limit without any row changing.
+    std::vector<std::int64_t> tried_steps{};
+    std::vector<std::int64_t> submission_counts{};
+    std::vector<std::int64_t> steps_in_review{};       // among `tried_steps`
+    std::optional<base::time_point> in_review_since{}; // since when every missing step waits for its review
 
     bool operator==(const lesson_state&) const = default;
 };
@@ -58,6 +64,7 @@ struct lesson_change
     lesson_state state;
     bool newly_passed = false;
     bool has_solved_more = false; // more tasks are passed than before
+    bool newly_in_review = false;
 };
 
 struct row_decision

@@ -46,6 +46,28 @@ std::vector<std::int64_t> fill_lessons(
     return step_ids;
 }
 
+void fill_steps(std::vector<course_lesson>& lessons, const std::vector<step_response>& responses)
+{
+    const auto steps_by_id = index_by_id(responses);
+    for (auto& lesson : lessons)
+        for (auto& step : lesson.steps)
+            if (const auto found = steps_by_id.find(step.id); found != steps_by_id.end()) {
+                const step_response& response = *found->second;
+                step.position = response.position.value_or(step.position);
+                step.block = response.block;
+                step.is_enabled = response.is_enabled;
+                step.is_reviewed = response.is_reviewed;
+                step.max_submissions = response.has_submission_limit ? response.max_submissions : 0;
+            }
+}
+
+// A lesson has its module's dates unless it has its own.
+open_period period_of(const unit_response& unit, const section_response& section)
+{
+    return {.begins_at = unit.period.begins_at ? unit.period.begins_at : section.period.begins_at,
+        .closes_at = unit.period.closes_at ? unit.period.closes_at : section.period.closes_at};
+}
+
 } // namespace
 
 async::task<base::result<structure_facts>> fetch_course_structure(
@@ -98,6 +120,7 @@ async::task<base::result<structure_facts>> fetch_course_structure(
             lesson.id = unit->second->lesson;
             lesson.module_id = id;
             lesson.position = unit->second->position.value_or(position);
+            lesson.period = period_of(*unit->second, *section->second);
             lessons.push_back(std::move(lesson));
             lesson_ids.push_back(unit->second->lesson);
         }
@@ -111,14 +134,7 @@ async::task<base::result<structure_facts>> fetch_course_structure(
     const auto steps = co_await stepik.fetch_steps(app, step_ids);
     if (!steps.has_value())
         co_return steps.error();
-    const auto steps_by_id = index_by_id(steps->items);
-    for (auto& lesson : lessons)
-        for (auto& step : lesson.steps)
-            if (const auto found = steps_by_id.find(step.id); found != steps_by_id.end()) {
-                step.position = found->second->position.value_or(step.position);
-                step.block = found->second->block;
-                step.is_enabled = found->second->is_enabled;
-            }
+    fill_steps(lessons, steps->items);
 
     if (course.review_summary)
     { // a rating that can't be read must not delay the structure: the last one stays

@@ -3,6 +3,7 @@
 #include "coursegate/db/rows.hpp"
 #include "coursegate/events/event.hpp"
 #include "coursegate/events/lesson_passed.hpp"
+#include "coursegate/events/lesson_sent_for_review.hpp"
 #include "coursegate/events/student_enrolled.hpp"
 #include "storage/lesson_steps.hpp"
 #include "storage/student_activity.hpp"
@@ -15,7 +16,7 @@ namespace coursegate::stepik_sync {
 
 BOOST_DESCRIBE_STRUCT(lesson_state, (),
     (passed, steps_passed, steps_total, missing_steps, earliest_passed_at, latest_passed_at, seen_at,
-        backfill))
+        backfill, tried_steps, submission_counts, steps_in_review, in_review_since))
 
 namespace {
 
@@ -44,7 +45,7 @@ constexpr db::statement view_rows{"learning.view_rows", R"(
 
 constexpr db::statement read_lesson_states{"learning.read_lesson_states", R"(
     select stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps, earliest_passed_at,
-      latest_passed_at, seen_at, backfill
+      latest_passed_at, seen_at, backfill, tried_steps, submission_counts, steps_in_review, in_review_since
     from lesson_progress
     where course_id = (select $1::bigint) and stepik_user_id = any (array(select unnest($2::bigint[]))))"};
 
@@ -95,25 +96,32 @@ constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
 
 // `passed` never goes back to false, and the transaction that sets it stores its mark in discovery_source. So exactly
 // one transaction gets the row back.
-// $1 course, $2 to $11 one array for each column of `t`, $12 the transaction's mark
+// $1 course, $2 to $11 and $13 to $16 one array for each column of `t`, $12 the transaction's mark
 constexpr db::statement upsert_lesson_rows{"learning.upsert_lesson_rows", R"(
     with written as (
       insert into lesson_progress as p (
         course_id, stepik_user_id, lesson_id, passed, steps_passed, steps_total, missing_steps,
-        earliest_passed_at, latest_passed_at, seen_at, backfill, discovery_source)
+        earliest_passed_at, latest_passed_at, seen_at, backfill, discovery_source, tried_steps,
+        submission_counts, steps_in_review, in_review_since)
       select $1::bigint, t.student, t.lesson, t.passed, t.steps_passed, t.steps_total, t.missing::bigint[],
         t.earliest_passed_at, t.latest_passed_at, t.seen_at, t.backfill,
-        case when t.passed then $12::uuid end
+        case when t.passed then $12::uuid end,
+        t.tried::bigint[], t.counts::int[], t.in_review::bigint[], t.in_review_since
       from unnest(
         $2::bigint[], $3::bigint[], $4::boolean[], $5::int[], $6::int[], $7::text[], $8::timestamptz[],
-        $9::timestamptz[], $10::timestamptz[], $11::boolean[])
+        $9::timestamptz[], $10::timestamptz[], $11::boolean[], $13::text[], $14::text[], $15::text[],
+        $16::timestamptz[])
         as t (student, lesson, passed, steps_passed, steps_total, missing, earliest_passed_at,
-          latest_passed_at, seen_at, backfill)
+          latest_passed_at, seen_at, backfill, tried, counts, in_review, in_review_since)
       on conflict (course_id, stepik_user_id, lesson_id) do update
       set passed = p.passed or excluded.passed,
           steps_passed = excluded.steps_passed,
           steps_total = excluded.steps_total,
           missing_steps = excluded.missing_steps,
+          tried_steps = excluded.tried_steps,
+          submission_counts = excluded.submission_counts,
+          steps_in_review = excluded.steps_in_review,
+          in_review_since = excluded.in_review_since,
           earliest_passed_at = case
             when p.passed then p.earliest_passed_at
             else excluded.earliest_passed_at
@@ -410,8 +418,9 @@ struct lesson_columns
 {
     std::vector<std::int64_t> students, lessons, steps_passed, steps_total;
     std::vector<bool> passed, backfill;
-    std::vector<std::string> missing_steps;
-    std::vector<std::optional<base::time_point>> earliest_passed_at, latest_passed_at, seen_at;
+    std::vector<std::string> missing_steps, tried_steps, submission_counts, steps_in_review;
+    std::vector<std::optional<base::time_point>> earliest_passed_at, latest_passed_at, seen_at,
+        in_review_since;
 
     bool empty() const { return students.empty(); }
 
@@ -428,6 +437,10 @@ struct lesson_columns
             latest_passed_at.push_back(change.state.latest_passed_at);
             seen_at.push_back(change.state.seen_at);
             backfill.push_back(change.state.backfill);
+            tried_steps.push_back(to_sql_array_literal(change.state.tried_steps));
+            submission_counts.push_back(to_sql_array_literal(change.state.submission_counts));
+            steps_in_review.push_back(to_sql_array_literal(change.state.steps_in_review));
+            in_review_since.push_back(change.state.in_review_since);
         }
     }
 
@@ -436,7 +449,8 @@ struct lesson_columns
         return {upsert_lesson_rows,
             {course_id, students, lessons, passed, steps_passed, steps_total, missing_steps,
                 db::timestamp_array(earliest_passed_at), db::timestamp_array(latest_passed_at),
-                db::timestamp_array(seen_at), backfill, mark}};
+                db::timestamp_array(seen_at), backfill, mark, tried_steps, submission_counts, steps_in_review,
+                db::timestamp_array(in_review_since)}};
     }
 };
 
@@ -547,12 +561,27 @@ void add_enrollment_event(const rows_to_save& input, const grade_row& row, rows_
     saved.events.push_back(events::wrap("stepik-sync", enrolled, input.cause));
 }
 
+void add_review_events(const rows_to_save& input, const changed_row& changed, rows_saved& saved)
+{
+    for (const auto& change : changed.decision.changes)
+        if (change.newly_in_review) {
+            const events::lesson_sent_for_review sent{.course_id = input.course_id,
+                .stepik_user_id = changed.row->user,
+                .lesson_id = change.lesson_id,
+                .backfill = input.first_sweep};
+            saved.events.push_back(events::wrap("stepik-sync", sent, input.cause));
+        }
+}
+
 void add_events(const rows_to_save& input, const std::vector<changed_row>& rows,
     const written_progress& written, rows_saved& saved)
 {
-    for (const auto& changed : rows)
+    for (const auto& changed : rows) {
         if (has_enrolled(changed, written))
             add_enrollment_event(input, *changed.row, saved);
+        if (written.students.contains(changed.row->user))
+            add_review_events(input, changed, saved);
+    }
     for (const auto& pass : written.passes) {
         saved.passes.emplace_back(pass.stepik_user_id, pass.lesson_id);
         saved.events.push_back(events::wrap("stepik-sync", pass, input.cause));

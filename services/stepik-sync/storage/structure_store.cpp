@@ -14,7 +14,8 @@ namespace coursegate::stepik_sync {
 
 BOOST_DESCRIBE_STRUCT(
     known_lesson, (), (module_id, position, title, steps_amount, gradable_steps, is_removed))
-BOOST_DESCRIBE_STRUCT(known_step, (), (lesson_id, position, block, gradable, is_removed, is_enabled))
+BOOST_DESCRIBE_STRUCT(known_step, (),
+    (lesson_id, position, block, gradable, is_removed, is_enabled, is_reviewed, max_submissions))
 
 namespace {
 
@@ -81,13 +82,14 @@ constexpr db::statement read_modules{"learning.read_modules", R"(
     where course_id = $1::bigint and removed_at is null)"};
 
 constexpr db::statement read_lessons{"learning.read_lessons", R"(
-    select lesson_id, module_id, position, title, steps_amount, gradable_steps,
+    select lesson_id, module_id, position, title, steps_amount, gradable_steps, begins_at, closes_at,
       removed_at is not null as is_removed
     from stepik_lessons
     where course_id = $1::bigint)"};
 
 constexpr db::statement read_steps{"learning.read_steps", R"(
-    select step_id, lesson_id, position, block, gradable, is_enabled, removed_at is not null as is_removed
+    select step_id, lesson_id, position, block, gradable, is_enabled, is_reviewed, max_submissions,
+      removed_at is not null as is_removed
     from stepik_steps
     where course_id = $1::bigint)"};
 
@@ -107,21 +109,28 @@ constexpr db::statement upsert_modules{"learning.upsert_modules", R"(
     where (m.position, m.title) is distinct from (excluded.position, excluded.title)
       or m.removed_at is not null)"};
 
-// $1 course, $2 lessons, $3 their modules, $4 positions, $5 titles, $6 numbers of steps, $7 numbers of tasks
+// $1 course, $2 lessons, $3 their modules, $4 positions, $5 titles, $6 numbers of steps, $7 numbers of tasks,
+// $8 when they begin, $9 when they close
 constexpr db::statement upsert_lessons{"learning.upsert_lessons", R"(
     insert into stepik_lessons as l (
-      course_id, lesson_id, module_id, position, title, steps_amount, gradable_steps, first_seen_at)
+      course_id, lesson_id, module_id, position, title, steps_amount, gradable_steps, begins_at, closes_at,
+      first_seen_at)
     select $1::bigint, t.*, now()
-    from unnest($2::bigint[], $3::bigint[], $4::int[], $5::text[], $6::int[], $7::int[]) as t
+    from unnest(
+      $2::bigint[], $3::bigint[], $4::int[], $5::text[], $6::int[], $7::int[], $8::timestamptz[],
+      $9::timestamptz[]) as t
     on conflict (course_id, lesson_id) do update
     set module_id = excluded.module_id,
         position = excluded.position,
         title = excluded.title,
         steps_amount = excluded.steps_amount,
         gradable_steps = excluded.gradable_steps,
+        begins_at = excluded.begins_at,
+        closes_at = excluded.closes_at,
         removed_at = null
     where (l.module_id, l.position, l.title, l.steps_amount, l.gradable_steps) is distinct from (
         excluded.module_id, excluded.position, excluded.title, excluded.steps_amount, excluded.gradable_steps)
+      or (l.begins_at, l.closes_at) is distinct from (excluded.begins_at, excluded.closes_at)
       or l.removed_at is not null)"};
 
 // Like a deleted task, a disabled one may have been somebody's last, so the next sweep decides their row again.
@@ -136,18 +145,23 @@ constexpr db::statement note_disabled_steps{"learning.note_disabled_steps", R"(
 
 // A step that comes back, or becomes gradable, is recent again.
 // $1 course, $2 steps, $3 their lessons, $4 positions, $5 block types, $6 which are gradable, $7 this is the
-// first sync, so no step is recent, $8 which are enabled
+// first sync, so no step is recent, $8 which are enabled, $9 which are reviewed, $10 limits of submissions
 constexpr db::statement upsert_steps{"learning.upsert_steps", R"(
     insert into stepik_steps as s (
-      course_id, step_id, lesson_id, position, block, gradable, is_enabled, first_seen_at)
+      course_id, step_id, lesson_id, position, block, gradable, is_enabled, is_reviewed, max_submissions,
+      first_seen_at)
     select $1::bigint, t.*, case when $7::boolean then '-infinity' else now() end
-    from unnest($2::bigint[], $3::bigint[], $4::int[], $5::text[], $6::boolean[], $8::boolean[]) as t
+    from unnest(
+      $2::bigint[], $3::bigint[], $4::int[], $5::text[], $6::boolean[], $8::boolean[], $9::boolean[],
+      $10::int[]) as t
     on conflict (course_id, step_id) do update
     set lesson_id = excluded.lesson_id,
         position = excluded.position,
         block = excluded.block,
         gradable = excluded.gradable,
         is_enabled = excluded.is_enabled,
+        is_reviewed = excluded.is_reviewed,
+        max_submissions = excluded.max_submissions,
         removed_at = null,
         first_seen_at = case
           when s.removed_at is not null or (excluded.gradable and not s.gradable) then excluded.first_seen_at
@@ -155,6 +169,7 @@ constexpr db::statement upsert_steps{"learning.upsert_steps", R"(
         end
     where (s.lesson_id, s.position, s.block, s.gradable, s.is_enabled) is distinct from
           (excluded.lesson_id, excluded.position, excluded.block, excluded.gradable, excluded.is_enabled)
+      or (s.is_reviewed, s.max_submissions) is distinct from (excluded.is_reviewed, excluded.max_submissions)
       or s.removed_at is not null)"};
 
 constexpr db::statement mark_modules_removed{"learning.mark_modules_removed", R"(
@@ -256,6 +271,8 @@ known_structure load_stored_structure(db::transaction& tx, std::int64_t course_i
     for (const auto& row : tx.exec(read_lessons, course_id)) {
         auto lesson = db::read<known_lesson>(row);
         lesson.id = db::get<std::int64_t>(row, "lesson_id");
+        lesson.period = {db::get_optional<base::time_point>(row, "begins_at"),
+            db::get_optional<base::time_point>(row, "closes_at")};
         out.lessons.push_back(std::move(lesson));
     }
     for (const auto& row : tx.exec(read_steps, course_id)) {
@@ -288,7 +305,9 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
     std::vector<std::int64_t> step_lessons;
     std::vector<std::int64_t> step_positions;
     std::vector<std::string> blocks;
-    std::vector<bool> step_gradable, step_enabled;
+    std::vector<bool> step_gradable, step_enabled, step_reviewed;
+    std::vector<std::int64_t> submission_limits;
+    std::vector<std::optional<base::time_point>> begins_at, closes_at;
     for (const auto& lesson : now.lessons) {
         ids.push_back(lesson.id);
         modules.push_back(lesson.module_id);
@@ -296,6 +315,8 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
         titles.push_back(lesson.title);
         amounts.push_back(static_cast<std::int64_t>(lesson.steps.size()));
         gradable.push_back(lesson.gradable_steps());
+        begins_at.push_back(lesson.period.begins_at);
+        closes_at.push_back(lesson.period.closes_at);
         for (const auto& step : lesson.steps) {
             step_ids.push_back(step.id);
             step_lessons.push_back(lesson.id);
@@ -303,12 +324,15 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
             blocks.push_back(step.block);
             step_gradable.push_back(step.gradable);
             step_enabled.push_back(step.is_enabled);
+            step_reviewed.push_back(step.is_reviewed);
+            submission_limits.push_back(step.max_submissions);
         }
     }
-    tx.exec(upsert_lessons, course_id, ids, modules, positions, titles, amounts, gradable);
+    tx.exec(upsert_lessons, course_id, ids, modules, positions, titles, amounts, gradable,
+        db::timestamp_array(begins_at), db::timestamp_array(closes_at));
     tx.exec(note_disabled_steps, course_id, step_ids, step_enabled);
     tx.exec(upsert_steps, course_id, step_ids, step_lessons, step_positions, blocks, step_gradable, is_first,
-        step_enabled);
+        step_enabled, step_reviewed, submission_limits);
 }
 
 // If the file can't be decoded, the old cover stays; the next sync tries again.

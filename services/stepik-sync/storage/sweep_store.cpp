@@ -112,7 +112,7 @@ constexpr db::statement invalidate_row_digests{"learning.invalidate_row_digests"
           where p.course_id = e.course_id
             and p.stepik_user_id = e.stepik_user_id
             and not p.passed
-            and p.steps_passed > 0
+            and (p.steps_passed > 0 or p.steps_in_review <> '{}')
             and p.missing_steps && gone.deleted_step_ids)
       order by e.stepik_user_id
       for update of e),

@@ -36,6 +36,7 @@ public:
     {
         std::int64_t id = 0;
         std::string block = "choice";
+        bool has_limit = false; // of three submissions
     };
     struct lesson
     {
@@ -47,6 +48,7 @@ public:
     {
         std::int64_t id = 0;
         std::vector<lesson> lessons;
+        nlohmann::ordered_json begin_date{}, end_date{};
     };
 
     static constexpr std::int64_t course_id = 247644;
@@ -444,7 +446,8 @@ private:
                 for (const auto& l : m.lessons)
                     units.push_back(unit_of(l.id));
                 list.push_back({{"id", id}, {"course", course_id}, {"units", units}, {"position", position},
-                    {"title", "Module " + std::to_string(id)}});
+                    {"title", "Module " + std::to_string(id)}, {"begin_date", m.begin_date},
+                    {"end_date", m.end_date}});
             }
         });
     }
@@ -493,10 +496,11 @@ private:
                     for (const auto& s : l.steps) {
                         ++position;
                         if (s.id == id)
-                            list.push_back(
-                                {{"id", id}, {"lesson", l.id}, {"position", position}, {"status", "ready"},
-                                    {"block", {{"name", s.block}, {"text", "<p>…</p>"},
-                                                  {"options", nlohmann::json::object()}}}});
+                            list.push_back({{"id", id}, {"lesson", l.id}, {"position", position},
+                                {"status", "ready"}, {"has_submissions_restrictions", s.has_limit},
+                                {"max_submissions_count", 3},
+                                {"block", {{"name", s.block}, {"text", "<p>…</p>"},
+                                              {"options", nlohmann::json::object()}}}});
                     }
                 }
         });

@@ -45,6 +45,7 @@ struct course_settings
     std::int64_t students_losing_access = 0; // how many people lose access earlier, as the author was told
     std::optional<std::optional<int>> sweep_interval_seconds{};
     std::optional<std::string> contact{}; // in the form of domain/catalog/author_contact.hpp
+    std::optional<bool> unlock_on_review{};
 };
 
 } // namespace coursegate::web_gateway

@@ -16,7 +16,8 @@ constexpr db::statement select_enrollment{"learning.select_enrollment",
     " where course_id = $1 and stepik_user_id = $2"};
 
 constexpr db::statement select_progress{"learning.select_progress",
-    "select passed, steps_passed, steps_total, missing_steps, earliest_passed_at, latest_passed_at, seen_at, backfill"
+    "select passed, steps_passed, steps_total, missing_steps, earliest_passed_at, latest_passed_at, seen_at, backfill,"
+    " tried_steps, submission_counts, steps_in_review, in_review_since is not null as in_review"
     " from learning.v_lesson_state where course_id = $1 and stepik_user_id = $2 and lesson_id = $3"};
 
 constexpr db::statement select_last_pass{"learning.select_last_pass", R"(
@@ -25,10 +26,13 @@ constexpr db::statement select_last_pass{"learning.select_last_pass", R"(
     order by latest_passed_at desc limit 1)"};
 
 // Sorted by position in the lesson. A step that was removed from the lesson has no position and comes last.
+// $3 the missing steps, $4 those that were tried, $5 their numbers of submissions, $6 those in review
 constexpr db::statement select_missing_steps{"learning.select_missing_steps", R"(
-    select m.step_id, s.position from unnest($3::bigint[]) as m(step_id) left join learning.v_steps s
+    select m.step_id, s.position, coalesce(s.is_reviewed, false) as is_reviewed, coalesce(s.max_submissions, 0) as max_submissions,
+      coalesce(($5::int[])[array_position($4::bigint[], m.step_id)], 0) as submissions, m.step_id = any ($6::bigint[]) as is_in_review
+    from unnest($3::bigint[]) as m(step_id) left join learning.v_steps s
       on s.course_id = $1 and s.lesson_id = $2 and s.step_id = m.step_id
-    order by s.position nulls last, m.step_id)"};
+    where s.is_enabled is not false order by s.position nulls last, m.step_id)"};
 
 // The stored diagnosis still reports a pause until stepik-sync next checks a resumed course. Likewise it
 // reports former keys until the new ones are tried, which may take a minute.
@@ -109,14 +113,18 @@ std::optional<trail_progress> progress_of(
     out.passed = db::get<bool>(r, "passed");
     out.steps_passed = db::get<int>(r, "steps_passed");
     out.steps_total = db::get<int>(r, "steps_total");
-    const auto missing =
-        db::get_optional<std::vector<std::int64_t>>(r, "missing_steps").value_or(std::vector<std::int64_t>());
-    for (const auto& m : tx.exec(select_missing_steps, course_id, lesson_id, missing)) {
-        trail_progress::missing_step step;
-        step.step_id = db::get<std::int64_t>(m, "step_id");
-        step.position = db::get_optional<int>(m, "position");
-        out.missing.push_back(step);
-    }
+    out.in_review = !out.passed && db::get<bool>(r, "in_review");
+    const auto numbers = [&](const char* column) {
+        return db::get_optional<std::vector<std::int64_t>>(r, column).value_or(std::vector<std::int64_t>());
+    };
+    for (const auto& m : tx.exec(select_missing_steps, course_id, lesson_id, numbers("missing_steps"),
+             numbers("tried_steps"), numbers("submission_counts"), numbers("steps_in_review")))
+        out.missing.push_back({.step_id = db::get<std::int64_t>(m, "step_id"),
+            .position = db::get_optional<int>(m, "position"),
+            .is_reviewed = db::get<bool>(m, "is_reviewed"),
+            .max_submissions = db::get<int>(m, "max_submissions"),
+            .submissions = db::get<int>(m, "submissions"),
+            .is_in_review = db::get<bool>(m, "is_in_review")});
     out.earliest_passed_at = db::get_optional<base::time_point>(r, "earliest_passed_at");
     out.latest_passed_at = db::get_optional<base::time_point>(r, "latest_passed_at");
     out.seen_at = db::get_optional<base::time_point>(r, "seen_at");

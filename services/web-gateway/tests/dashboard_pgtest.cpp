@@ -747,3 +747,35 @@ TEST_CASE("the dashboard takes the same number of statements for few lessons and
     from generate_series(1, 200) n)");
     CHECK(statements() == few);
 }
+
+TEST_CASE("Home offers no task that cannot be solved now, and says why")
+{
+    classroom c;
+    c.sign_in();
+    c.set_grant(501, "confirmed", "now() - interval '2 days'");
+    c.g.sql(R"(
+    delete from fixture.v_grants where lesson_id = 502;
+    insert into fixture.v_steps values (5, 502, 7004, 5, true, 3);
+    update fixture.v_lesson_state set passed = false, steps_passed = 4, missing_steps = '{7004}', tried_steps = '{7004}',
+      submission_counts = '{3}', steps_in_review = '{}' where lesson_id = 502)");
+    const auto home = c.dashboard();
+    CHECK(has(course_card_html(home), "https://stepik.org/lesson/504/step/4"));
+    CHECK(has(lesson_html(home, 502), "You have no attempts left"));
+    CHECK_FALSE(home.contains("stepik.org/lesson/502"));
+
+    c.g.sql(R"(
+    delete from fixture.v_grants; delete from fixture.v_lesson_state where lesson_id = 501;
+    update fixture.v_structure set closes_at = now() where lesson_id = 501;
+    update fixture.v_structure set begins_at = now() + interval '7 days' where module_id = 51;
+    update fixture.v_lesson_state set steps_in_review = '{7004}', in_review_since = now() where lesson_id = 502)");
+    const auto waiting = c.dashboard();
+    CHECK(has(course_card_html(waiting), "Your work in “Loops” is waiting for review"));
+    CHECK(has(lesson_html(waiting, 503), "“Theory” opens on Stepik on"));
+    CHECK_FALSE(waiting.contains("Solve on Stepik"));
+    const auto explained = c.g.call("GET", "/v1/access-explanation?user=anna@example.org&lesson=502");
+    CHECK(explained.at("/stage") == "waiting_for_review");
+    CHECK(explained.at("/trail/progress/missing_steps/0/state") == "waiting_for_review");
+
+    REQUIRE(c.g.call("PUT", "/v1/courses/5", R"({"unlock_on_review": true})").status == 200);
+    CHECK(has(course_card_html(c.dashboard()), "Unlocking video…"));
+}

@@ -29,14 +29,18 @@ namespace {
 constexpr const char* fixture_views_sql = R"(
 create schema fixture;
 create table fixture.v_structure (course_id bigint, module_id bigint, module_position int, module_title text,
-    lesson_id bigint, lesson_position int, lesson_title text, gradable_steps int, is_removed boolean default false);
-create table fixture.v_steps (course_id bigint, lesson_id bigint, step_id bigint, position int, gradable boolean);
+    lesson_id bigint, lesson_position int, lesson_title text, gradable_steps int, is_removed boolean default false,
+    begins_at timestamptz, closes_at timestamptz);
+create table fixture.v_steps (course_id bigint, lesson_id bigint, step_id bigint, position int, gradable boolean,
+    max_submissions int);
+create table fixture.v_blocked_lessons (course_id bigint, stepik_user_id bigint, lesson_id bigint, state text);
 create table fixture.v_enrollments (course_id bigint, stepik_user_id bigint, date_joined timestamptz,
     last_viewed timestamptz, last_read_at timestamptz, first_seen_at timestamptz, in_first_sweep boolean,
     left_at timestamptz, is_teacher boolean not null default false);
 create table fixture.v_lesson_state (course_id bigint, stepik_user_id bigint, lesson_id bigint, passed boolean,
     steps_passed int, steps_total int, missing_steps bigint[], earliest_passed_at timestamptz, latest_passed_at timestamptz,
-    seen_at timestamptz, backfill boolean);
+    seen_at timestamptz, backfill boolean, tried_steps bigint[], submission_counts int[], steps_in_review bigint[],
+    in_review_since timestamptz);
 create table fixture.v_course_health (course_id bigint, ok boolean, problems text[], token_state text,
     can_view_grades boolean, has_learners_group boolean, last_good_sweep_at timestamptz, structure_synced_at timestamptz,
     last_error text, checked_at timestamptz, students int, pages_done int, pages_expected int,

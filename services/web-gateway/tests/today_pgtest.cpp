@@ -373,3 +373,21 @@ TEST_CASE("a staff page is notified of changes in its courses until the user sig
     };
     s.g.run(watch);
 }
+
+TEST_CASE("Today leads to the students who cannot go on alone, and their lesson can be unlocked there")
+{
+    today_fixture s;
+    s.g.sql("insert into fixture.v_blocked_lessons values (5, 900, 504, 'no_attempts_left');"
+            "insert into fixture.v_lesson_decision values ('" +
+            s.anna + "', 5, 504, false, 'not_passed')");
+    CHECK(s.boris.get("/admin").contains("1 student cannot finish a lesson without help"));
+    CHECK_FALSE(s.clara.get("/admin").contains("cannot finish"));
+    const std::string path = "/admin/problems/students?course=5&kind=stuck_on_tasks";
+    CHECK(s.clara.get(path).status != 200);
+    const auto list = s.boris.get(path);
+    CHECK(list.contains("Tasks<br><small>No attempts left"));
+    CHECK(list.contains("action=\"/admin/students/" + s.anna + "/lessons\""));
+
+    s.g.sql("update fixture.v_lesson_decision set open = true, reason = 'granted_manually'");
+    CHECK_FALSE(s.boris.get("/admin").contains("cannot finish"));
+}

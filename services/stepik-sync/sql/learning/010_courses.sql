@@ -3,13 +3,15 @@
 create or replace view v_structure as
     select l.course_id, l.module_id, m.position as module_position, m.title as module_title,
       l.lesson_id, l.position as lesson_position, l.title as lesson_title, l.gradable_steps,
-      l.removed_at is not null as is_removed
+      l.removed_at is not null as is_removed,
+      l.begins_at, l.closes_at
     from stepik_lessons l
     join stepik_modules m using (course_id, module_id);
 
 -- The position of each step, so that pages can say "step 3" instead of Stepik's id.
 create or replace view v_steps as
-    select s.course_id, s.lesson_id, s.step_id, s.position, s.gradable, s.is_enabled
+    select s.course_id, s.lesson_id, s.step_id, s.position, s.gradable, s.is_enabled, s.is_reviewed,
+      s.max_submissions
     from stepik_steps s
     join stepik_lessons l using (course_id, lesson_id)
     where s.removed_at is null and l.removed_at is null;

@@ -20,8 +20,38 @@ create or replace view v_lesson_state as
       case when passed then earliest_passed_at end as earliest_passed_at,
       case when passed then latest_passed_at end as latest_passed_at,
       case when passed then seen_at end as seen_at,
-      backfill
+      backfill, tried_steps, submission_counts, steps_in_review, in_review_since
     from lesson_progress;
+
+-- The lessons that a student cannot pass without somebody else, for authors' lists. It repeats task_state_of() of
+-- libs/courses. A closed lesson counts only for students who still visit the course.
+create or replace view v_blocked_lessons as
+    select course_id, stepik_user_id, lesson_id, 'waiting_for_review' as state
+    from lesson_progress
+    where in_review_since is not null and not passed
+    union all
+    select course_id, p.stepik_user_id, lesson_id, 'no_attempts_left'
+    from v_steps s
+    join lesson_progress p using (course_id, lesson_id)
+    where s.max_submissions > 0
+      and s.is_enabled
+      and p.tried_steps <> '{}'
+      and not p.passed
+      and p.submission_counts[array_position(p.tried_steps, s.step_id)] >= s.max_submissions
+      and s.step_id <> all (p.steps_in_review)
+    union all
+    select course_id, e.stepik_user_id, l.lesson_id, 'closed'
+    from stepik_lessons l
+    join enrollments e using (course_id)
+    where l.closes_at <= now()
+      and l.gradable_steps > 0
+      and l.removed_at is null
+      and e.last_viewed > now() - interval '30 days'
+      and not exists (
+        select from lesson_progress p
+        where (p.course_id, p.stepik_user_id, p.lesson_id) = (l.course_id, e.stepik_user_id, l.lesson_id)
+          and (p.passed or p.in_review_since is not null)
+      );
 
 create or replace view v_sync_requests as
     select request_id, course_id, stepik_user_id, requested_at, finished_at, outcome, detail

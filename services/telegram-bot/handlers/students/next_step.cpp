@@ -54,7 +54,9 @@ void add_next_step(
         return;
     }
     constexpr std::string_view before_step = "/step/";
-    if (const auto at = card.link.rfind(before_step); at != std::string::npos)
+    if (next.action.what == courses::next_action::kind::wait)
+        to.html += "\n" + escape_html(card.sentence);
+    else if (const auto at = card.link.rfind(before_step); at != std::string::npos)
         to.html += ", " + translate_html(tr, say("step {step} on Stepik"),
                               {{"step", card.link.substr(at + before_step.size())}});
     else

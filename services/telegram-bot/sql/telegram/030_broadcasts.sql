@@ -15,11 +15,13 @@ create or replace view v_broadcast_recipients as
         b.broadcast_id
     from broadcast_recipients r join broadcasts b using (broadcast_id);
 
--- The first lesson that the person has begun and not passed, or else the first that is not passed.
+-- The first lesson that the person has begun and not passed, or else the first that is not passed. Lessons that are not open
+-- on Stepik or wait for review are skipped.
 create or replace function next_lesson_of(person uuid, course bigint) returns table (lesson_id bigint, title text)
 language sql stable as $$
     with lessons as not materialized (
-        select * from learning.v_structure where course_id = course and not is_removed and gradable_steps > 0),
+        select * from learning.v_structure where course_id = course and not is_removed and gradable_steps > 0
+            and coalesce(begins_at <= now(), true) and coalesce(closes_at > now(), true)),
     progress as not materialized (select * from learning.v_lesson_state where course_id = course
         and stepik_user_id = (select e.stepik_user_id from accounts.v_user_enrollments e
             where e.user_id = person and e.course_id = course))
@@ -28,8 +30,8 @@ language sql stable as $$
         where t.lesson_id = ahead.lesson_id)
     from (select coalesce(
         (select t.lesson_id from progress l, lateral (select * from lessons where lesson_id = l.lesson_id offset 0) t
-            where not l.passed and l.steps_passed > 0 order by t.module_position, t.lesson_position limit 1),
-        (select lesson_id from lessons where lesson_id not in (select lesson_id from progress where passed)
+            where not l.passed and l.steps_passed > 0 and l.in_review_since is null order by t.module_position, t.lesson_position limit 1),
+        (select lesson_id from lessons where lesson_id not in (select lesson_id from progress where passed or in_review_since is not null)
             order by module_position, lesson_position limit 1)) as lesson_id offset 0) ahead
     where lesson_id is not null $$;
 

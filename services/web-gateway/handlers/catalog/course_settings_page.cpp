@@ -98,6 +98,7 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
     if (const auto day = site::parse_day_range(until, site::reader_of(who)))
         end_of_day = texts::within_last_day(day->to); // in the author's calendar
     desired.state = f.text_or("paused", "") == "on" ? course_state::paused : course_state::connected;
+    desired.unlock_on_review = f.text_or("unlock_on_review", "") == "on";
     desired.students_losing_access =
         validate_number(f.text_or("students_losing_access", "0"), "students_losing_access", 0, INT32_MAX);
     f.reject_unread_fields();
@@ -131,6 +132,7 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
         {{"name", "sweep_interval_seconds"}, {"value", seconds}},
         {{"name", "access_until"}, {"value", until}},
         {{"name", "paused"}, {"value", desired.state == course_state::paused ? "on" : ""}},
+        {{"name", "unlock_on_review"}, {"value", *desired.unlock_on_review ? "on" : ""}},
         {{"name", "students_losing_access"}, {"value", std::to_string(concerned)}}});
     co_return render_admin_page(g, who, "/admin/courses", "confirm_earlier_expiry", std::move(data));
 }
@@ -170,6 +172,7 @@ async::task<nlohmann::json> course_settings_json(gateway& g, const visitor& who,
         data["sync"]["problems"] = connection_problems(tr, v.sync_health, v.provider);
     }
     data["own_title"] = v.course.title;
+    data["unlock_on_review"] = v.course.unlock_on_review;
     data["contact"] = v.course.contact;
     data["sweep_interval_seconds"] =
         v.course.sweep_interval_seconds ? std::to_string(*v.course.sweep_interval_seconds) : std::string();

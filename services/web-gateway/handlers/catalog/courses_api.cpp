@@ -54,6 +54,7 @@ course_settings parse_course_settings(body_reader body, const http::request& req
     }
     if (const auto contact = body.nullable_text("contact"))
         desired.contact = validate_contact(contact->value_or(""), "contact");
+    desired.unlock_on_review = body.optional_flag("unlock_on_review");
     if (const auto people = body.optional_integer("students_losing_access"))
         desired.students_losing_access = validate_range(*people, "students_losing_access", 0, INT32_MAX);
     body.reject_unread_fields();

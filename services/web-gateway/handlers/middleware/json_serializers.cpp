@@ -1,5 +1,7 @@
 #include "handlers/middleware/json_serializers.hpp"
 
+#include "coursegate/courses/task_state.hpp"
+
 #include <nlohmann/json.hpp>
 
 namespace coursegate::web_gateway {
@@ -19,8 +21,8 @@ nlohmann::json json_of(const course& c)
         {"stepik_client_id", c.stepik_client_id}, {"has_boomstream_key", c.has_boomstream_key},
         {"default_subscription", json_of(c.default_subscription)}, {"access_until", json_of(c.access_until)},
         {"sweep_interval_seconds", json_of(c.sweep_interval_seconds)}, {"contact", json_or_null(c.contact)},
-        {"archived_at", json_of(c.archived_at)}, {"connected_at", base::to_iso8601(c.connected_at)},
-        {"updated_at", base::to_iso8601(c.updated_at)}};
+        {"unlock_on_review", c.unlock_on_review}, {"archived_at", json_of(c.archived_at)},
+        {"connected_at", base::to_iso8601(c.connected_at)}, {"updated_at", base::to_iso8601(c.updated_at)}};
 }
 
 nlohmann::json json_of(const lesson& l)
@@ -134,6 +136,7 @@ nlohmann::json progress_json(const access_trail& t)
     out["missing_steps"] = nlohmann::json::array();
     for (const auto& step : p.missing) {
         out["missing_steps"].push_back({{"step_id", step.step_id}, {"position", json_of(step.position)},
+            {"state", base::name_of(task_state_of(step, t.lesson, t.now))},
             {"link", stepik_step_url(t.lesson.id, step.position)}});
     }
     out["earliest_passed_at"] = json_of(p.earliest_passed_at);

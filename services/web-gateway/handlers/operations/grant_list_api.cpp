@@ -16,9 +16,10 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr auto grant_cause_names = std::to_array<std::string_view>(
-    {"on_pass", "always", "on_enrollment", "with_previous", "after_days", "manual", "entitled", "backfill"});
-static_assert(grant_cause_names.size() == courses::rule_kinds.size() + 2, "each access rule is a cause");
+constexpr auto grant_cause_names = std::to_array<std::string_view>({"on_pass", "on_review", "always",
+    "on_enrollment", "with_previous", "after_days", "manual", "entitled", "backfill"});
+// The causes that are no rule are a review, an entitlement and earlier progress.
+static_assert(grant_cause_names.size() == courses::rule_kinds.size() + 3, "each access rule is a cause");
 
 // Rejects an unknown course or lesson: an empty list would wrongly say that nobody has a grant there.
 void require_course_and_lesson(db::transaction& tx, const staff_rights& may, const grant_filter& f)

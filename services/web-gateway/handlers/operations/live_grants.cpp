@@ -81,12 +81,14 @@ constexpr auto grant_cause_labels = std::to_array<labeled_value>({
     {"always", say("available to everyone")},
     {"on_enrollment", say("enrolled")},
     {"with_previous", say("with the previous lesson")},
+    {"on_review", say("sent for review")},
     {"after_days", say("on a drip schedule")},
     {"manual", say("manually")},
     {"entitled", say("entitled to access")},
     {"backfill", say("for earlier progress")},
 });
-static_assert(grant_cause_labels.size() == courses::rule_kinds.size() + 2, "each access rule is a cause");
+// The causes that are no rule are a review, an entitlement and earlier progress.
+static_assert(grant_cause_labels.size() == courses::rule_kinds.size() + 3, "each access rule is a cause");
 
 template <std::size_t N>
 const labeled_value* find_label(const std::array<labeled_value, N>& labels, std::string_view name)

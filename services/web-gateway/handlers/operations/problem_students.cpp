@@ -10,6 +10,7 @@
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/json_serializers.hpp"
 #include "handlers/middleware/staff_auth.hpp"
+#include "storage/operations/blocked_videos.hpp"
 #include "storage/operations/problems.hpp"
 
 #include <nlohmann/json.hpp>
@@ -25,14 +26,42 @@ constexpr int problem_students_per_page = 200;
 constexpr std::string_view kinds_with_students[] = {"video_missing", "video_not_in_subscription",
     "video_processing", "video_not_checked", "lesson_without_video", "students_not_connected",
     "grants_failing", "revocations_failing", "calls_late", "boomstream", "stepik", "stepik_unavailable",
-    "sweeps_late"};
+    "sweeps_late", stuck_on_tasks};
 
-std::string students_path_of(std::int64_t course_id, const std::string& kind)
+std::string_view blocked_reason_of(courses::task_state state)
 {
-    return "/admin/problems/students?course=" + std::to_string(course_id) + "&kind=" + kind;
+    switch (state) {
+    case courses::task_state::waiting_for_review:
+        return texts::say("Waiting for review on Stepik");
+    case courses::task_state::no_attempts_left:
+        return texts::say("No attempts left");
+    case courses::task_state::closed:
+    case courses::task_state::not_open:
+    case courses::task_state::unsolved:
+        break;
+    }
+    return texts::say("Closed on Stepik");
+}
+
+// Each of the student's lessons has the form of the contact's page that unlocks it.
+nlohmann::json blocked_lessons_json(
+    const site::page_translator& tr, const std::vector<blocked_video>& all, const base::uuid& user_id)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& video : all)
+        if (video.user_id == user_id)
+            out.push_back({{"student_id", base::to_string(user_id)}, {"lesson_id", video.lesson_id},
+                {"lesson", video.lesson_title}, {"why", tr.text(blocked_reason_of(video.state))},
+                {"once", base::to_string(base::new_uuid())}});
+    return out;
 }
 
 } // namespace
+
+std::string students_path_of(std::int64_t course_id, std::string_view kind)
+{
+    return "/admin/problems/students?course=" + std::to_string(course_id) + "&kind=" + std::string(kind);
+}
 
 std::string problem_students_path(const faults::fault& problem)
 {
@@ -61,19 +90,36 @@ async::task<http::response> problem_students_page(gateway& g, http::request& req
         throw invalid("kind", "This kind of problem has no list of students.");
     const auto after = cursor ? site::validate_uuid(*cursor, "cursor") : base::uuid();
 
+    const bool is_about_tasks = kind == stuck_on_tasks;
     site::contact_links links;
+    std::vector<blocked_video> blocked;
     const auto students = co_await g.db.snapshot([&](db::transaction& tx) {
         auto out = list_problem_students(tx, course_id, kind, after, problem_students_per_page);
         links = {tx, who, out, &problem_student::user_id};
+        if (is_about_tasks) {
+            std::vector<base::uuid> user_ids;
+            for (const auto& student : out)
+                user_ids.push_back(student.user_id);
+            blocked = list_blocked_videos(tx, course_id, user_ids);
+        }
         return out;
     });
 
+    const site::page_translator tr(g.pages, who);
     nlohmann::json data;
-    data["sentence"] = g.pages.text(
-        who.language, std::ranges::find(faults::kinds(), kind, &slices::fault_kind::name)->says.front());
+    data["sentence"] =
+        is_about_tasks
+            ? tr.text(texts::say(
+                  "These students cannot finish a lesson on Stepik without help. You can unlock its video, but that does not count as a pass."))
+            : tr.text(std::ranges::find(faults::kinds(), kind, &slices::fault_kind::name)->says.front());
+    data["course_id"] = course_id;
+    data["may_unlock"] = rights_of(who, right::students).can_edit(course_id);
     data["rows"] = nlohmann::json::array();
-    for (const auto& student : students)
-        links.add_with_email(data["rows"].emplace_back(), student.user_id, student.email);
+    for (const auto& student : students) {
+        auto& row = data["rows"].emplace_back();
+        links.add_with_email(row, student.user_id, student.email);
+        row["lessons"] = blocked_lessons_json(tr, blocked, student.user_id);
+    }
     if (std::ssize(students) == problem_students_per_page)
         data["next_path"] =
             students_path_of(course_id, kind) + "&cursor=" + base::to_string(students.back().user_id);

@@ -8,6 +8,11 @@
 
 namespace coursegate::web_gateway {
 
+// A list of students that belongs to no problem, because nothing is broken. Today links to it.
+inline constexpr std::string_view stuck_on_tasks = "stuck_on_tasks";
+
+std::string students_path_of(std::int64_t course_id, std::string_view kind);
+
 // Empty if the problem has no such list.
 std::string problem_students_path(const faults::fault& problem);
 

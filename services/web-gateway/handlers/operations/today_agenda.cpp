@@ -8,6 +8,7 @@
 #include "handlers/operations/problem_messages.hpp"
 #include "handlers/operations/problem_students.hpp"
 #include "storage/operations/agenda_items.hpp"
+#include "storage/operations/blocked_videos.hpp"
 #include "storage/operations/expiry_calendar.hpp"
 #include "storage/people/student_list.hpp"
 
@@ -172,6 +173,16 @@ struct agenda_writer
         }
     }
 
+    void add_blocked_students(const std::vector<blocked_student_count>& all) const
+    {
+        for (const auto& blocked : all)
+            lines.push_back({std::string(stuck_on_tasks),
+                tr.plural(say("{n} student cannot finish a lesson without help"),
+                    say("{n} students cannot finish a lesson without help"), blocked.people),
+                blocked.title,
+                {{tr.text(say("View list")), students_path_of(blocked.course_id, stuck_on_tasks)}}});
+    }
+
     void add_inactive_students(int people) const
     {
         if (people >= max_segment_count)
@@ -221,6 +232,7 @@ agenda read_agenda(db::transaction& tx, const visitor& who, const page_translato
 
     writer.add_problems(tx);
     writer.add_module_agenda_lines(tx, days.at(days.size() - 2));
+    writer.add_blocked_students(count_blocked_students(tx, out.courses));
     writer.add_stuck_students(stuck);
     writer.add_inactive_students(count_student_segments(tx, out.courses).away);
     writer.add_expiring_access(tx, out.courses);

@@ -304,7 +304,8 @@ std::string refresh_status_text(
         if (!check.finished_at)
             return tr.text(say("Checking your progress on Stepik…"));
         const bool was_read_since = c.enrollment && c.enrollment->last_read_at > check.finished_at;
-        if (check.outcome == "failed" && found.at == stage::steps_missing && !was_read_since)
+        if (check.outcome == "failed" &&
+            (found.at == stage::steps_missing || is_blocked_by_tasks(found.at)) && !was_read_since)
             return tr.text(say("Stepik did not respond. Try again in a minute."));
     }
     return {};

@@ -9,7 +9,7 @@ $$;
 -- Published.
 create or replace view v_courses as
     select course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext, boomstream_api_key_ciphertext,
-        default_subscription, access_until, sweep_interval_seconds, connected_at, updated_at, archived_at
+        default_subscription, access_until, sweep_interval_seconds, connected_at, updated_at, archived_at, unlock_on_review
     from courses;
 
 create or replace view v_lesson_media as
@@ -40,7 +40,8 @@ create or replace trigger bump_version after insert or update or delete on acces
 
 -- For readers that must not see the keys in v_courses.
 create or replace view v_course_titles as
-    select course_id, title, state, default_subscription, media_version, contact, archived_at, transferred_at from courses;
+    select course_id, title, state, default_subscription, media_version, contact, archived_at, transferred_at, unlock_on_review
+    from courses;
 
 create or replace view v_access_expiries as
     select course_id, access_until from courses where access_until is not null;

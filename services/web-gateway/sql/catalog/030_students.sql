@@ -78,6 +78,17 @@ returns table (passed integer, lessons integer, next_lesson text) language sql s
             then s.lesson_id = any (array(select lesson_id from catalog.lesson_media where course_id = course))
             else s.gradable_steps > 0 end offset 0) counted $$;
 
+-- The videos that are locked only because a student cannot finish the tasks alone. A lesson may have several rows.
+create or replace view blocked_videos as
+    select b.course_id, u.id as user_id, b.lesson_id, b.state
+    from learning.v_blocked_lessons b
+    join accounts.users u on u.stepik_user_id = b.stepik_user_id and u.deleted_at is null
+        and (u.stepik_id_scope_course_ids is null or b.course_id = any (u.stepik_id_scope_course_ids))
+    join access.v_lesson_decision d on (d.user_id, d.course_id, d.lesson_id) = (u.id, b.course_id, b.lesson_id)
+    join courses c on c.course_id = b.course_id
+    where d.reason = 'not_passed' and c.archived_at is null
+        and exists (select from lesson_media m where (m.course_id, m.lesson_id) = (b.course_id, b.lesson_id));
+
 -- The students behind the problems of the main job. A student may have several rows.
 create or replace view problem_students as
     select kind, course_id, user_id from lesson_problems join access.v_grants g using (course_id, lesson_id)
@@ -89,5 +100,7 @@ create or replace view problem_students as
     union all
     select kind, course_id, user_id from accounts.v_user_enrollments, unnest('{stepik, stepik_unavailable, sweeps_late}'::text[]) kind
     where left_at is null and not is_teacher
+    union all
+    select 'stuck_on_tasks', course_id, user_id from blocked_videos
     union all
     select kind, course_id, user_id from access.v_delayed_students;

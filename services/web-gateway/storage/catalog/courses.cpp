@@ -20,7 +20,7 @@ namespace coursegate::web_gateway {
 BOOST_DESCRIBE_STRUCT(course, (),
     (title, state, default_subscription, access_until, contact, source, stepik_client_id, has_boomstream_key,
         sweep_interval_seconds, connected_at, updated_at, stepik_keys_updated_at, boomstream_key_updated_at,
-        free_lessons_subscription_code, archived_at))
+        free_lessons_subscription_code, archived_at, unlock_on_review))
 
 namespace {
 
@@ -41,15 +41,16 @@ constexpr db::statement select_boomstream_keys{"catalog.select_boomstream_keys",
 constexpr db::statement insert_course{"catalog.insert_course", R"(
     insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext,
         boomstream_api_key_ciphertext, default_subscription, access_until, sweep_interval_seconds, stepik_keys_updated_at,
-        boomstream_key_updated_at, contact)
-    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13) on conflict do nothing
+        boomstream_key_updated_at, contact, unlock_on_review)
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14) on conflict do nothing
     returning *, boomstream_api_key_ciphertext is not null as has_boomstream_key)"};
 
 constexpr db::statement update_course{"catalog.update_course", R"(
     update catalog.courses set title = $2, state = $3, source = $4, stepik_client_id = $5,
       stepik_client_secret_ciphertext = $6, boomstream_api_key_ciphertext = $7, default_subscription = $8,
       access_until = $9,
-      sweep_interval_seconds = $10, stepik_keys_updated_at = $11, boomstream_key_updated_at = $12, contact = $13, updated_at = now()
+      sweep_interval_seconds = $10, stepik_keys_updated_at = $11, boomstream_key_updated_at = $12, contact = $13,
+      unlock_on_review = $14, updated_at = now()
     where course_id = $1 returning *, boomstream_api_key_ciphertext is not null as has_boomstream_key)"};
 
 constexpr db::statement count_open{"catalog.count_open", R"(
@@ -130,6 +131,7 @@ nlohmann::json audit_snapshot(const course_with_keys& k)
         c.access_until ? nlohmann::json(base::to_iso8601(*c.access_until)) : nlohmann::json();
     out["boomstream_api_key"] = k.api_key_box ? "set" : "none";
     out["contact"] = c.contact;
+    out["unlock_on_review"] = c.unlock_on_review;
     return out;
 }
 
@@ -148,6 +150,7 @@ course_with_keys apply_settings(const base::keyring& keys, const course_with_key
     c.access_until = desired.access_until.value_or(c.access_until);
     c.sweep_interval_seconds = desired.sweep_interval_seconds.value_or(c.sweep_interval_seconds);
     c.contact = desired.contact.value_or(c.contact);
+    c.unlock_on_review = desired.unlock_on_review.value_or(c.unlock_on_review);
     constexpr auto secret_column = "stepik_client_secret_ciphertext";
     constexpr auto key_column = "boomstream_api_key_ciphertext";
     if (const auto& secret = desired.stepik_client_secret;
@@ -179,7 +182,7 @@ pqxx::result write_course(db::transaction& tx, const db::statement& how, const c
     return tx.exec(how, c.id, c.title, c.state, c.source, c.stepik_client_id,
         db::bytea_param(k.secret_ciphertext), ciphertext_param(k.api_key_box), c.default_subscription,
         c.access_until, c.sweep_interval_seconds, c.stepik_keys_updated_at, c.boomstream_key_updated_at,
-        c.contact);
+        c.contact, c.unlock_on_review);
 }
 
 std::string course_audit_target(const course& c)

@@ -25,6 +25,8 @@ constexpr db::statement select_people_for_preview{"gains.select_people_for_previ
       coalesce(e.is_teacher, false) as teaches, coalesce(e.date_joined, e.first_seen_at, now()) as joined_at,
       (select array_agg(l.lesson_id) from learning.v_lesson_state l where l.course_id = $1
         and l.stepik_user_id = p.stepik_user_id and l.passed) as passed,
+      (select array_agg(l.lesson_id) from learning.v_lesson_state l where l.course_id = $1
+        and l.stepik_user_id = p.stepik_user_id and l.in_review_since is not null) as in_review,
       (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
         and g.state in ('requested', 'confirmed') and g.entitled_by is null) as held,
       (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
@@ -124,6 +126,7 @@ student_status read_student_status(
                 note(out.lessons[position->second]);
     };
     each("passed", [](lesson_status& l) { l.passed = true; });
+    each("in_review", [](lesson_status& l) { l.in_review = true; });
     each("held", [](lesson_status& l) { l.granted = true; });
     each("lent", [](lesson_status& l) { l.lent = true; });
     // A lesson that is closed in one subscription and open in another was opened again manually.

@@ -98,6 +98,7 @@ course_settings with_copied_settings(db::transaction& tx, const base::keyring& k
     desired.default_subscription = desired.default_subscription.value_or(source.default_subscription);
     desired.sweep_interval_seconds = desired.sweep_interval_seconds.value_or(source.sweep_interval_seconds);
     desired.contact = desired.contact.value_or(source.contact);
+    desired.unlock_on_review = desired.unlock_on_review.value_or(source.unlock_on_review);
     return desired;
 }
 

@@ -94,7 +94,7 @@ constexpr db::statement lock_segments{"accounts.lock_segments",
 // only as much of each student's progress as decides the case; OFFSET keeps these lookups by student.
 constexpr db::statement store_segments{"accounts.store_segments", R"(
     with lessons as materialized (select lesson_id from learning.v_structure
-      where course_id = $1 and not is_removed and gradable_steps > 0),
+      where course_id = $1 and not is_removed and gradable_steps > 0 and coalesce(begins_at <= now(), true)),
     batch as materialized (select * from learning.v_enrollments where course_id = $1 and stepik_user_id > $2
       order by stepik_user_id limit $3),
     batch_end as (select case when count(*) = $3 then max(stepik_user_id) end as last_id from batch),

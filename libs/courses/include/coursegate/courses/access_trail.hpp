@@ -60,12 +60,18 @@ struct trail_progress
     {
         std::int64_t step_id = 0;
         std::optional<int> position{}; // in the lesson, from 1; empty where the structure does not say
+        bool is_reviewed = false;      // it is solved only after a review
+        int max_submissions = 0;       // 0: no limit
+        // Only a gradebook tells these two.
+        int submissions = 0;
+        bool is_in_review = false;
     };
-    std::vector<missing_step> missing;
+    std::vector<missing_step> missing; // in the order of the lesson
     std::optional<base::time_point> earliest_passed_at{};
     std::optional<base::time_point> latest_passed_at{};
     std::optional<base::time_point> seen_at{};
     bool backfill = false;
+    bool in_review = false; // as in `lesson_status`
 };
 
 // One grant of the lesson: one per subscription.
@@ -137,6 +143,7 @@ struct access_trail
     courses::course course; // after evaluation, its access_until is that of this student and lesson
     courses::lesson lesson;
     std::optional<courses::lesson> previous{}; // the lesson before it in the course
+    bool is_previous_blocked = false;          // the student can do nothing now to unlock `previous`
     governing_rule rule;
     verdict current_verdict;                           // the verdict from the current facts
     std::optional<courses::entitlement> entitlement{}; // unlocks the lesson; access ends with it
@@ -179,7 +186,11 @@ enum class stage
     teaches,           // Stepik lists the user as staff, and keeps no progress for staff
     stepik_unreadable, // progress decides, and it can't be read now
     purchase_required, // the course is reserved: it unlocks only for buyers
-    steps_missing,
+    steps_missing,     // and one of them can be solved now
+    waiting_for_review,
+    no_attempts_left,
+    tasks_not_open, // the lesson has not begun on Stepik
+    tasks_closed,
     waits_for_days,
     waits_for_previous,
     waits_for_author,  // rule `manual`
@@ -194,12 +205,15 @@ enum class stage
 };
 BOOST_DESCRIBE_ENUM(stage, open, revoked, access_ended, course_closed, no_video, no_subscription, no_account,
     no_stepik_account, no_code, course_paused, not_enrolled, not_connected, not_checked, left_course, teaches,
-    stepik_unreadable, purchase_required, steps_missing, waits_for_days, waits_for_previous, waits_for_author,
-    cannot_be_passed, not_in_course, pending, requested, retrying, needs_author, video_unavailable,
-    being_decided)
+    stepik_unreadable, purchase_required, steps_missing, waiting_for_review, no_attempts_left, tasks_not_open,
+    tasks_closed, waits_for_days, waits_for_previous, waits_for_author, cannot_be_passed, not_in_course,
+    pending, requested, retrying, needs_author, video_unavailable, being_decided)
 std::string_view to_string(stage s);
 
 stage stage_of(const access_trail& t);
+
+// The lesson is not passed, and none of its tasks can be solved now.
+bool is_blocked_by_tasks(stage s);
 
 // What boomstream-grant decided last, in one English sentence for staff.
 std::string describe_decision(const access_trail& t, const trail_decision& d);

@@ -47,6 +47,8 @@ struct unlock_conditions
     bool has_video = false;
     bool names_subscription = false; // some video names a subscription; else the course's default is needed
     std::vector<std::int64_t> former_lesson_ids{}; // of its videos; who bought one of those keeps the video
+    // A lesson without tasks does not follow its predecessor before it begins on Stepik. Empty for other lessons.
+    std::optional<base::time_point> begins_at{};
 };
 
 // Lessons in course order, vanished ones included.
@@ -78,6 +80,7 @@ struct lesson_status
     bool confirmed = false;       // unlocked
     std::optional<bool> manual{}; // the last manual decision: true for open, false for closed
     bool has_moved = false;       // was unlocked in the account from which the student has come
+    bool in_review = false;       // every task that is not solved waits for its review
 };
 
 // The facts about one student in one course that affect the verdict.
@@ -101,6 +104,7 @@ struct student_status
 enum class reason
 {
     passed,           // unlocked: every task is passed
+    sent_for_review,  // unlocked: the remaining tasks wait for review, which is enough in this course
     always,           // unlocked: by rule, for every account
     enrolled,         // unlocked: by rule, enrolled on Stepik
     with_previous,    // unlocked: with the lesson before it
@@ -113,6 +117,7 @@ enum class reason
     not_passed,        // tasks are missing
     cannot_be_passed,  // the rule says on_pass, and the lesson has no task
     previous_not_open, // waits for the lesson before it
+    module_not_open,   // would follow the lesson before it, but has not begun on Stepik
     not_enrolled,      // not enrolled in the course on Stepik, as far as we have read
     too_early,         // after_days: the day has not come
     waits_for_author,  // manual
@@ -130,10 +135,11 @@ enum class reason
     no_code,         // the account has no Boomstream code
     course_paused,   // the author paused the course
 };
-BOOST_DESCRIBE_ENUM(reason, passed, always, enrolled, with_previous, days_passed, granted_manually, entitled,
-    stays_open, purchase_required, not_passed, cannot_be_passed, previous_not_open, not_enrolled, too_early,
-    waits_for_author, locked_manually, not_in_course, no_stepik_account, left_course, teaches, access_ended,
-    course_closed, no_video, no_subscription, no_account, no_code, course_paused)
+BOOST_DESCRIBE_ENUM(reason, passed, sent_for_review, always, enrolled, with_previous, days_passed,
+    granted_manually, entitled, stays_open, purchase_required, not_passed, cannot_be_passed,
+    previous_not_open, module_not_open, not_enrolled, too_early, waits_for_author, locked_manually,
+    not_in_course, no_stepik_account, left_course, teaches, access_ended, course_closed, no_video,
+    no_subscription, no_account, no_code, course_paused)
 std::string_view to_string(reason r);
 std::optional<reason> parse_reason(std::string_view word);
 

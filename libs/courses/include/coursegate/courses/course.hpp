@@ -34,6 +34,7 @@ struct course
     std::optional<base::time_point> access_until{}; // the end of access to its videos; empty: never
     std::optional<reservation> reserved{};          // empty: the course is open to everybody
     std::optional<base::time_point> archived_at{};  // an archived course is also paused
+    bool unlock_on_review = false;                  // a task that was sent for review is enough for the video
 
     bool has_ended(base::time_point now) const { return access_until && *access_until <= now; }
 
@@ -52,6 +53,9 @@ struct lesson
     int module_position = 0;
     int gradable_steps = 0;
     bool is_removed = false; // was there once; Stepik no longer lists it
+    // Stepik accepts answers only between these two.
+    std::optional<base::time_point> begins_at{};
+    std::optional<base::time_point> closes_at{};
 
     // For display: the title, or the id if Stepik has no title.
     std::string name() const { return title.empty() ? std::to_string(id) : title; }

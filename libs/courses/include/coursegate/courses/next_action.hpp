@@ -15,7 +15,7 @@ struct next_action
         renew,  // a purchase has expired; there is no lesson
         buy,
         join, // connect Stepik, or enroll there
-        wait, // the video is delayed
+        wait, // the video is delayed, or no task can be solved now
         solve,
         catch_up,  // an older video that was never watched to the end
         unlocking, // the video is seconds away
@@ -45,7 +45,7 @@ public:
 
     void add(const visible_lesson& lesson); // in the order of the course
     next_action result() const;
-    std::int64_t first_locked_lesson() const; // on which the student can act; 0: none
+    std::int64_t first_locked_lesson() const; // that the student works on or waits for; 0: none
 
 private:
     void add_video(const visible_lesson& lesson);
@@ -56,7 +56,9 @@ private:
     int unlocked_count_ = 0;
     bool has_begun_tasks_ = false; // of `locked_`
     bool must_reconnect_ = false;
-    next_action begun_, newest_, unwatched_, coming_, locked_, for_sale_;
+    bool is_blocked_for_good_ = false; // of `blocked_`
+    std::int64_t blocked_work_id_ = 0; // a lesson before `locked_` whose tasks the student has sent in
+    next_action begun_, newest_, unwatched_, coming_, locked_, blocked_, for_sale_;
 };
 
 // The first action among `courses`, which point into `view`.

@@ -21,7 +21,8 @@ namespace coursegate::courses {
 // What is known of the student in one lesson, as far as pages show it.
 struct student_lesson
 {
-    // Holds only the first missing step (if its position is known), and only earliest_passed_at of the timestamps.
+    // Holds the missing steps whose position is known, or one of them if the student has not begun the lesson. Of the
+    // timestamps it holds only earliest_passed_at.
     std::optional<trail_progress> progress{};
     std::optional<trail_decision> decision{}; // manual decisions only
     // For a confirmed grant only the subscription, the videos, the state and the time are filled in.

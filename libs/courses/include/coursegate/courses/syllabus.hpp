@@ -32,10 +32,10 @@ struct syllabus
 
     struct step
     {
-        std::size_t lesson; // index in `lessons`
-        int position;       // in the lesson, from 1
+        std::size_t lesson;                // index in `lessons`
+        trail_progress::missing_step task; // as for a student who has not tried it
     };
-    std::unordered_map<std::int64_t, step> steps;
+    std::unordered_map<std::int64_t, step> steps; // those that students can see
     std::string cover{}; // our URL of Stepik's cover, or else of the first poster; empty: neither exists
 };
 

@@ -17,8 +17,8 @@ struct grant_issued
     std::int64_t course_id = 0;                   // Stepik's id of the course
     std::int64_t lesson_id = 0;                   // Stepik's id of the lesson
     std::string subscription_code; // Boomstream's code of the subscription the video belongs to
-    // What unlocked it: a rule (on_pass, always, on_enrollment, with_previous, after_days), manual, entitled (bought,
-    // given or won) or backfill.
+    // What unlocked it: a rule (on_pass, always, on_enrollment, with_previous, after_days), on_review, manual,
+    // entitled (bought, given or won) or backfill.
     std::string cause;
     // "fresh" | "backfill". fresh: a pass of today; backfill: found by a first sweep, or before account or
     // video existed.

@@ -32,6 +32,9 @@ struct step_result
     std::int64_t lesson_id = 0;
     std::int64_t step_id = 0; // 0 when the entry could not be read: it counts as not passed
     bool is_passed = false;   // never derived from the score: reviewed steps are passed with 0.0
+    // Only the gradebook tells these two.
+    bool is_in_review = false; // sent for review, and not all reviews have arrived
+    int submissions = 0;
 };
 
 struct grade_results
@@ -39,6 +42,15 @@ struct grade_results
     std::vector<step_result> steps; // sorted by lesson, then step; each step once
     std::optional<digest> layout; // of the set of step ids; nullopt for a student who never opened the course
     int malformed = 0;            // entries that could not be read
+};
+
+// When students can submit answers. Deadlines are not part of it: they only lower the score.
+struct open_period
+{
+    std::optional<base::time_point> begins_at{};
+    std::optional<base::time_point> closes_at{};
+
+    bool operator==(const open_period&) const = default;
 };
 
 // Sorts the steps and merges the entries of each step into one, which is passed if any of them is.

@@ -65,6 +65,7 @@ struct section_response
     std::optional<int> position;
     std::string title;
     std::vector<std::int64_t> units;
+    open_period period{};
 };
 
 struct unit_response
@@ -72,6 +73,7 @@ struct unit_response
     std::int64_t id = 0;
     std::int64_t lesson = 0;
     std::optional<int> position;
+    open_period period{};
 };
 
 struct lesson_response
@@ -88,7 +90,11 @@ struct step_response
     std::int64_t lesson = 0;
     std::optional<int> position;
     std::string block;
-    bool is_enabled = true; // false: students cannot see it, as when the plan lacks a feature
+    bool is_enabled = true;   // false: students cannot see it, as when the plan lacks a feature
+    bool is_reviewed = false; // by other students or by a teacher
+    // Stepik sends a count for every step. It applies only together with the flag.
+    bool has_submission_limit = false;
+    int max_submissions = 0;
 };
 
 // An object of /api/step-sources: a step as its editors see it, with the right answers.
