@@ -73,11 +73,116 @@ HISTORIES = {  # name: (the course with the single subscription, the actions)
         """,
     ),
 }
+LONG_HISTORIES = {
+    "review": (
+        "A",
+        """
+        send_for_review ann A1
+        send_for_review bob A1
+        accept_review ann A1
+        toggle_unlock_on_review A
+        toggle_unlock_on_review A
+        send_for_review eve A1
+        send_for_review ann B1
+        accept_review ann B1
+        """,
+    ),
+    "attempts": (
+        "A",
+        """
+        answer_wrongly ann A1 solved
+        answer_wrongly ann A2 solved
+        answer_wrongly bob A2 left
+        limit_attempts A2 5
+        solve ann A2 all
+        """,
+    ),
+    "module-dates": (
+        "A",
+        """
+        add_theory A
+        solve ann A1 all
+        change_lesson A2 move
+        schedule_module A2 begins_later
+        change_lesson A2 delete
+        attach_video A4 ready
+        reach_date
+        schedule_module B1 has_ended
+        """,
+    ),
+    "calendar": (
+        "A",
+        """
+        set_date A1 module soon
+        set_date A2 lesson later
+        solve ann A1 all
+        solve ann A2 all
+        decide bob A2 open
+        reach_date
+        set_date A1 lesson later
+        copy_course A
+        solve ann C2 all
+        reach_date
+        """,
+    ),
+    "closing": (
+        "A",
+        """
+        solve ann A1 all
+        solve ann B1 all
+        close_course ann A
+        close_course ann B
+        add_lesson A
+        attach_video A4 ready
+        solve ann A4 all
+        link_to_new_account ann
+        merge_accounts ann
+        reopen_course ann A
+        close_course ann A
+        """,
+    ),
+    "archived-video": ("A", "solve ann A1 all\narchive A\nbreak_video A1 delete\nattach_video A1 ready"),
+    "pause": ("A", "solve ann A1 all\npause A\nsolve bob A1 all\ndelete_buyers A\nresume A"),
+    "archived-merge": (
+        "A",
+        """
+        solve ann A1 all
+        solve bob A1 all
+        archive A
+        merge_into_new_account ann
+        link_to_new_account bob
+        """,
+    ),
+    "merge-before-resuming": ("A", "pause A\ndecide ann A1 open\nmerge_into_new_account ann\nresume A"),
+    "group-without-ready-video": (
+        "B",
+        """
+        solve bob A1 all
+        break_video A2 leave_subscription
+        break_video A1 leave_subscription
+        archive A
+        copy_course A
+        fail boomstream errors
+        link_to_new_account bob
+        decide bob C2 open
+        recover boomstream
+        remove_video C1
+        restore A
+        repair_video A1
+        """,
+    ),
+    "rival-keeps-video": ("A", "solve eve A1 all\nrival_grants eve A1 hers\ndecide eve A1 close"),
+    "rival-keeps-group": ("B", "solve eve A1 all\nrival_grants eve A1 own\ndecide eve A1 close"),
+    "rival-holds-up": ("A", "solve ann A1 all\nrival_grants ann A2 hers\nsolve ann A2 all"),
+    "player": ("A", "solve ann A1 all\nbreak_player\ninvite_everybody A2\nrepair_player"),
+}
 
 
-@pytest.mark.parametrize("name", HISTORIES)
+@pytest.mark.parametrize(
+    "name", [*HISTORIES, *(pytest.param(name, marks=pytest.mark.long("histories")) for name in LONG_HISTORIES)]
+)
 def test_a_fixed_history(name):
-    single, actions = HISTORIES[name]
+    single, actions = (HISTORIES | LONG_HISTORIES)[name]
     with history(f"history-{name}", single) as running:
         running.replay(actions)
 
@@ -127,11 +232,13 @@ def test_copied_links_do_not_follow_moved_videos():
 
 
 @pytest.mark.long("histories")
-@pytest.mark.parametrize("number", range(10))
+@pytest.mark.parametrize("number", range(20))
 def test_a_new_history(number):
     seed = int(os.environ.get("TEST_SEED") or random.randrange(10**6)) + number
     print("seed", seed)
-    with history(f"history-{number}", "AB"[seed % 2]) as running:
+    # Half of them poll at production's intervals, and the others at a fixed one, as an operator may set it.
+    settings = {"stepik_sync": {"STEPIK_SWEEP_SECONDS": "120" if seed // 2 % 2 else "0"}}
+    with history(f"history-{number}", "AB"[seed % 2], settings) as running:
         running.draw(seed, steps=50)
 
 

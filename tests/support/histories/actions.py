@@ -1,9 +1,10 @@
 """What people and providers do. An action changes the school and its model alike, or raises NotApplicable first."""
-import time
 import uuid
 
 import pytest
-from support.histories.model import Access, Student, Video
+from support.histories.model import NO, YES, Access, Student, Video
+from support.histories.school import timestamp
+from support.histories.verdict import PLAYERS_DOMAIN, STUDENTS_FOR_ALARM
 from support.world import DAEMONS, Failed
 from visitor import Refused
 
@@ -13,8 +14,6 @@ NEXT_SWEEP = (301,)
 WITHIN_A_DAY = (84_400, 1000, 1000)
 
 ACTIONS = {}
-# The model does not say what other changes do to an archived course.
-WHILE_ARCHIVED = {"restore", "copy_course", "transfer", "solve", "kill", "wait_a_day"}
 
 STEPIK_FAULTS = {
     "errors": {"kind": "status_500"},
@@ -52,20 +51,26 @@ def require(condition):
         raise NotApplicable
 
 
-def require_stepik(school, lesson):
-    """The model does not say which changes are seen late, or never, while Stepik cannot be read."""
-    require(not lesson.is_deleted and not school.faults["stepik"] and lesson.course.wrong_key != "stepik")
+def require_listed(lesson):
+    """The author's pages offer it."""
+    require(lesson.is_known and not lesson.is_deleted)
 
 
-def require_boomstream(school, lesson):
-    require(not school.faults["boomstream"] and lesson.course.wrong_key != "boomstream")
+def require_boomstream(school, course):
+    """The author needs Boomstream's lists for this, and so do our forms."""
+    require(not school.misses_videos(course))
+
+
+def edit_on_stepik(school, course, lessons):
+    if school.misses_edits(course):
+        course.unseen |= set(lessons)
 
 
 # ---- the author ----------------------------------------------------------------------------------
 @action(AT_ONCE, 6, video=("ready", "by_form", "by_table", "processing", "outside_subscription"))
 def attach_video(school, lesson, video):
-    require(not lesson.is_deleted)
-    require_boomstream(school, lesson)
+    require_listed(lesson)
+    require_boomstream(school, lesson.course)
     state = "processing" if video == "processing" else "ready"
     uploaded = school.upload_video(lesson.course, state, is_in_subscription=video in ("ready", "processing"))
     if video == "by_form":
@@ -81,8 +86,8 @@ def attach_video(school, lesson, video):
 
 @action(AT_ONCE)
 def mistype_video(school, lesson):
-    require(not lesson.is_deleted)
-    require_boomstream(school, lesson)
+    require_listed(lesson)
+    require_boomstream(school, lesson.course)
     with pytest.raises(Refused, match="422"):
         school.submit(f"/admin/courses/{lesson.course.id}/media/lesson", lesson=lesson.id, **{"video-0": "AbCd1234"})
     with pytest.raises(Refused, match="422"):
@@ -93,13 +98,15 @@ def mistype_video(school, lesson):
 
 @action(AT_ONCE)
 def remove_video(school, lesson):
-    require(lesson.video and not lesson.is_deleted)
+    require_listed(lesson)
+    require(lesson.video)
     school.attach(lesson, None)
 
 
 @action(AT_ONCE, 12)
 def move_video(school, lesson, target):
-    require(lesson.video and not target.video and target.course is lesson.course and not target.is_deleted)
+    require(lesson.video and not target.video and target.course is lesson.course)
+    require_listed(target)
     require(not lesson.video.cause())  # a replacement has to be ready first
     school.submit(
         f"/admin/courses/{lesson.course.id}/media/remedy", action="move", lesson=lesson.id, to_lesson=target.id
@@ -116,45 +123,100 @@ def move_video(school, lesson, target):
 @action(AT_ONCE, 6)
 def repair_video(school, lesson):
     require(lesson.video and lesson.video.cause())
-    require_boomstream(school, lesson)
+    require_boomstream(school, lesson.course)
     video = lesson.video
     school.control(lesson.course, f"/videos/{video.code}", "PUT", state="ready")
     if video.cause() != "video_processing":
         school.submit(f"/admin/courses/{lesson.course.id}/media/remedy", action="add_to_subscription", video=video.code)
-    video.state, video.is_in_subscription = "ready", True
+    video.state, video.is_in_subscription, video.is_unseen = "ready", True, False
 
 
 @action(AT_ONCE, 5, rule=("on_pass", "on_enrollment", "manual"), unlocked=("keep", "lock"))
 def set_rule(school, lesson, rule, unlocked):
-    require(rule != lesson.rule and not lesson.is_deleted)
-    require(unlocked == "keep" or lesson.video and not lesson.course.has_expired)
+    require_listed(lesson)
+    require(rule != lesson.rule)
+    require(
+        unlocked == "keep" or lesson.video and not lesson.course.has_expired
+    )  # else the form counts nothing to lock
     option = {"lock_unlocked": "on"} if unlocked == "lock" else {}
     fields = {"step": "save", "place": f"lesson:{lesson.id}", "rule": rule, "days": "", "reason": "a test", **option}
     school.submit(f"/admin/courses/{lesson.course.id}/rules", **fields)
-    for student in school.students:
+    former = {s: (school.meets_rule(s, lesson), school.rule_allows(s, lesson)) for s in school.accounts()}
+    followers = [one for one in lesson.course.outline() if one.rule == "with_previous" and one is not lesson]
+    needed_pass, lesson.own_rule = lesson.rule == "on_pass", rule
+    for student, (was_met, was_allowed) in former.items():
         access = school.access[student, lesson]
-        if option and school.rule_allows(student, lesson) and not access.manual and not access.predates_rule:
+        if (
+            option
+            and was_met
+            and not access.manual
+            and not access.predates_rule
+            and school.rule_allows(student, lesson) != YES
+        ):
+            is_sure = was_allowed == YES and not school.is_barred(student, lesson)
+            is_sure &= not access.may_predate_rule and not (needed_pass and access.passed != YES)
             access.stays_unlocked = False
-            access.may_stay_unlocked &= access.may_predate_rule or lesson.rule == "on_pass" and not access.is_passed
+            access.may_stay_unlocked &= not is_sure or bool(school.rule_allows(student, lesson))
+        for follower in followers if option else ():
+            school.access[student, follower].stays_unlocked = False
         access.predates_rule, access.may_predate_rule = access.stays_unlocked, access.may_stay_unlocked
-    lesson.rule = rule
 
 
 @action(AT_ONCE, 6, decision=("open", "close", "reset"))
 def decide(school, student, lesson, decision):
     access = school.access[student, lesson]
-    require(lesson.video and not lesson.is_deleted and not lesson.course.has_expired and student.is_linked)
+    require_listed(lesson)
+    require(lesson.video and not lesson.course.has_expired and student.is_linked)  # else the form does not offer it
     fields = {"course": lesson.course.id, f"lesson-{lesson.id}": "on", "what": decision, "reason": "a test"}
     school.submit(f"/admin/students/{student.user_id}/lessons", once=uuid.uuid4(), **fields)
     access.manual = {"open": True, "close": False, "reset": None}[decision]
     if decision != "open":
-        access.stays_unlocked = access.may_stay_unlocked = access.predates_rule = access.may_predate_rule = False
+        still_allowed = school.rule_allows(student, lesson) if decision == "reset" else NO
+        access.stays_unlocked &= still_allowed == YES and not school.causes(student, lesson)
+        access.may_stay_unlocked &= still_allowed != NO
+        access.predates_rule = access.may_predate_rule = False
+
+
+@action(AT_ONCE, 3)
+def close_course(school, student, course):
+    require(course not in student.closed_courses and student.is_linked)  # else the author may not know the student
+    request = {"reason": "a test", "message_to_student": "Please write to me."}
+    school.world.gateway("PUT", f"/v1/users/{student.user_id}/courses/{course.id}/closure", request)
+    student.closed_courses[course] = request["message_to_student"]
+
+
+@action(AT_ONCE, 15)
+def reopen_course(school, student, course):
+    require(course in student.closed_courses)
+    school.world.gateway("DELETE", f"/v1/users/{student.user_id}/courses/{course.id}/closure", {"reason": "a test"})
+    del student.closed_courses[course]
+
+
+@action(AT_ONCE, 3)
+def toggle_unlock_on_review(school, course):
+    course.unlocks_on_review = not course.unlocks_on_review
+    school.change_course(course, unlock_on_review=course.unlocks_on_review)
+
+
+@action(AT_ONCE, 6, scope=("lesson", "module"), date=("soon", "later", "past", "none"))
+def set_date(school, lesson, scope, date):
+    require_listed(lesson)
+    require(scope == "lesson" or not lesson.course.unseen)  # else the author may see the lesson in another module
+    require(date != "none" or (lesson.own_date if scope == "lesson" else lesson.module.not_before))
+    date = None if date == "none" else school.noon_in({"soon": 2, "later": 6, "past": -1}[date])
+    request = {"scope": scope, "scope_id": lesson.id if scope == "lesson" else lesson.module.id}
+    path = f"/v1/courses/{lesson.course.id}/unlock-dates"
+    school.world.gateway("PUT", path, {**request, "unlock_not_before": timestamp(date)})
+    if scope == "lesson":
+        lesson.own_date = date
+    else:
+        lesson.module.not_before = date
 
 
 @action(WITHIN_A_DAY)
 def expire_access(school, course):
     require(not course.has_expired)
-    until = time.strftime("%FT%TZ", time.gmtime(time.time() + school.seconds_ahead + 3600))
+    until = timestamp(school.now() + 3600)
     count = school.change_course(course, access_until=until, dry_run=True)["students_losing_access"]
     school.change_course(course, access_until=until, students_losing_access=count)
     course.has_expired = True
@@ -169,8 +231,7 @@ def extend_access(school, course):
 
 @action(NEXT_SWEEP, provider=tuple(FAULTS))
 def enter_wrong_key(school, course, provider):
-    require(not course.wrong_key and not (provider == "stepik" and course.is_free))
-    require(provider == "stepik" or not school.is_shared(course))  # either course's key may make a shared buyer
+    require(not course.wrong_key)
     school.change_course(course, **{"stepik_client_secret" if provider == "stepik" else "boomstream_api_key": "wrong"})
     course.wrong_key = provider
 
@@ -182,38 +243,48 @@ def enter_right_key(school, course):
     course.wrong_key = None
 
 
-def require_working(school, course):
-    require_settled_access(school)
-    lessons = [lesson for lesson in school.lessons if lesson.course is course]
-    require(not any(lesson.disabled_tasks or lesson.video and lesson.video.cause() for lesson in lessons))
-
-
 @action(NEXT_SWEEP, 3)
 def copy_course(school, course):
     require(len(school.courses) == 2 and not course.is_transferred)  # the recipient's keys are not ours to copy
-    require_working(school, course)
+    require(not school.faults["stepik"] and not course.wrong_key and not course.unseen)  # the copy needs its lessons
     school.add_copy(course)
 
 
 @action(NEXT_SWEEP, 3)
+def pause(school, course):
+    require(not course.is_paused)
+    school.change_course(course, state="paused")
+    course.is_paused = True
+
+
+@action(NEXT_SWEEP, 10)
+def resume(school, course):
+    require(course.is_paused and not course.is_archived)
+    school.change_course(course, state="connected")
+    course.is_paused = False
+
+
+@action(NEXT_SWEEP, 3)
 def archive(school, course):
-    require_working(school, course)
+    require(not course.is_archived)
     school.submit(f"/admin/courses/{course.id}/archive", action="archive")
-    course.is_archived = True
+    course.is_archived = course.is_paused = True
 
 
-@action(NEXT_SWEEP, 20)
+@action(NEXT_SWEEP, 10)
 def restore(school, course):
     require(course.is_archived)
     school.submit(f"/admin/courses/{course.id}/archive", action="restore")
-    course.is_archived = False
+    course.is_archived = course.is_paused = False
 
 
 @action(NEXT_SWEEP, 3)
 def transfer(school, course):
     """The former author revokes their Stepik application, and returns as a co-author for the rest of the history."""
     require(not course.is_transferred)
-    require_working(school, course)
+    # The form verifies the new keys, and that they see every video.
+    require(not any(school.faults.values()))
+    require(not any(lesson.course is course and lesson.video and lesson.video.cause() for lesson in school.lessons))
     heir, key, path = f"heir-{course.id}", school.key(course), f"/course-transfers/{course.id}"
     school.add_account(heir)
     school.control(course, "/course/application", client_id=heir, client_secret=key)
@@ -221,38 +292,71 @@ def transfer(school, course):
     school.visitor(heir).send(path, path, stepik_client_id=heir, stepik_client_secret=key, boomstream_api_key=key)
     with pytest.raises(Refused, match="404"):
         school.visitor("author").get(f"/admin/courses/{course.id}")
-    if not school.is_shared(course):
+    if school.sharing(course) == [course]:
         school.control(course, "/course/application", client_id=key, client_secret="revoked")
     school.appoint_author(course)
-    course.is_transferred = True
+    course.is_transferred, course.wrong_key = True, None
+
+
+# ---- another author, who has another Boomstream project and knows every code ---------------------
+@action(AT_ONCE, 6, video=("hers", "own"))
+def rival_grants(school, student, lesson, video):
+    """With the lesson's subscription code. It may be refused, and must not change anything in the lesson's course."""
+    require(lesson.video)
+    require(school.rivals_lessons or not any(school.faults.values()))  # the course has to be connected first
+    own = school.rivals_lesson()
+    path, subscription = f"/v1/courses/{own.course.id}", lesson.course.subscription
+    part = {"part": 1, "boom_media": (lesson if video == "hers" else own).video.code, "subscription_code": subscription}
+    kind = "single" if lesson.course.is_single else "group"
+    for target, body in (f"lessons/{own.id}/media", {"parts": [part]}), (
+        f"subscriptions/{subscription}",
+        {"kind": kind},
+    ):
+        school.world.gateway("PUT", f"{path}/{target}", body, expect=(200, 404, 409))
+    school.grant(student, own)
 
 
 # ---- on Stepik -----------------------------------------------------------------------------------
+def add_on_stepik(school, course, **how):
+    lesson = school.add_lesson(course, f"{course.name}{1 + sum(one.course is course for one in school.lessons)}", **how)
+    school.lessons.append(lesson)
+    edit_on_stepik(school, course, [lesson])
+    lesson.is_known = not school.misses_edits(course)
+
+
 @action(WITHIN_A_DAY)
 def add_lesson(school, course):
-    require(not school.faults["stepik"] and course.wrong_key != "stepik")
-    school.add_lesson(course)
+    add_on_stepik(school, course)
+
+
+@action(WITHIN_A_DAY)
+def add_theory(school, course):
+    """A lesson without tasks, with which the second module begins."""
+    add_on_stepik(school, course, tasks=0, module=1)
 
 
 @action(WITHIN_A_DAY, 2, change=("move", "delete"))
 def change_lesson(school, lesson, change):
-    require_stepik(school, lesson)
     course = lesson.course
+    require(not lesson.is_deleted and len(course.outline()) > 1)  # a course that is suddenly empty is not believed
+    lesson.module.lessons.remove(lesson)
     if change == "move":
-        school.control(course, "/course/move-lesson", lesson=lesson.id, section=school.modules(course)[1]["module"])
+        lesson.module = course.modules[1]
+        lesson.module.lessons.insert(0, lesson)
+        school.control(course, "/course/move-lesson", lesson=lesson.id, section=lesson.module.id)
     else:
-        require(sum(other.course is course and not other.is_deleted for other in school.lessons) > 2)
         school.control(course, "/course/remove-lesson", lesson=lesson.id)
         lesson.is_deleted = True
+    edit_on_stepik(school, course, [lesson])
 
 
 @action(WITHIN_A_DAY, 4, change=("add", "delete", "disable", "enable"))
 def change_step(school, lesson, change):
-    require_stepik(school, lesson)
+    require(not lesson.is_deleted)
     if change == "add":  # in front, which moves the other steps
         lesson.tasks.add(school.control(lesson.course, "/course/insert-step", lesson=lesson.id, position=1)["step"])
     elif change == "delete":
-        require(len(lesson.tasks) > 1)
+        require(lesson.tasks and len(school.steps(lesson)) > 1)  # Stepik keeps a lesson's last step
         school.control(lesson.course, "/course/remove-step", step=max(lesson.tasks), stays_in_grades=True)
         lesson.tasks.remove(max(lesson.tasks))
     else:
@@ -261,11 +365,39 @@ def change_step(school, lesson, change):
         school.control(lesson.course, "/course/enable-step", step=step, enabled=change == "enable")
         lesson.tasks ^= {step}
         lesson.disabled_tasks ^= {step}
+    edit_on_stepik(school, lesson.course, [lesson])
+
+
+@action(WITHIN_A_DAY, 2, limit=("1", "5", "none"))
+def limit_attempts(school, lesson, limit):
+    require(lesson.tasks and not lesson.is_deleted)
+    school.limit_attempts(lesson.course, max(lesson.tasks), None if limit == "none" else int(limit))
+    edit_on_stepik(school, lesson.course, [lesson])
+
+
+# In days from now. A soft deadline stops nobody.
+MODULE_DATES = {
+    "begins_later": {"begin_date": 4},
+    "ends_later": {"begin_date": -9, "end_date": 4},
+    "has_ended": {"end_date": -1},
+    "is_late": {"soft_deadline": -1},
+    "none": {},
+}
+
+
+@action(WITHIN_A_DAY, 4, dates=tuple(MODULE_DATES))
+def schedule_module(school, lesson, dates):
+    require(not lesson.is_deleted)
+    module, dates = lesson.module, {name: school.noon_in(days) for name, days in MODULE_DATES[dates].items()}
+    fields = {name: timestamp(date) for name, date in dates.items()}
+    school.control(lesson.course, "/course/schedule", section=module.id, **fields)
+    module.begins_at, module.ends_at = dates.get("begin_date"), dates.get("end_date")
+    edit_on_stepik(school, lesson.course, module.lessons)
 
 
 @action(WITHIN_A_DAY, 2, refusal=("forbidden", "quiet"))
 def switch_plan(school, course, refusal):
-    require(not school.faults["stepik"] and course.wrong_key != "stepik")
+    require(not school.misses_edits(course))  # else the model cannot tell which tokens we keep
     course.is_free = not course.is_free
     school.configure_sandbox(refuses_quietly=refusal == "quiet")
     school.control(course, "/course/plan", free=course.is_free)
@@ -277,7 +409,8 @@ def switch_plan(school, course, refusal):
 @action(WITHIN_A_DAY, 3, how=("delete", "leave_subscription"))
 def break_video(school, lesson, how):
     require(lesson.video and not lesson.video.cause())
-    require_boomstream(school, lesson)
+    require(how == "delete" or school.faults["boomstream"] not in ("errors", "hangs"))  # the test uses its API
+    lesson.video.is_unseen = any(map(school.misses_videos, school.sharing(lesson.course)))
     if how == "delete":
         school.control(lesson.course, f"/videos/{lesson.video.code}", "PUT", state="deleted")
         lesson.video.state = "deleted"
@@ -288,7 +421,10 @@ def break_video(school, lesson, how):
 
 @action(AT_ONCE, 2)  # from the players that fail
 def delete_buyers(school, course):
-    require(not school.faults["boomstream"] and course.wrong_key != "boomstream")
+    require(school.faults["boomstream"] not in ("errors", "hangs"))  # the test uses its API
+    for (_, lesson), access in school.access.items():
+        if lesson.course in school.sharing(course):
+            access.watched = None
     for buyer in school.buyers(course):
         if buyer["live"]:
             school.at_boomstream(course, "deletebuyer", hash=buyer["hash"])
@@ -296,7 +432,6 @@ def delete_buyers(school, course):
 
 @action(AT_ONCE)
 def unlock_with_false_success(school, student, lesson):
-    require_boomstream(school, lesson)
     require(school.buyers(lesson.course))  # the trial before a course's first buyer would notice it
     school.configure_sandbox(false_success=True)
     try:
@@ -306,43 +441,107 @@ def unlock_with_false_success(school, student, lesson):
         school.configure_sandbox(false_success=False)
 
 
+@action(AT_ONCE, 2)
+def break_player(school):
+    """The API works, but the player refuses our site."""
+    require(not school.player_fails)
+    school.configure_sandbox(allowed_domain=PLAYERS_DOMAIN)
+    school.player_fails = True
+
+
+@action(AT_ONCE, 8)
+def repair_player(school):
+    require(school.player_fails)
+    school.configure_sandbox(allowed_domain="")
+    school.player_fails = False
+
+
+@action(AT_ONCE, 12)
+def invite_everybody(school, lesson):
+    """With the guests, enough students try the player for its alarm."""
+    require_listed(lesson)
+    require(school.player_fails and lesson.video and not lesson.course.has_expired)
+    while len(school.students + school.guests) < STUDENTS_FOR_ALARM:
+        name = f"guest{len(school.guests) + 1}"
+        school.guests.append(Student(name, None, school.add_account(name), login=name))
+    for student in school.students + school.guests:
+        school.grant(student, lesson)
+        school.access[student, lesson].manual = True
+
+
 # ---- students, who also watch every video after each action --------------------------------------
-def refresh_progress(school, student, course):
-    """Without a gradebook, an enrollment is checked only every few hours."""
-    if course.is_free and student.is_linked:
-        school.world.gateway("POST", "/v1/syncs", {"user": student.user_id, "course": course.id})
-
-
-@action(NEXT_SWEEP, 20, tasks=("all", "all", "first"))
+@action(NEXT_SWEEP, 22, tasks=("all", "all", "first"))
 def solve(school, student, lesson, tasks):
-    require(lesson.course in student.courses and not lesson.is_deleted and lesson.tasks - student.solved)
-    for step in sorted(lesson.tasks - student.solved)[: 1 if tasks == "first" else None]:
+    """A review, if there is one, comes at once."""
+    require(lesson.course in student.courses and not lesson.is_deleted)
+    require(steps := school.solvable_tasks(student, lesson))
+    for step in steps[: 1 if tasks == "first" else None]:
         school.control(lesson.course, "/pass", user=student.stepik_id, step=step)
         student.solved.add(step)
 
 
+def solve_others(school, student, lesson, step):
+    for other in set(school.solvable_tasks(student, lesson)) - {step}:
+        school.control(lesson.course, "/pass", user=student.stepik_id, step=other)
+        student.solved.add(other)
+
+
+@action(NEXT_SWEEP, 20)
+def send_for_review(school, student, lesson):
+    require(lesson.course in student.courses and not lesson.is_deleted)
+    require(steps := school.reviewed_tasks.intersection(school.solvable_tasks(student, lesson)))
+    solve_others(school, student, lesson, max(steps))
+    school.control(lesson.course, "/send-for-review", user=student.stepik_id, step=max(steps))
+    student.sent.add(max(steps))
+
+
+@action(NEXT_SWEEP, 30)
+def accept_review(school, student, lesson):
+    require(lesson.course in student.courses and not lesson.is_deleted)
+    require(steps := lesson.tasks & student.sent - student.solved)
+    school.control(lesson.course, "/pass", user=student.stepik_id, step=max(steps))
+    student.solved.add(max(steps))
+
+
+@action(NEXT_SWEEP, 6, others=("solved", "left"))
+def answer_wrongly(school, student, lesson, others):
+    """Three times, which Stepik also reports as the limit of a task that has none."""
+    require(lesson.course in student.courses and not lesson.is_deleted)
+    require(steps := school.solvable_tasks(student, lesson))
+    if others == "solved":
+        solve_others(school, student, lesson, steps[-1])
+    for _ in range(3):
+        if steps[-1] in school.solvable_tasks(student, lesson):
+            school.control(lesson.course, "/view", user=student.stepik_id, failed_step=steps[-1])
+            student.wrong_answers[steps[-1]] += 1
+
+
 def set_enrollment(school, student, course, is_enrolled):
     require((course in student.courses) != is_enrolled)
-    require(not school.faults["stepik"] and not school.why_unreadable(student, course))
     school.control(course, f"/students/{student.stepik_id}", "PUT", enrolled=is_enrolled)
     student.courses ^= {course}
-    refresh_progress(school, student, course)
+    if school.misses_edits(course) or not school.can_read(student, course):
+        course.unseen.add(student)
 
 
 @action(WITHIN_A_DAY)
 def leave(school, student, course):
-    require(all(course in other.courses for other in school.students))
+    # A gradebook that is suddenly empty is not believed.
+    require(any(course in other.courses for other in school.students if other is not student))
     set_enrollment(school, student, course, False)
 
 
 @action(NEXT_SWEEP, 20)
 def enrol(school, student, course):
     set_enrollment(school, student, course, True)
+    # Without a gradebook, a student who has left is looked up rarely, so they press "Refresh progress".
+    if course.is_free and student not in course.unseen:
+        school.world.gateway("POST", "/v1/syncs", {"user": student.user_id, "course": course.id})
 
 
 @action(WITHIN_A_DAY, refusal=("unauthorized", "quiet"))
 def revoke_token(school, student, refusal):
-    require(student.has_token and not school.faults["stepik"])
+    require(student.has_token)
     school.configure_sandbox(refuses_quietly=refusal == "quiet")
     school.world.control("POST", "/revoke-tokens", {"user": student.stepik_id})
     student.has_token = False
@@ -357,36 +556,44 @@ def unlink(school, student):
 
 @action(NEXT_SWEEP, 10)
 def connect(school, student):
-    require(not student.has_token and not school.faults["stepik"])
+    require(not student.has_token and not school.faults["stepik"])  # the sign-in needs Stepik
     school.connect_stepik(student)
-
-
-def require_settled_access(school):
-    """The model does not say what becomes of a decision that has yet to take effect."""
-    require(not any(school.faults.values()) and not any(course.wrong_key for course in school.courses))
-    require(all(access.watched for access in school.access.values() if access.manual))
 
 
 @action(NEXT_SWEEP, 4)
 def link_to_new_account(school, student):
-    require(not student.former_account)
-    require_settled_access(school)
+    require(not student.former_account and not school.faults["stepik"])  # the sign-in needs Stepik
     if student.is_linked:
         unlink(school, student)
     former = student.former_account = Student(f"former {student.name}", None, student.user_id, login=student.login)
+    former.closed_courses, student.closed_courses = student.closed_courses, dict.fromkeys(student.closed_courses, "")
     student.login += "2"
     student.user_id = school.add_account(student.login)
     school.connect_stepik(student)
     for lesson in school.lessons:
         old = school.access[student, lesson]
+        new = school.access[student, lesson] = Access(manual=False if old.manual is False else None, passed=old.passed)
         school.access[former, lesson] = old if old.manual is not None else Access()
-        school.access[student, lesson] = Access(manual=False if old.manual is False else None, is_passed=old.is_passed)
+        # In a paused course and before a date, nothing new unlocks, but what the Stepik ID has earned moves with it.
+        is_held_back = lesson.course.is_paused or school.is_ahead(lesson.not_before)
+        if is_held_back and (allows := school.meets_rule(student, lesson)):
+            is_read = lesson.rule == "on_enrollment" or lesson.rule == "on_pass" and old.passed == YES
+            new.stays_unlocked = old.stays_unlocked and old.manual is None and allows == YES and is_read
+            # Until Boomstream confirms the new code, the page still names the date.
+            new.stays_unlocked &= lesson.course.is_paused or not school.causes(student, lesson)
+            new.may_stay_unlocked = new.may_predate_rule = old.may_stay_unlocked
+        elif lesson.rule == "with_previous" and school.is_ahead(lesson.module.begins_at):
+            new.may_stay_unlocked = new.may_predate_rule = old.may_stay_unlocked
+
+
+def merge(school, source_id, student):
+    request = {"from": source_id, "reason": "a test", "dry_run": False}
+    school.world.gateway("POST", f"/v1/users/{student.user_id}/merge", request)
 
 
 @action(AT_ONCE, 8)
 def merge_accounts(school, student):
     require(former := student.former_account)
-    require_settled_access(school)
     pairs = [(school.access[former, lesson], school.access[student, lesson]) for lesson in school.lessons]
     # If both accounts have a record of a lesson, the one that stays keeps its own.
     require(
@@ -395,22 +602,34 @@ def merge_accounts(school, student):
             for old, own in pairs
         )
     )
-    request = {"from": former.user_id, "reason": "a test", "dry_run": False}
-    school.world.gateway("POST", f"/v1/users/{student.user_id}/merge", request)
+    merge(school, former.user_id, student)
     for old, own in pairs:
         own.manual = own.manual if old.manual is None else old.manual
+        own.stays_unlocked |= old.stays_unlocked
         own.may_stay_unlocked |= old.may_stay_unlocked
         own.may_predate_rule |= old.may_stay_unlocked
+    student.closed_courses = former.closed_courses | student.closed_courses
     student.former_account = None
+
+
+@action(NEXT_SWEEP, 3)
+def merge_into_new_account(school, student):
+    source_id, student.login = student.user_id, student.login + "3"
+    student.user_id = school.add_account(student.login)
+    merge(school, source_id, student)
+    for lesson in school.lessons:
+        access = school.access[student, lesson]
+        access.watched, access.predates_rule, access.may_predate_rule = None, False, access.may_stay_unlocked
 
 
 # ---- failures ------------------------------------------------------------------------------------
 @action(NEXT_SWEEP, 7, provider=tuple(FAULTS), fault=tuple(STEPIK_FAULTS | BOOMSTREAM_FAULTS))
 def fail(school, provider, fault):
-    require(not any(school.faults.values()) and fault in FAULTS[provider])
+    require(not school.faults[provider] and fault in FAULTS[provider])
     school.faults[provider], how = fault, FAULTS[provider][fault]
     if "kind" in how:
-        school.world.control("POST", "/faults", {"target": provider, "path": "/api", "share": 1, **how})
+        rule = {"target": provider, "path": "/api", "share": 1, **how}
+        school.fault_ids[provider] = school.world.control("POST", "/faults", rule)["id"]
     else:
         school.configure_sandbox(**how)
 
@@ -426,7 +645,7 @@ def recover(school, provider):
     require(school.faults[provider])
     how, school.faults[provider] = FAULTS[provider][school.faults[provider]], None
     if "kind" in how:
-        school.world.control("DELETE", "/faults")
+        school.world.control("DELETE", f"/faults/{school.fault_ids[provider]}")
     else:
         school.configure_sandbox(**{name: type(value)() for name, value in how.items()})
 
@@ -446,3 +665,10 @@ def unlock_and_kill(school, student, lesson, daemon):
 @action(WITHIN_A_DAY)
 def wait_a_day(school):
     pass
+
+
+@action((1,), 4)
+def reach_date(school):
+    """The next one of ours or of Stepik."""
+    require(date := school.next_date())
+    school.move_clock(int(date - school.now()) + 1)

@@ -15,6 +15,8 @@ from support.world import DAEMONS, Failed
 DEADLINE_STEPS = (0, 15, 15, 30, 30, 30, 30, 30, 30, 30, 30)
 # The rest of them passes in real time, because timeouts and circuit breakers ignore the wall clock.
 REAL_SECONDS = 30
+# No date passes within this many seconds of a step, because the model does not say what comes first.
+DATE_MARGIN = 1800
 
 
 class History:
@@ -32,7 +34,6 @@ class History:
         name, *words = line.split()
         action = ACTIONS[name]
         arguments = [dict(choices)[word] for choices, word in zip(self._choices(action), words, strict=True)]
-        actions.require(name in actions.WHILE_ARCHIVED or not any(c.is_archived for c in self.school.courses))
         self.lines.append(line)
         try:
             action(self.school, *arguments)
@@ -42,16 +43,25 @@ class History:
         return action
 
     def perform(self, line):
+        action = ACTIONS[line.split()[0]]
+        while action is not actions.reach_date and (date := self.school.next_date()):
+            if date > self.school.now() + sum(action.known) + DATE_MARGIN:
+                break
+            self.perform("reach_date")
         self.check(self.act(line).known, Verdict(self.school))
 
     def check(self, known, verdict):
         self.school.wait_until_idle()
         for seconds in known:
             self.school.advance(seconds)
+        if known is actions.WITHIN_A_DAY:
+            self.school.catch_up()
         steps, deadline = list(DEADLINE_STEPS), None
         while mismatches := verdict.mismatches():
             if not steps and time.monotonic() > (deadline := deadline or time.monotonic() + REAL_SECONDS):
                 raise Failed("\n".join(mismatches))
+            if verdict.has_asked_for_help:  # the repair has 20 seconds, which the next step of the clock would take
+                self.school.wait_until_idle()
             self.school.advance(steps.pop(0) if steps else 0)
         self.school.remember(verdict.playing)
 
@@ -68,10 +78,12 @@ class History:
 
     def remove_causes(self):
         school = self.school
-        lines = [f"restore {course.name}" for course in school.courses]
-        lines += [f"recover {provider}" for provider in school.faults]
-        lines += [f"{name} {course.name}" for course in school.courses for name in ("enter_right_key", "extend_access")]
+        lines = [f"recover {provider}" for provider in school.faults] + ["repair_player"]
+        remedies = "restore", "resume", "enter_right_key", "extend_access"
+        lines += [f"{name} {course.name}" for course in school.courses for name in remedies]
         lines += [f"connect {student.name}" for student in school.students]
+        if any(course.unseen for course in school.courses):
+            lines.append("wait_a_day")
         for lesson in school.lessons:
             if lesson.had_video or lesson.is_new:
                 lines.append(f"repair_video {lesson.name}" if lesson.video else f"attach_video {lesson.name} ready")
@@ -98,4 +110,6 @@ def history(name, single, settings=None):
             running.remove_causes()
         except Exception as failure:
             lines = "".join(f"    {line}\n" for line in running.lines)
-            raise Failed(f'{failure!r}\nTo replay it, add to HISTORIES:\n("{single}", """\n{lines}""")') from failure
+            raise Failed(
+                f'{failure!r}\nTo replay it, add to LONG_HISTORIES:\n("{single}", """\n{lines}""")'
+            ) from failure
