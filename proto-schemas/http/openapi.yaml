@@ -1183,6 +1183,7 @@ paths:
                               title: {type: string}
                               state: {type: string, enum: [open, unlocking, locked]}
                               stage: {$ref: '#/components/schemas/AccessStatus'}
+                              unlock_not_before: {$ref: '#/components/schemas/AwaitedDate'}
                               sentence: {type: string, description: The text shown to the student.}
               example:
                 courses:
@@ -2393,6 +2394,12 @@ paths:
                     Only when connecting: another course of the caller. Its subscription, contact, sync interval and the
                     keys that the caller has entered fill in omitted fields. Its team is copied at once, and its videos,
                     rules, descriptions and free lessons when the lessons are synced.
+                first_unlock_date:
+                  type: string
+                  format: date
+                  description: >-
+                    Required to copy a course that has unlock dates. Its earliest date moves to this day, and the others
+                    by as many calendar days. Each keeps its time of day in the time zone in which it was set.
                 copy_without_paywall:
                   type: boolean
                   description: Must be true to copy a course that requires a purchase, because the copy requires none.
@@ -4133,6 +4140,119 @@ paths:
         '429': {$ref: '#/components/responses/TooManyRequests'}
         '503': {$ref: '#/components/responses/Unavailable'}
 
+  /v1/courses/{course_id}/unlock-dates:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+    put:
+      tags: [courses]
+      operationId: setUnlockDates
+      x-stability: beta
+      x-scope: courses
+      summary: Set or remove the unlock dates of a lesson or of modules
+      description: >-
+        A lesson unlocks by its rule, but not before its own date or, without one, its module's. Manual grants, free
+        lessons and purchases that unlock at once ignore dates, and no date locks an unlocked lesson. The scope `course`
+        dates all modules, from the first. Emits `access_rule_changed`.
+      parameters:
+        - $ref: '#/components/parameters/Actor'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [scope, unlock_not_before]
+              properties:
+                scope: {type: string, enum: [course, module, lesson]}
+                scope_id: {type: integer, format: int64, minimum: 1, description: The module or lesson; may be omitted for the course.}
+                unlock_not_before:
+                  type: string
+                  format: date-time
+                  nullable: true
+                  description: Null removes the date. With the scope `course`, it removes all dates, also those of lessons.
+                every_days:
+                  type: integer
+                  minimum: 1
+                  maximum: 365
+                  description: Also dates each later module, this many calendar days after the one before it.
+                time_zone:
+                  type: string
+                  description: The IANA zone in which `every_days` and copies keep the time of day. Defaults to the caller's.
+                reason: {$ref: '#/components/schemas/Reason'}
+            example: {scope: course, unlock_not_before: '2027-09-06T07:00:00Z', every_days: 7, time_zone: Europe/Berlin}
+      responses:
+        '200':
+          description: The dates after the change.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [dates]
+                properties:
+                  dates: {$ref: '#/components/schemas/UnlockDates'}
+              example:
+                dates:
+                  - {scope: module, scope_id: 370012, unlock_not_before: '2027-09-06T07:00:00.000000Z'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404':
+          description: '`course_not_found`, `module_not_found`, `lesson_not_found`.'
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Error'}
+              example: {error: module_not_found, message: The course has no module 7., field: scope_id}
+        '409': {$ref: '#/components/responses/StructureUnknown'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /v1/courses/{course_id}/unlock-date-preview:
+    parameters:
+      - $ref: '#/components/parameters/CourseId'
+    get:
+      tags: [courses]
+      operationId: previewUnlockDates
+      x-stability: beta
+      x-scope: read
+      summary: Preview a change of unlock dates
+      description: >-
+        Shows the dates that `PUT /v1/courses/{course_id}/unlock-dates` would leave, and what it would unlock
+        immediately. Without `unlock_not_before`, it previews a removal. Permissions are as for `rule-preview`.
+      parameters:
+        - {name: scope, in: query, required: true, schema: {type: string, enum: [course, module, lesson]}, example: course}
+        - {name: scope_id, in: query, schema: {$ref: '#/components/schemas/StepikId'}}
+        - {name: unlock_not_before, in: query, schema: {type: string, format: date-time}}
+        - {name: every_days, in: query, schema: {type: integer, minimum: 1, maximum: 365}}
+        - {name: time_zone, in: query, schema: {type: string}}
+      responses:
+        '200':
+          description: The preview.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - $ref: '#/components/schemas/UnlockPreview'
+                  - type: object
+                    required: [dates]
+                    properties:
+                      dates: {$ref: '#/components/schemas/UnlockDates'}
+              example: {people_count: 0, unenrolled_count: 0, lessons: [], people: [], dates: []}
+        '304': {$ref: '#/components/responses/NotModified'}
+        '400': {$ref: '#/components/responses/BadInput'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404':
+          description: '`course_not_found`, `module_not_found`, `lesson_not_found`.'
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Error'}
+              example: {error: module_not_found, message: The course has no module 7., field: scope_id}
+        '409': {$ref: '#/components/responses/StructureUnknown'}
+        '429': {$ref: '#/components/responses/TooManyRequests'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
   /v1/courses/{course_id}/rule-preview:
     parameters:
       - $ref: '#/components/parameters/CourseId'
@@ -4156,30 +4276,7 @@ paths:
           description: The preview.
           content:
             application/json:
-              schema:
-                type: object
-                required: [people_count, unenrolled_count, lessons, people]
-                properties:
-                  people_count: {type: integer, minimum: 0}
-                  unenrolled_count: {type: integer, minimum: 0, description: How many of them are outside the course.}
-                  lessons:
-                    type: array
-                    items:
-                      type: object
-                      required: [lesson_id, people]
-                      properties:
-                        lesson_id: {$ref: '#/components/schemas/StepikId'}
-                        people: {type: integer, minimum: 1}
-                  people:
-                    type: array
-                    description: The first 200.
-                    items:
-                      type: object
-                      required: [email, name, lessons]
-                      properties:
-                        email: {type: string}
-                        name: {type: string}
-                        lessons: {type: array, items: {$ref: '#/components/schemas/StepikId'}}
+              schema: {$ref: '#/components/schemas/UnlockPreview'}
               example:
                 people_count: 1
                 unenrolled_count: 0
@@ -5999,6 +6096,46 @@ components:
         sentence: {type: string, description: The reason.}
         action: {type: string, description: What to do next; empty when there is nothing.}
         link: {type: string, format: uri-reference, nullable: true, description: "On Stepik, or a page of this site: /shop?course=5"}
+        unlock_not_before: {$ref: '#/components/schemas/AwaitedDate'}
+    AwaitedDate:
+      type: string
+      format: date-time
+      nullable: true
+      description: The unlock date that is still ahead of this student in a locked lesson.
+    UnlockPreview:
+      type: object
+      required: [people_count, unenrolled_count, lessons, people]
+      properties:
+        people_count: {type: integer, minimum: 0}
+        unenrolled_count: {type: integer, minimum: 0, description: How many of them are outside the course.}
+        lessons:
+          type: array
+          items:
+            type: object
+            required: [lesson_id, people]
+            properties:
+              lesson_id: {$ref: '#/components/schemas/StepikId'}
+              people: {type: integer, minimum: 1}
+        people:
+          type: array
+          description: The first 200.
+          items:
+            type: object
+            required: [email, name, lessons]
+            properties:
+              email: {type: string}
+              name: {type: string}
+              lessons: {type: array, items: {$ref: '#/components/schemas/StepikId'}}
+    UnlockDates:
+      type: array
+      description: All dates of the course, in its order.
+      items:
+        type: object
+        required: [scope, scope_id, unlock_not_before]
+        properties:
+          scope: {type: string, enum: [module, lesson]}
+          scope_id: {$ref: '#/components/schemas/StepikId'}
+          unlock_not_before: {$ref: '#/components/schemas/Time'}
     Error:
       type: object
       required: [error, message]
@@ -6335,6 +6472,7 @@ components:
                   module_id: {$ref: '#/components/schemas/StepikId'}
                   title: {type: string}
                   position: {type: integer}
+                  unlock_not_before: {$ref: '#/components/schemas/NullableTime'}
                   lessons:
                     type: array
                     items:
@@ -6345,6 +6483,7 @@ components:
                           properties:
                             media: {type: array, items: {$ref: '#/components/schemas/MediaPart'}}
                             rule: {$ref: '#/components/schemas/GoverningRule'}
+                            unlock_not_before: {$ref: '#/components/schemas/NullableTime'}
             lessons_without_video: {type: array, items: {$ref: '#/components/schemas/LessonSummary'}}
             videos_without_lesson:
               type: array
@@ -6620,6 +6759,7 @@ components:
         - tasks_not_open
         - tasks_closed
         - waits_for_days
+        - scheduled
         - waits_for_previous
         - waits_for_author
         - cannot_be_passed
@@ -6672,6 +6812,7 @@ components:
                 last_read_at: {type: string, format: date-time, nullable: true, description: When the student was last synced.}
             media: {type: array, items: {$ref: '#/components/schemas/MediaPart'}}
             opens_on: {$ref: '#/components/schemas/NullableTime'}
+            unlock_not_before: {$ref: '#/components/schemas/AwaitedDate'}
             access_until: {$ref: '#/components/schemas/NullableTime'}
             entitlement:
               type: object

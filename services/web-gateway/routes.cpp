@@ -4,6 +4,7 @@
 #include "routes.hpp"
 
 #include "handlers/catalog/author_contact_form.hpp"
+#include "handlers/catalog/calendar_pages.hpp"
 #include "handlers/catalog/connect_course.hpp"
 #include "handlers/catalog/connection_test_pages.hpp"
 #include "handlers/catalog/course_archive.hpp"
@@ -295,6 +296,10 @@ std::vector<http::route> routes(gateway& g)
             table_limit},
         {"GET", "/v1/courses/{course_id}/rule-preview",
             tools(read, access_level::course_staff, right::course, rule_impact_route)},
+        {"PUT", "/v1/courses/{course_id}/unlock-dates",
+            tools(courses, access_level::course_staff, right::course, put_unlock_dates_route)},
+        {"GET", "/v1/courses/{course_id}/unlock-date-preview",
+            tools(read, access_level::course_staff, right::course, unlock_date_preview_route)},
 
         // A course's team
         {"GET", "/v1/courses/{course_id}/team",
@@ -626,6 +631,10 @@ std::vector<http::route> routes(gateway& g)
             with_staff_auth(g, right::course, lesson_description_form), text_limit},
         {"GET", "/admin/courses/{course_id}/rules", with_staff_auth(g, right::course, rules_page)},
         {"POST", "/admin/courses/{course_id}/rules", with_staff_auth(g, right::course, rule_form)},
+        {"GET", "/admin/courses/{course_id}/calendar",
+            with_staff_auth(g, right::course, course_calendar_page)},
+        {"POST", "/admin/courses/{course_id}/calendar",
+            with_staff_auth(g, right::course, course_calendar_form)},
 
         // The admin area: a course's team
         {"GET", "/admin/courses/{course_id}/team", with_staff_auth(g, right::member, team_page)},

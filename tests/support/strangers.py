@@ -98,6 +98,7 @@ def urls_about(school, her, show):
     ids = [show["show_id"], *(str(one) for one, in found)]
     queries = {
         "rule-preview": ["scope=course&rule=always"],
+        "unlock-date-preview": ["scope=course"],
         "/(search|students|users|people|attendees|orders)$": ["q=Quillf", f"q={her.email}", "q=0671112233"],
         "/students(/csv)?$": [f"audience=registered:{show['show_id']}"],
         "new-message|grants$|explain": [f"user={her.id}", f"student={her.email}"],

@@ -69,7 +69,7 @@ public:
     {
         const auto id = *rc::gen::inRange<std::int64_t>(1, lessons + 1);
         auto& l = structure_[static_cast<std::size_t>(id - 1)];
-        switch (*rc::gen::inRange(0, 30)) {
+        switch (*rc::gen::inRange(0, 32)) {
         case 0:
             who_.stepik_user_id = 900;
             break;
@@ -143,6 +143,10 @@ public:
         case 26:
         case 27:
             done_.own_end = random_expiry();
+            break;
+        case 28:
+        case 29:
+            l.own_date = random_expiry();
             break;
         default:
             change_rules_randomly(id);

@@ -132,6 +132,8 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
             write_to_author};
     case stage::waits_for_days:
         return {say("The video for “{lesson}” unlocks on {date}."), say("Check back on that date.")};
+    case stage::scheduled:
+        return {say("The video for “{lesson}” unlocks on {time}."), say("It will unlock automatically.")};
     case stage::waits_for_previous:
         return {say("The video for “{lesson}” unlocks together with “{previous}”."),
             t.is_previous_blocked ? say("The page of “{previous}” says what it is waiting for.")
@@ -233,6 +235,11 @@ std::string caveat_text(const texts::localizer& tr, const next_task& task)
         {{"step", std::to_string(task.exhausted_position.value_or(*task.step.position))}});
 }
 
+std::string format_unlock_date(const texts::localizer& tr, const access_trail& t)
+{
+    return tr.with_full_dates().format_event_time(t.current_verdict.not_before.value_or(t.now));
+}
+
 // The page that offers the lesson. The link names the lesson for the slice that reserves the course.
 std::string purchase_link(const access_trail& t)
 {
@@ -248,6 +255,8 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
     const day_formatter& day, std::string_view link_stepik)
 {
     auto args = placeholder_values(t, s, day);
+    if (s == stage::scheduled)
+        args.emplace_back("time", format_unlock_date(tr, t));
     auto [sentence, action] = texts_for_stage(s, t);
     access_explanation out;
     if (action == write_to_author || action == ask_for_code) {
@@ -297,10 +306,20 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
         out.sentence += " " + *t.decision->message_to_student;
     if (t.closure && t.closure->message_to_student)
         out.sentence += " " + *t.closure->message_to_student;
+    if (const auto note = unlock_date_note(tr, t); !note.empty())
+        out.sentence += " " + note;
     if (!t.closure && t.has_entitlement_ended())
         out.sentence = tr.text(say("Your access has ended.")) + " " + out.sentence;
     out.action = tr.text(action, args);
     return out;
+}
+
+std::string unlock_date_note(const texts::localizer& tr, const access_trail& t)
+{
+    const auto& ruling = t.current_verdict;
+    if (!ruling.not_before || ruling.why == reason::scheduled || t.course.archived_at)
+        return {};
+    return tr.text(say("The video will not unlock before {time}."), {{"time", format_unlock_date(tr, t)}});
 }
 
 access_explanation explain_no_courses(

@@ -133,6 +133,8 @@ stage stage_of_reason(reason why, const access_trail& t)
         return t.decision && t.decision->open ? stage::being_decided : stage::waits_for_previous;
     case reason::too_early:
         return stage::waits_for_days;
+    case reason::scheduled:
+        return stage::scheduled;
     case reason::not_enrolled:
         if (can_read && t.student.is_unchecked(t.course.id))
             return stage::not_checked;
@@ -222,7 +224,7 @@ std::string describe_decision(const access_trail& t, const trail_decision& d)
     reason_details about;
     about.previous_id = t.previous ? t.previous->id : 0;
     about.days = t.rule.days.value_or(0);
-    about.opens_at = unlock_date(t);
+    about.opens_at = *why == reason::scheduled ? t.current_verdict.not_before : unlock_date(t);
     about.by = d.by.value_or("?");
     about.because = d.because.value_or("?");
     if (*why == reason::entitled) {

@@ -23,6 +23,13 @@ verdict deny_verdict(reason why, std::optional<base::time_point> opens_at = {})
     return out;
 }
 
+verdict scheduled_verdict(base::time_point date)
+{
+    auto out = deny_verdict(reason::scheduled, date);
+    out.not_before = date;
+    return out;
+}
+
 verdict evaluate_enrollment(const student_status& who)
 {
     return who.joined_at ? allow_verdict(reason::enrolled) : deny_verdict(reason::not_enrolled);
@@ -53,8 +60,13 @@ verdict evaluate_previous_lesson_rule(
         return deny_verdict(reason::module_not_open, l.begins_at);
     if (before == nullptr)
         return evaluate_enrollment(who); // the first lesson needs only the enrollment
-    if (!unlocks_next_lesson(*before))
-        return deny_verdict(reason::previous_not_open, before->opens_at);
+    if (before->why == reason::scheduled)
+        return scheduled_verdict(*before->not_before);
+    if (!unlocks_next_lesson(*before)) {
+        auto out = deny_verdict(reason::previous_not_open, before->opens_at);
+        out.not_before = before->not_before;
+        return out;
+    }
     return allow_verdict(reason::with_previous);
 }
 
@@ -135,6 +147,21 @@ verdict evaluate_rule(const course& c, const unlock_conditions& l, const student
     throw std::logic_error("courses: unhandled rule type");
 }
 
+verdict apply_unlock_date(verdict by_rule, const unlock_conditions& l, base::time_point now)
+{
+    if (l.not_before <= now || l.not_before <= by_rule.not_before)
+        return by_rule;
+    const bool only_waits = by_rule.why == reason::scheduled ||
+                            (by_rule.why == reason::too_early && by_rule.opens_at <= l.not_before);
+    if (by_rule.allowed_by || only_waits)
+        return scheduled_verdict(*l.not_before);
+    if (by_rule.why == reason::not_passed || by_rule.why == reason::previous_not_open ||
+        by_rule.why == reason::module_not_open || by_rule.why == reason::not_enrolled ||
+        by_rule.why == reason::no_stepik_account)
+        by_rule.not_before = l.not_before;
+    return by_rule;
+}
+
 verdict purchase_required_verdict(const verdict& else_by_rule)
 {
     auto out = deny_verdict(reason::purchase_required, else_by_rule.opens_at);
@@ -150,6 +177,8 @@ verdict evaluate_lesson(const course& c, const unlock_conditions& l, const stude
     if (there.manual == false)
         return deny_verdict(reason::locked_manually);
     auto out = evaluate_rule(c, l, who, there, before, now);
+    if (!there.has_moved) // a date closes nothing, also when the student changes accounts
+        out = apply_unlock_date(out, l, now);
     const auto at_once = find_entitlement(who, l, there, false, now);
     const auto with_rule = find_entitlement(who, l, there, true, now);
     if (has_to_buy(c, l, who) && !l.is_removed && !who.has_left) {
@@ -245,6 +274,7 @@ std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& s
         t.passes_too = rule.scope == "default";
         if (t.rule == rule_kind::with_previous && !t.has_tasks)
             t.begins_at = l.begins_at;
+        t.not_before = l.not_before();
         positions.emplace(l.id, out.size());
         out.push_back(t);
     }
@@ -346,6 +376,9 @@ std::string describe_decision(reason why, const reason_details& d)
         return "Unlocks after enrolling in the course on Stepik.";
     case reason::too_early:
         return "Unlocks " + std::to_string(d.days) + " days after joining the course" +
+               (d.opens_at ? ", at " + base::to_iso8601(*d.opens_at) : "") + ".";
+    case reason::scheduled:
+        return "The rule is met. Unlocks on its date" +
                (d.opens_at ? ", at " + base::to_iso8601(*d.opens_at) : "") + ".";
     case reason::waits_for_author:
         return "The author unlocks this lesson manually.";

@@ -79,8 +79,10 @@ private:
             return shown.action;
         if (shown.brief.empty())
             return shown.sentence;
-        return what == next_action::kind::buy ? shown.brief
-                                              : solved_tasks_text(tr_, shown.solved, shown.tasks);
+        if (what == next_action::kind::buy)
+            return shown.brief;
+        const auto solved = solved_tasks_text(tr_, shown.solved, shown.tasks);
+        return shown.date_note.empty() ? solved : solved + ". " + shown.date_note;
     }
 
     // The outline opens at the first locked lesson, or else at the card's.
@@ -213,7 +215,19 @@ private:
             out.button = text(say("Contact the author"));
         if (l.at == stage::purchase_required)
             out.brief = text(say("Buy to unlock the video."));
+        if (t.current_verdict.not_before && !t.course.archived_at)
+            add_unlock_date(t, out);
         return out;
+    }
+
+    void add_unlock_date(const access_trail& t, lesson_view& out) const
+    {
+        out.not_before = t.current_verdict.not_before;
+        if (!t.media.empty())
+            out.unlock_day = text(say("from {date}"), {{"date", tr_.format_day(*out.not_before)}});
+        out.date_note = unlock_date_note(tr_, t);
+        if (!out.brief.empty() && !out.date_note.empty())
+            out.brief += " " + out.date_note;
     }
 
     // If several of the student's courses contain the lesson, the path also names the course.
@@ -298,6 +312,8 @@ std::optional<expired_access_view> make_expired_access_view(
 {
     if (c.closure) {
         auto why = explain_closure(tr, c.course, *c.closure);
+        if (c.course.contact.empty())
+            why.action = tr.text(say("Contact the author"));
         return expired_access_view{std::move(why.sentence), std::move(why.action), why.link.value_or("")};
     }
     const auto expired = find_expired_access(c, has_videos, tr.now());

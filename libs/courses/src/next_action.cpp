@@ -89,6 +89,12 @@ void next_action_chooser::add(const visible_lesson& lesson)
         if (!lesson.follows && !has_something_to_watch && what > coming_.what)
             coming_ = action_for(lesson, what);
     }
+    else if (lesson.at == stage::scheduled) {
+        if (const auto date = *lesson.t.current_verdict.not_before; date < scheduled_for_) {
+            scheduled_ = action_for(lesson, action_kind::scheduled);
+            scheduled_for_ = date;
+        }
+    }
     else if (lesson.at == stage::purchase_required) {
         if (!is_set(for_sale_))
             for_sale_ = action_for(lesson, action_kind::buy);
@@ -150,6 +156,7 @@ next_action next_action_chooser::result() const
         {unwatched_, true},
         {renewal, expired && !expired->offer_path.empty()},
         {locked_, true},
+        {scheduled_, true},
         {blocked_, true},
         {for_sale_, true},
     };

@@ -13,8 +13,13 @@ namespace {
 
 constexpr db::statement select_structure{"learning.select_structure", R"(
     select module_id, module_position, module_title, lesson_id, lesson_position, lesson_title, gradable_steps,
-      is_removed, begins_at, closes_at
-    from learning.v_structure where course_id = $1
+      is_removed, begins_at, closes_at,
+      (select not_before from catalog.v_unlock_dates d
+        where (d.course_id, d.scope, d.scope_id) = ($1, 'lesson', s.lesson_id)) as own_date,
+      (select not_before from catalog.v_unlock_dates d
+        where (d.course_id, d.scope, d.scope_id) = ($1, 'module', s.module_id)) as module_date,
+      lesson_id in (select f.lesson_id from catalog.v_free_lesson_ids f where f.course_id = $1) as is_free
+    from learning.v_structure s where course_id = $1
     order by module_position, module_id, lesson_position, lesson_id)"};
 
 constexpr db::statement select_media{"catalog.select_media", R"(
@@ -68,6 +73,9 @@ std::vector<lesson> load_course_lessons(db::transaction& tx, std::int64_t course
         l.is_removed = db::get<bool>(r, "is_removed");
         l.begins_at = db::get_optional<base::time_point>(r, "begins_at");
         l.closes_at = db::get_optional<base::time_point>(r, "closes_at");
+        l.own_date = db::get_optional<base::time_point>(r, "own_date");
+        l.module_date = db::get_optional<base::time_point>(r, "module_date");
+        l.is_free = db::get<bool>(r, "is_free");
         out.push_back(std::move(l));
     }
     return out;

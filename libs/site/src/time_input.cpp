@@ -62,6 +62,28 @@ base::time_point validate_time_input(const time_input& typed, const std::string&
     return typed.repeat == "second" ? found->post : found->pre;
 }
 
+base::time_point add_calendar_days(base::time_point t, int days, const std::string& time_zone)
+{
+    if (days == 0)
+        return t;
+    cctz::time_zone zone;
+    cctz::load_time_zone(time_zone, &zone);
+    const auto later = cctz::convert(t, zone) + std::chrono::seconds(std::chrono::days(days)).count();
+    return cctz::convert(later, zone);
+}
+
+int calendar_days_until(
+    base::time_point t, const std::string& time_zone, const std::string& day, const std::string& field)
+{
+    const auto midnight = look_up_local_time({day + "T00:00", "UTC", {}});
+    if (!midnight)
+        throw validation_error(field, texts::say("Select a date."));
+    cctz::time_zone zone;
+    cctz::load_time_zone(time_zone, &zone);
+    return static_cast<int>(cctz::civil_day(cctz::convert(midnight->pre, cctz::utc_time_zone())) -
+                            cctz::civil_day(cctz::convert(t, zone)));
+}
+
 nlohmann::json time_choices(const texts::localizer& tr, const time_input& typed)
 {
     nlohmann::json out;

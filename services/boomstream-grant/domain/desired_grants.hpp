@@ -134,7 +134,7 @@ struct lesson_decision
     cause grant_cause = cause::on_pass;        // set even while a prerequisite is missing
     std::string entitled_by;                   // as in `desired`
     std::optional<pass> clocks;                // of the pass that unlocked it
-    std::optional<base::time_point> opens_at;  // too_early: when to recheck
+    std::optional<base::time_point> opens_at;  // too_early, scheduled: when to recheck
     bool has_lapsed = false;                   // an entitlement had unlocked it, and has ended
     std::optional<base::time_point> ends_at{}; // the access expiry for this student
 };

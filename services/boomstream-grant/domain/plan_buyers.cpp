@@ -286,6 +286,12 @@ void planner::sort_new_buyers()
     std::map<std::int64_t, std::int64_t> first_lessons; // by course
     for (auto& added : plan_.buyers) {
         const auto needing = first_grant(added);
+        const auto needs_it_now = [&](const new_grant& other) {
+            return !other.is_scheduled && other.subscription == added.subscription &&
+                   other.covers.needs_scope(added.scope);
+        };
+        if (needing != new_grants_.end() && std::ranges::none_of(new_grants_, needs_it_now))
+            added.is_deferred = true;
         const bool is_entitled = needing != new_grants_.end() && needing->grant_cause == cause::entitled;
         if (!is_entitled || added.priority != call_priority::fresh)
             continue;

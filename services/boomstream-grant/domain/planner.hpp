@@ -150,6 +150,9 @@ private:
     // marked in. The other rules unlock a lesson to many students at once when the author changes something; such
     // students are marked in the backfill queue.
     call_priority priority_of(const desired_grant& desired) const;
+    // Whether the lesson unlocks because its date has come, or because the author has moved or removed the date. Such
+    // a grant is news however old the pass is, and the wait for the date is no delay of ours.
+    bool has_waited_for_date(std::int64_t course_id, const lesson_decision& decision) const;
     void add_grant(std::int64_t course_id, const lesson_decision& decision, const desired_grant& desired);
     void update_grant(planned_grant& planned, const desired_grant& desired, const manual_decision* manual,
         const grant& before);

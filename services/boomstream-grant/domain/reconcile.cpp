@@ -364,10 +364,19 @@ call_priority planner::priority_of(const desired_grant& desired) const
     return student_.priority == call_priority::backfill ? call_priority::backfill : desired.priority;
 }
 
+bool planner::has_waited_for_date(std::int64_t course_id, const lesson_decision& decision) const
+{
+    const auto before = student_.decisions.find({course_id, decision.lesson_id});
+    return before != student_.decisions.end() &&
+           courses::parse_reason(before->second.why) == reason::scheduled &&
+           decision.grant_cause != cause::manual && decision.grant_cause != cause::entitled;
+}
+
 void planner::add_grant(std::int64_t course_id, const lesson_decision& decision, const desired_grant& desired)
 {
     const auto id = new_id_();
-    const auto priority = priority_of(desired);
+    const bool is_scheduled = has_waited_for_date(course_id, decision);
+    const auto priority = is_scheduled ? call_priority::fresh : priority_of(desired);
     grants_.push_back({
         .id = id,
         .course_id = course_id,
@@ -384,11 +393,12 @@ void planner::add_grant(std::int64_t course_id, const lesson_decision& decision,
         .subscription = desired.subscription,
         .boom_media = desired.boom_media,
         .covers = {}, // set by record_coverage_changes()
-        .grant_cause = desired.grant_cause,
+        .grant_cause = is_scheduled ? decision.grant_cause : desired.grant_cause,
         .entitled_by = desired.entitled_by,
         .priority = priority,
-        .clocks = desired.moves ? std::nullopt : decision.clocks,
+        .clocks = desired.moves || is_scheduled ? std::nullopt : decision.clocks,
         .moves = desired.moves,
+        .is_scheduled = is_scheduled,
     });
 }
 

@@ -111,7 +111,8 @@ struct new_grant
     std::string entitled_by;
     call_priority priority = call_priority::fresh;
     std::optional<pass> clocks;
-    bool moves = false; // as in `desired_grant`
+    bool moves = false;        // as in `desired_grant`
+    bool is_scheduled = false; // the lesson has waited for its date
 };
 
 struct new_buyer
@@ -125,7 +126,7 @@ struct new_buyer
     base::time_point ends_at{};
     bool free = true;         // false: another call for this scope has to end first
     bool replaces = false;    // its scope has another buyer, or a grant that is confirmed already
-    bool is_deferred = false; // a later call of one purchase: it yields to all other calls of its queue
+    bool is_deferred = false; // for a cohort's date, or a purchase's later lesson: yields to other calls
 };
 
 struct plan
@@ -222,7 +223,7 @@ struct plan
     std::vector<expiry_change> expiry_changes; // the course's end changed: Boomstream must be updated
 
     std::vector<response> responses;
-    std::optional<base::time_point> recheck_at; // next after_days date, or start or end of an entitlement
+    std::optional<base::time_point> recheck_at; // the next unlock date, or start or end of an entitlement
 };
 
 // `courses` has every course that concerns the student. `new_id` makes ids for rows.

@@ -47,8 +47,9 @@ constexpr db::statement insert_dirty_users{"access.insert_dirty_users", R"(
     from unnest($1::uuid[]) as id
     order by 1
     on conflict (user_id) do update
-    set priority = 'fresh'
-    where d.priority = 'backfill' and excluded.priority = 'fresh')"};
+    set priority = 'fresh',
+        since = least(d.since, now())
+    where excluded.priority = 'fresh' and (d.priority = 'backfill' or d.since > now()))"};
 
 // One statement for accounts and enrollments, so that all rows are locked in id order.
 constexpr db::statement insert_dirty_students{"access.insert_dirty_students", R"(
@@ -66,8 +67,9 @@ constexpr db::statement insert_dirty_students{"access.insert_dirty_students", R"
     group by user_id
     order by 1
     on conflict (user_id) do update
-    set priority = 'fresh'
-    where d.priority = 'backfill' and excluded.priority = 'fresh')"};
+    set priority = 'fresh',
+        since = least(d.since, now())
+    where excluded.priority = 'fresh' and (d.priority = 'backfill' or d.since > now()))"};
 
 constexpr db::statement insert_dirty_course{"access.insert_dirty_course", R"(
     insert into reconcile_queue as d (user_id, priority)
@@ -123,9 +125,11 @@ constexpr db::statement insert_dirty_unfinished{"access.insert_dirty_unfinished"
     where d.priority = 'backfill' and excluded.priority = 'fresh')",
     db::plan_each_call};
 
+// A date is due for a whole cohort at once. These marks are postdated, so that all other fresh marks go first, and a
+// student who is marked for another reason leaves the cohort's place in the queue.
 constexpr db::statement insert_dirty_due{"access.insert_dirty_due", R"(
-    insert into reconcile_queue as d (user_id, priority)
-    select user_id, 'fresh'
+    insert into reconcile_queue as d (user_id, priority, since)
+    select user_id, 'fresh', now() + interval '1 day'
     from students
     where recheck_at <= now()
     order by 1

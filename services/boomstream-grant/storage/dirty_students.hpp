@@ -52,7 +52,7 @@ int mark_course_dirty(db::transaction& tx, std::int64_t course_id);
 // lists, see provider_call_queue.hpp.)
 int mark_unfinished_dirty(db::transaction& tx);
 
-// Marks students whose recheck_at has come: an after_days date, or the start or end of an entitlement.
+// Marks students whose recheck_at has come: an unlock date, or the start or end of an entitlement.
 int mark_due_dirty(db::transaction& tx);
 
 // Marks at most `limit` accounts not reconciled for `age` (or ever), oldest first. This is the fallback for

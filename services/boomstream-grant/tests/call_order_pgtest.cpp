@@ -122,3 +122,48 @@ TEST_CASE("an idle fresh queue leaves its permits to the backfill with one datab
         co_await w.wait_for_grant_state(e.user_id, 11, "confirmed");
     });
 }
+
+TEST_CASE("a cohort unlocks on its date, behind a new pass and a student who waits at the lesson", "[queue]")
+{
+    world w;
+    w.settings.budget.concurrency = 1;
+    add_small_course(w);
+    w.sql("insert into catalog.unlock_dates values (247644, 'lesson', 11, now() + interval '1 day', 'UTC')");
+    base::uuid waiting{};
+    for (int student = 101; student <= 104; ++student) {
+        waiting = w.add_user(student, std::to_string(100'000'000 + student));
+        w.write_pass(student, 11, student % 2 == 0);
+    }
+    db::session worker(instance::pool_settings(w));
+    const auto reconcile_next = [&](int students) {
+        settings_cache known;
+        worker.transact([&](db::transaction& tx) {
+            reconcile_round(tx, known, w.keys, call_priority::fresh, students, 0, due_calls::no, 1h);
+        });
+    };
+    w.sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
+    reconcile_next(100);
+    CHECK(w.query_number("select count(*) from access.grants") == 0);
+    CHECK(w.query_number("select count(*) from access.students, catalog.unlock_dates"
+                         " where recheck_at = not_before") == 4);
+
+    w.sql(
+        "update catalog.unlock_dates set not_before = now(); update access.students set recheck_at = now()");
+    worker.transact([&](db::transaction& tx) { mark_due_dirty(tx); });
+    worker.transact([&](db::transaction& tx) { mark_user_dirty(tx, waiting, call_priority::fresh); });
+    reconcile_next(1);
+    CHECK(w.query_value("select user_id from access.grants") == base::to_string(waiting));
+    reconcile_next(100);
+    CHECK(w.query_number("select count(*) from access.grants"
+                         " where priority = 'fresh' and cause = 'on_pass' and seen_at is null") == 4);
+
+    const auto passer = w.add_user(201);
+    w.write_pass(201, 12);
+    worker.transact([&](db::transaction& tx) { mark_user_dirty(tx, passer, call_priority::fresh); });
+    reconcile_next(1);
+    w.run_scenario(
+        [&]() -> async::task<void> { co_await w.until("an empty queue", [&] { return w.is_idle(); }); });
+    CHECK(w.query_value("select user_id from access.buyers order by requested_at limit 1") ==
+          base::to_string(passer));
+    CHECK(w.query_number("select count(*) from access.grants where state = 'confirmed'") == 5);
+}

@@ -166,3 +166,40 @@ TEST_CASE("decisions come in course order, and every lesson has one")
         ids.push_back(d.lesson_id);
     CHECK(ids == std::vector<std::int64_t>{11, 12, 13, 21, 22, 23});
 }
+
+TEST_CASE("a date delays the rule of its lesson and of the lessons that follow it, and nothing else")
+{
+    world w;
+    const auto date = t0 + 48h;
+    std::ranges::find(w.course.lessons, 13, &courses::lesson::id)->module_date = date;
+    CHECK(w.decision_for(13).why == reason::not_passed);
+    pass_lesson(w, 13);
+    for (const std::int64_t lesson_id : {13, 21, 22}) {
+        CHECK(w.decision_for(lesson_id).why == reason::scheduled);
+        CHECK(w.decision_for(lesson_id).opens_at == date);
+    }
+    SECTION("a purchase that follows the rules waits, too")
+    {
+        require_purchase_since(w);
+        w.done.entitlements.push_back(purchase_entitlement(0));
+        CHECK(w.decision_for(13).why == reason::scheduled);
+        w.done.entitlements = {gift_entitlement(0)};
+    }
+    SECTION("the date comes")
+    {
+        w.now = date;
+    }
+    SECTION("a manual grant")
+    {
+        w.manual[13] = make_manual_decision(true);
+    }
+    SECTION("a free lesson")
+    {
+        std::ranges::find(w.course.lessons, 13, &courses::lesson::id)->is_free = true;
+    }
+    SECTION("a lesson that was unlocked before it got its date")
+    {
+        w.held[13].confirmed = true;
+    }
+    CHECK(w.decision_for(13).open);
+}

@@ -178,7 +178,7 @@ const db::due_condition notification_awaits_outcome{std::chrono::seconds(2),
 
 void record_unlock(db::transaction& tx, const new_unlock& o)
 {
-    wake_subscriber(tx, o.user_id, !o.is_backfill, o.is_backfill ? summary_delay : batch_delay);
+    wake_subscriber(tx, o.user_id, !o.is_backfill && !o.is_bulk, o.is_backfill ? summary_delay : batch_delay);
     tx.exec(upsert_unlock, o.user_id, o.course_id, o.lesson_id, o.is_backfill, o.confirmed_at);
 }
 

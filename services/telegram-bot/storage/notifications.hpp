@@ -33,6 +33,7 @@ struct new_unlock
     std::int64_t lesson_id = 0;
     bool is_backfill = false;
     base::time_point confirmed_at{};
+    bool is_bulk = false; // no new pass or person caused it, so a whole cohort may get it at once
 };
 // Idempotent: a repeat is the same unlock, and only makes its subscriber due again.
 void record_unlock(db::transaction& tx, const new_unlock& o);
@@ -91,6 +92,7 @@ struct new_notification
     std::vector<lesson_unlock> unlocks{};
     bool is_urgent = false;                  // sent at any hour, and even to people who want no emails
     std::optional<base::time_point> until{}; // not sent after this time
+    bool is_bulk = false;                    // a whole cohort gets it, so other notifications go first
 };
 std::string notification_message_key(const base::uuid& notification_id);
 // False: the notification already exists, and nothing changes.

@@ -124,6 +124,18 @@ TEST_CASE("videos that unlock within a minute come in one message, in the order 
             "telegram.messages where body like '%/app/watch/503/1%' and body not like '%/watch/505%'") == 1);
 }
 
+TEST_CASE("a video that unlocks on its date is announced by name, behind the notifications of new passes")
+{
+    notification_fixture s;
+    s.sql("insert into catalog.unlock_dates values (5, 'lesson', 501, now() - interval '1 minute', 'UTC')");
+    s.unlock_lesson(501);
+    CHECK(s.count_rows("telegram.notification_recipients where is_urgent") == 0);
+    s.advance_time(3s);
+    s.notify_due_students();
+    CHECK(s.last_message() == "🎬 <b>The video for “Lesson &lt;501&gt;” is unlocked</b>");
+    CHECK(s.query_value("select priority from telegram.messages") == "2");
+}
+
 TEST_CASE("a lesson is announced when all its parts are unlocked, but not if it was locked manually")
 {
     notification_fixture s;

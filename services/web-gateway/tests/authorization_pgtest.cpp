@@ -341,6 +341,11 @@ struct authorization_fixture : classroom
                     {{"step", "save"}, {"place", "course"}, {"rule", "always"}, {"days", ""}}}},
             {"POST /admin/courses/{course_id}/resume",
                 {"/admin/courses/5/resume", resource_owner::course_5, {{"action", "resume"}}}},
+            {"GET /admin/courses/{course_id}/calendar",
+                {"/admin/courses/5/calendar", resource_owner::course_5}},
+            {"POST /admin/courses/{course_id}/calendar",
+                {"/admin/courses/5/calendar", resource_owner::course_5,
+                    {{"step", "save"}, {"place", "course"}, {"not_before", "2030-01-07T09:00"}}}},
         };
     }
 

@@ -51,7 +51,7 @@ void enqueue_notification(db::transaction& tx, const subscriber& who, new_notifi
     new_message m;
     m.bot = n.bot;
     m.chat_id = who.telegram_id; // a private chat's id is the person's id
-    m.priority = message_priority::notification;
+    m.priority = n.is_bulk ? message_priority::broadcast : message_priority::notification;
     below.insert(below.begin(), std::move(by_telegram));
     for (std::size_t i = 0; i < below.size(); ++i) {
         m.key = notification_message_key(n.id) +

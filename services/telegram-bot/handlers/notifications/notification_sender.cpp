@@ -39,6 +39,7 @@ struct on_grant_issued
         o.lesson_id = e.lesson_id;
         o.is_backfill = e.priority == "backfill";
         o.confirmed_at = e.confirmed_at;
+        o.is_bulk = !e.seen_at && e.cause != "manual";
         co_await ctx.db.transact([&](db::transaction& tx) {
             if (!is_unlocked_by_purchase(tx, e))
                 record_unlock(tx, o);

@@ -20,6 +20,7 @@ struct lesson_snapshot
     lesson_unlock::lesson_status at = lesson_unlock::lesson_status::pending;
     std::size_t position = 0; // in its course
     bool is_pending = false;
+    bool is_unlocked_by_date = false;
     unlocked_video video;
 };
 
@@ -43,6 +44,14 @@ lesson_unlock::lesson_status lesson_status_of(const courses::visible_lesson& l)
     return l.at == courses::stage::revoked || l.t.current_verdict.has_lapsed
                ? lesson_unlock::lesson_status::locked
                : lesson_unlock::lesson_status::pending;
+}
+
+// The lesson's date has come within the last day, and the student has not passed the lesson since.
+bool is_unlocked_by_date(const courses::access_trail& t)
+{
+    const auto date = t.lesson.not_before();
+    return date && *date <= t.now && t.now - *date < std::chrono::days(1) &&
+           !(t.progress && t.progress->seen_at > date);
 }
 
 std::string_view suppression_reason(const courses::student_snapshot& v, const courses::student_course& c)
@@ -82,6 +91,7 @@ course_snapshots snapshot_courses(const courses::student_snapshot& v)
             lesson_snapshot now;
             now.at = lesson_status_of(l);
             now.is_pending = l.seen == courses::display_state::unlocking;
+            now.is_unlocked_by_date = is_unlocked_by_date(l.t);
             now.position = course.lessons.size();
             now.video = {c.course.id, id, l.t.lesson.name(), "/lessons/" + std::to_string(id), course.title};
             if (in_courses > 1) // the link must name the course
@@ -164,6 +174,9 @@ void queue_unlock_notification(db::transaction& tx, const bot_context& ctx, cons
     notification.id = base::new_uuid();
     notification.bot = bot;
     notification.unlocks = all;
+    notification.is_bulk = std::ranges::all_of(all, [&](const lesson_unlock& o) {
+        return now.at(o.course_id).lessons.at(o.lesson_id).is_unlocked_by_date;
+    });
     auto by_telegram = unlock_message(ctx, tr, what);
     auto by_mail = unlock_email(ctx, tr, what);
     if (token)

@@ -64,6 +64,7 @@ lesson_card build_lesson_card(const texts::localizer& v, const courses::visible_
     auto explanation = courses::explain_access(
         v, l.t, l.at, [&](base::time_point day) { return v.format_day(day); }, courses::connect_stepik_path);
     out.sentence = std::move(explanation.sentence);
+    out.date_note = courses::unlock_date_note(v, l.t);
     // Only a locked lesson has an action: an unlocked lesson has buttons, and a lesson being unlocked needs nothing.
     if (l.seen == display_state::locked) {
         out.action = std::move(explanation.action);

@@ -50,6 +50,7 @@ struct lesson_card
     std::string link;       // where to do it; empty if there is no such page
     bool to_author = false; // the action is to write to the author, at `link`
     std::vector<courses::media_part> parts;
+    std::string date_note{}; // see courses::unlock_date_note(); `sentence` includes it
 
     bool leads_to_site() const { return !to_author && link.starts_with('/'); }
     bool needs_stepik_link() const { return link == courses::connect_stepik_path; }

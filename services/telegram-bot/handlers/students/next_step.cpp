@@ -54,14 +54,18 @@ void add_next_step(
         return;
     }
     constexpr std::string_view before_step = "/step/";
-    if (next.action.what == courses::next_action::kind::wait)
-        to.html += "\n" + escape_html(card.sentence);
-    else if (const auto at = card.link.rfind(before_step); at != std::string::npos)
+    const auto at = card.link.rfind(before_step);
+    const bool only_waits = next.action.what == courses::next_action::kind::wait ||
+                            next.action.what == courses::next_action::kind::scheduled;
+    const bool shows_sentence =
+        only_waits || (at == std::string::npos && (card.leads_to_site() || card.action.empty()));
+    if (!only_waits && at != std::string::npos)
         to.html += ", " + translate_html(tr, say("step {step} on Stepik"),
                               {{"step", card.link.substr(at + before_step.size())}});
     else
-        to.html +=
-            "\n" + escape_html(card.leads_to_site() || card.action.empty() ? card.sentence : card.action);
+        to.html += "\n" + escape_html(shows_sentence ? card.sentence : card.action);
+    if (!shows_sentence && !card.date_note.empty())
+        to.html += "\n" + escape_html(card.date_note);
     to.rows.push_back({callback_button(
         "👉 " + card.lesson.title, make_callback_data("lesson", {card.course_id, card.lesson.id}))});
 }

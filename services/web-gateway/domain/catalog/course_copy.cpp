@@ -1,5 +1,7 @@
 #include "domain/catalog/course_copy.hpp"
 
+#include "coursegate/site/time_input.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -62,6 +64,33 @@ std::vector<access_rule> copied_rules(const std::vector<access_rule>& rules,
             const auto inherited = rule_for(copy->second, out);
             if (wanted.rule != inherited.rule || wanted.days != inherited.days)
                 add({"lesson", 0, wanted.rule, wanted.days}, copy->second.id);
+        }
+    return out;
+}
+
+course_calendar copied_dates(const course_calendar& dates, const std::vector<lesson>& original,
+    const lesson_matches& matches, int shift_days)
+{
+    std::map<std::int64_t, std::int64_t> origins; // of the copy's modules; an equal title wins
+    for (const bool needs_equal_title : {true, false})
+        for (const auto& l : original)
+            if (const auto copy = matches.find(l.id);
+                copy != matches.end() && (!needs_equal_title || l.module_title == copy->second.module_title))
+                origins.emplace(copy->second.module_id, l.module_id);
+    course_calendar out;
+    const auto add = [&](const unlock_date_entry* date, const char* scope, std::int64_t scope_id) {
+        if (date != nullptr)
+            out.push_back({scope, scope_id,
+                site::add_calendar_days(date->not_before, shift_days, date->time_zone), date->time_zone});
+    };
+    for (const auto& [module_id, origin_id] : origins)
+        add(find_unlock_date(dates, "module", origin_id), "module", module_id);
+    for (const auto& l : original)
+        if (const auto copy = matches.find(l.id); copy != matches.end()) {
+            const auto* date = find_unlock_date(dates, "lesson", l.id);
+            if (date == nullptr && origins.at(copy->second.module_id) != l.module_id)
+                date = find_unlock_date(dates, "module", l.module_id);
+            add(date, "lesson", copy->second.id);
         }
     return out;
 }

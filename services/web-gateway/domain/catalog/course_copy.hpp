@@ -1,6 +1,7 @@
 // Which lessons and rules of a course's copy correspond to those of the original.
 #pragma once
 
+#include "domain/catalog/course_calendar.hpp"
 #include "domain/course.hpp"
 
 #include <map>
@@ -17,5 +18,10 @@ lesson_matches match_copied_lessons(std::vector<lesson> original, std::vector<le
 // Rules under which each matched lesson unlocks as its original does.
 std::vector<access_rule> copied_rules(const std::vector<access_rule>& rules,
     const std::vector<lesson>& original, const lesson_matches& matches, std::int64_t copy_id);
+
+// The dates of the copy, `shift_days` calendar days after those of the original. A module of the copy takes the date
+// of the module from which its lessons come, so that lessons without a match wait, too.
+course_calendar copied_dates(const course_calendar& dates, const std::vector<lesson>& original,
+    const lesson_matches& matches, int shift_days);
 
 } // namespace coursegate::web_gateway

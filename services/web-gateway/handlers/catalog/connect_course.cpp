@@ -40,6 +40,7 @@ struct credentials_input
     bool save_anyway = false;
     std::optional<std::int64_t> copy_from{};
     bool may_drop_paywall = false;
+    std::string first_unlock_date{};
 };
 
 credentials_input parse_credentials_form(const http::request& request)
@@ -55,6 +56,7 @@ credentials_input parse_credentials_form(const http::request& request)
     if (!f.text_or("copy_from", "").empty())
         out.copy_from = f.id("copy_from");
     out.may_drop_paywall = f.text_or("copy_without_paywall", "") == "on";
+    out.first_unlock_date = f.text_or("first_unlock_date", "");
     f.reject_unread_fields();
     return out;
 }
@@ -82,6 +84,7 @@ struct stored_connection
     course_keys keys;
     std::vector<web_gateway::course> copy_sources{}; // for a new course
     bool has_paywalled_source = false;
+    bool has_dated_source = false;
 };
 
 // Combines the stored keys with the typed ones, for the check at Stepik and Boomstream. Nothing: too few keys
@@ -129,6 +132,8 @@ http::response render_connect_page(gateway& g, const visitor& who, const credent
     data["is_new"] = !existing.course;
     data["has_paywalled_source"] = existing.has_paywalled_source;
     data["may_drop_paywall"] = entered.may_drop_paywall;
+    data["has_dated_source"] = existing.has_dated_source;
+    data["first_unlock_date"] = entered.first_unlock_date;
     for (const auto& c : existing.copy_sources)
         data["copy"]["sources"].push_back(
             {{"id", c.id}, {"option", c.name()}, {"chosen", c.id == entered.copy_from}});
@@ -179,6 +184,7 @@ async::task<stored_connection> load_visible_connection(
                     out.copy_sources.push_back(std::move(c));
                 }
         out.has_paywalled_source = has_paywalled_course(tx, source_ids);
+        out.has_dated_source = has_dated_course(tx, source_ids);
         return out;
     });
 }
@@ -305,8 +311,8 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
         if (claims)
             claim_course(tx, g, who, by, done);
         if (copies)
-            start_course_copy(
-                tx, by, *entered.copy_from, done.course, done.created, entered.may_drop_paywall);
+            start_course_copy(tx, by, *entered.copy_from, done.course, done.created, entered.may_drop_paywall,
+                entered.first_unlock_date);
         const auto& code = done.course.default_subscription;
         if (code && !tried.subscription_kind.empty())
             put_subscription(tx, by, done.course, *code, tried.subscription_kind);

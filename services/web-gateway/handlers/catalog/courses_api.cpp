@@ -81,13 +81,15 @@ nlohmann::json lessons_by_module(const course_resource& v)
     for (const auto& l : v.media.structure) // in course order: a module's lessons follow each other
     {
         if (modules.empty() || modules.back()["module_id"] != l.module_id) {
-            modules.push_back({{"module_id", l.module_id}, {"title", l.module_title},
-                {"position", l.module_position}, {"lessons", nlohmann::json::array()}});
+            modules.push_back(
+                {{"module_id", l.module_id}, {"title", l.module_title}, {"position", l.module_position},
+                    {"unlock_not_before", json_of(l.module_date)}, {"lessons", nlohmann::json::array()}});
         }
         auto entry = json_of(l);
         const auto parts = media.find(l.id);
         entry["media"] = parts == media.end() ? nlohmann::json::array() : parts->second;
         entry["rule"] = json_of(rule_for(l, v.rules));
+        entry["unlock_not_before"] = json_of(l.not_before());
         modules.back()["lessons"].push_back(std::move(entry));
     }
     return modules;
@@ -245,6 +247,9 @@ async::task<http::response> put_course_route(gateway& g, api_call& c)
     const bool dry_run = body.optional_flag("dry_run").value_or(false);
     const auto copy_from = body.optional_integer("copy_from");
     const bool may_drop_paywall = body.optional_flag("copy_without_paywall").value_or(false);
+    const auto first_unlock_date = body.optional_text("first_unlock_date");
+    if (first_unlock_date && !copy_from)
+        throw invalid("first_unlock_date", "Only a copy has a first unlock date. Send it with copy_from.");
     const auto desired = parse_course_settings(std::move(body), c.request);
     const bool has_keys = desired.stepik_client_id || desired.stepik_client_secret ||
                           desired.boomstream_api_key || desired.default_subscription || copy_from;
@@ -259,7 +264,8 @@ async::task<http::response> put_course_route(gateway& g, api_call& c)
             copy_from ? with_copied_settings(tx, g.keys, c.by, *copy_from, desired) : desired, source,
             dry_run);
         if (copy_from && !dry_run)
-            start_course_copy(tx, c.by, *copy_from, done.course, done.created, may_drop_paywall);
+            start_course_copy(tx, c.by, *copy_from, done.course, done.created, may_drop_paywall,
+                first_unlock_date.value_or(""));
         auto out = json_of(done.course);
         if (dry_run)
             out["students_losing_access"] = done.students_losing_access;

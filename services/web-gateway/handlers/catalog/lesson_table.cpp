@@ -144,6 +144,12 @@ std::string own_rule_text(
     return {};
 }
 
+std::string unlock_date_text(const page_translator& tr, const std::optional<base::time_point>& date)
+{
+    return date ? tr.text(say("not before {time}"), {{"time", tr.with_full_dates().format_time(*date)}})
+                : std::string();
+}
+
 // A first lesson has no previous one, and needs only the enrollment.
 courses::rule_kind effective_rule_kind(const media_catalog& media, const lesson& l, courses::rule_kind rule)
 {
@@ -168,6 +174,7 @@ nlohmann::json lesson_table_row_json(
         {"badge", lesson_badge_json(tr, row)}, {main_action_of(row), true},
         {"rule", rule_cell_text(tr, effective_rule_kind(v.media, l, rule.rule), rule.days)},
         {"has_own_rule", rule.scope == "lesson"}, {"is_free", row.is_free},
+        {"own_date", unlock_date_text(tr, l.is_free ? std::nullopt : l.own_date)},
         {"fails_for_visitors", row.fails_for_visitors}, {"is_disabled", row.is_disabled},
         {"awaits_video", row.videos.empty() && row.is_reported}};
     if (out.contains("offers_subscription"))
@@ -194,7 +201,8 @@ nlohmann::json lesson_table_modules(
         const auto id = l.is_removed ? std::string() : std::to_string(l.module_id);
         if (out.empty() || out.back()["module_id"] != id)
             out.push_back({{"module_id", id}, {"module_rule", own_rule_text(tr, v, "module", l.module_id)},
-                {"module_title", numbered_module_title(l)}});
+                {"module_title", numbered_module_title(l)},
+                {"module_date", unlock_date_text(tr, l.module_date)}});
         out.back()["lessons"].push_back(lesson_table_row_json(tr, v, row));
     }
     return out;

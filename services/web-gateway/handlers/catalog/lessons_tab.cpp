@@ -139,6 +139,8 @@ std::string_view lessons_tab_message(const std::string& done)
         return say("Videos saved.");
     if (done == "resumed")
         return say("Course resumed. Lessons that were passed in the meantime will unlock.");
+    if (done == "dates")
+        return say("Dates saved.");
     if (done == "rule")
         return say("Rule saved.");
     return done.starts_with("connected") ? say("API keys verified and saved.") : say("Saved.");

@@ -5,6 +5,7 @@
 #include "domain/user.hpp"
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/catalog/media_view.hpp"
+#include "handlers/catalog/unlock_preview.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/catalog/access_rules.hpp"
@@ -22,38 +23,19 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <charconv>
 
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::size_t max_listed_people = 200;
-
 // A rule as typed in the form: its scope and its name. Without `rule`, the scope inherits the rule of the enclosing
 // scope.
-struct rule_input
+struct rule_input : rule_scope
 {
-    std::string scope_key; // "course", "module:50", "lesson:501"
-    std::string scope;
-    std::int64_t scope_id = 0;
-    std::string name; // "default", or the name of a courses::rule_kind
-    std::string days;
-    std::string reason;
+    std::string name{}; // "default", or the name of a courses::rule_kind
+    std::string days{};
+    std::string reason{};
     std::optional<access_rule> rule{};
 };
-
-rule_input parse_rule_scope(const std::string& key, std::int64_t course_id)
-{
-    rule_input out;
-    out.scope_key = key;
-    const auto colon = key.find(':');
-    out.scope = key.substr(0, colon);
-    std::optional<std::int64_t> id;
-    if (colon != key.npos)
-        id = validate_number(key.substr(colon + 1), "place", 1, INT64_MAX);
-    out.scope_id = validate_scope(course_id, out.scope, id);
-    return out;
-}
 
 void validate_rule_input(rule_input& out, std::int64_t course_id)
 {
@@ -85,46 +67,16 @@ rules_view load_rules_view(db::transaction& tx, std::int64_t course_id)
     return out;
 }
 
-std::string title_of(const media_catalog& media, std::int64_t lesson_id)
-{
-    const auto found = std::find_if(
-        media.structure.begin(), media.structure.end(), [&](const lesson& l) { return l.id == lesson_id; });
-    return found == media.structure.end() || found->title.empty() ? std::to_string(lesson_id) : found->title;
-}
-
-std::string scope_label(
-    const page_translator& tr, const rules_view& v, const std::string& scope, std::int64_t id)
-{
-    if (scope == "course")
-        return tr.text(say("entire course"));
-    if (scope == "lesson")
-        return title_of(v.media, id);
-    const auto found = std::find_if(v.media.structure.begin(), v.media.structure.end(),
-        [&](const lesson& l) { return l.module_id == id; });
-    return tr.text(say("module {title}"),
-        {{"title", found == v.media.structure.end() ? std::to_string(id) : found->module_title}});
-}
-
 nlohmann::json select_option(const std::string& value, const std::string& name, bool is_chosen)
 {
     return {{"value", value}, {"name", name}, {"chosen", is_chosen}};
-}
-
-// The row of the lesson, or of the module's first lesson.
-std::string path_of_rule_scope(const rules_view& v, const rule_input& in, const std::string& done)
-{
-    for (const auto& l : v.media.structure)
-        if (!l.is_removed && in.scope != "course" &&
-            in.scope_id == (in.scope == "lesson" ? l.id : l.module_id))
-            return path_of_lesson_row(v.course.id, l.id, done);
-    return path_of_course(v.course.id) + (done.empty() ? "" : "?done=" + done);
 }
 
 void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const rules_view& v,
     const rule_input& entered, const staff_rights& may)
 {
     data["place"] = entered.scope_key;
-    data["where"] = scope_label(tr, v, entered.scope, entered.scope_id);
+    data["where"] = scope_label(tr, v.media, entered.scope, entered.scope_id);
     data["rules"] = nlohmann::json::array();
     data["rules"].push_back(
         select_option("default", tr.text(say("use the inherited rule")), entered.name == "default"));
@@ -142,16 +94,10 @@ http::response render_rule_form(
     gateway& g, const visitor& who, const rules_view& v, const rule_input& entered, const std::string& wrong)
 {
     auto data = course_header_json(g, v.course, v.summary, "lessons", who);
-    data["back_path"] = path_of_rule_scope(v, entered, "");
+    data["back_path"] = path_of_rule_scope(v.course.id, v.media, entered, "");
     data["wrong"] = wrong;
     add_rule_form_data(data, page_translator(g.pages, who), v, entered, rights_of(who));
     return render_admin_page(g, who, courses_path, "course_rule", std::move(data), wrong.empty() ? 200 : 422);
-}
-
-// A member of the team who may not see students gets only their number.
-std::size_t visible_names_limit(const visitor& who, std::int64_t course_id)
-{
-    return rights_of(who, right::students).can_view(course_id) ? max_listed_people : 0;
 }
 
 // Call it before the rule changes, in the same transaction.
@@ -172,7 +118,7 @@ http::response render_rule_impact(gateway& g, const visitor& who, const rules_vi
 {
     const page_translator tr(g.pages, who);
     auto data = course_header_json(g, v.course, v.summary, "lessons", who);
-    data["back_path"] = path_of_rule_scope(v, entered, "");
+    data["back_path"] = path_of_rule_scope(v.course.id, v.media, entered, "");
     data["place"] = entered.scope_key;
     data["rule"] = entered.name;
     data["days"] = entered.days;
@@ -180,37 +126,12 @@ http::response render_rule_impact(gateway& g, const visitor& who, const rules_vi
     const auto what = entered.rule ? rule_label(tr, entered.rule->rule, entered.rule->days)
                                    : tr.text(say("use the inherited rule"));
     data["change"] = tr.text(say("{where}: {rule}"),
-        {{"where", scope_label(tr, v, entered.scope, entered.scope_id)}, {"rule", what}});
+        {{"where", scope_label(tr, v.media, entered.scope, entered.scope_id)}, {"rule", what}});
     if (gains.lockable.size() > max_lockable)
         data["has_too_many_to_lock"] = true;
     else if (!gains.lockable.empty() && rights_of(who, right::students).can_edit(v.course.id))
         data["lockable"] = tr.number(std::ssize(gains.lockable));
-    data["nobody"] = gains.people_count == 0;
-    data["total"] = tr.plural(say("{n} person would get access immediately."),
-        say("{n} people would get access immediately."), gains.people_count);
-    if (gains.unenrolled_count > 0)
-        data["unenrolled_count"] = tr.plural(say("{n} of them is not enrolled in this course."),
-            say("{n} of them are not enrolled in this course."), gains.unenrolled_count);
-    data["lessons"] = nlohmann::json::array();
-    for (const auto& l : v.media.structure)
-        if (const auto n = gains.per_lesson.find(l.id); n != gains.per_lesson.end()) {
-            nlohmann::json one;
-            one["lesson_title"] = title_of(v.media, l.id);
-            one["people"] = tr.plural(say("{n} person"), say("{n} people"), n->second);
-            data["lessons"].push_back(std::move(one));
-        }
-    data["names_people"] = visible_names_limit(who, v.course.id) > 0;
-    data["people"] = nlohmann::json::array();
-    for (const auto& p : gains.people) {
-        nlohmann::json one;
-        links.add_with_email(one, p.user_id, p.email);
-        std::string lessons;
-        for (const auto id : p.lessons)
-            lessons += (lessons.empty() ? "" : ", ") + title_of(v.media, id);
-        one["gained"] = lessons;
-        data["people"].push_back(std::move(one));
-    }
-    data["more"] = gains.people.size() == max_listed_people;
+    add_impact_data(data, tr, v.media, gains, links, visible_names_limit(who, v.course.id) > 0);
     return render_admin_page(g, who, courses_path, "rule_impact", std::move(data));
 }
 
@@ -241,7 +162,7 @@ async::task<http::response> rules_page(gateway& g, http::request& request, const
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
     const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return load_rules_view(tx, id); });
-    auto current = parse_rule_scope(std::string(request.query.get("place").value_or("course")), id);
+    rule_input current{parse_rule_scope(std::string(request.query.get("place").value_or("course")), id)};
     current.name = current.scope == "course" ? "on_pass" : "default";
     for (const auto& r : v.rules)
         if (r.scope == current.scope && r.scope_id == current.scope_id) {
@@ -262,7 +183,7 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
     const bool locks = f.text_or("lock_unlocked", "") == "on";
     if (locks && !rights_of(who, right::students).can_edit(id))
         throw invalid("lock_unlocked", "Locking lessons requires the permission to manage students.");
-    auto entered = parse_rule_scope(f.text("place"), id);
+    rule_input entered{parse_rule_scope(f.text("place"), id)};
     entered.reason = f.text_or("reason", "");
     entered.name = f.text("rule");
     entered.days = f.text("days");
@@ -313,7 +234,7 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
     }
     const auto v = co_await g.db.snapshot(load);
     if (!wrong)
-        co_return http::response::redirect(path_of_rule_scope(v, entered, "rule"));
+        co_return http::response::redirect(path_of_rule_scope(v.course.id, v.media, entered, "rule"));
     who.refused_field = wrong->field();
     const auto sentence = page_translator(g.pages, who).text(rule_error_message(*wrong));
     co_return render_rule_form(g, who, v, entered, sentence);
@@ -341,22 +262,7 @@ async::task<http::response> rule_impact_route(gateway& g, api_call& c)
         links = {tx, c.who, impact.people, &affected_person::user_id};
         return impact;
     });
-    nlohmann::json out;
-    out["people_count"] = gains.people_count;
-    out["unenrolled_count"] = gains.unenrolled_count;
-    out["lessons"] = nlohmann::json::array();
-    for (const auto& [lesson_id, people] : gains.per_lesson) {
-        nlohmann::json one;
-        one["lesson_id"] = lesson_id;
-        one["people"] = people;
-        out["lessons"].push_back(std::move(one));
-    }
-    out["people"] = nlohmann::json::array();
-    for (const auto& p : gains.people) {
-        out["people"].push_back(
-            {{"email", p.email}, {"name", links.name(p.user_id)}, {"lessons", p.lessons}});
-    }
-    co_return http::response::json(200, out);
+    co_return http::response::json(200, impact_json(gains, links));
 }
 
 } // namespace coursegate::web_gateway

@@ -133,6 +133,7 @@ nlohmann::json trail_json(const access_trail& t)
         out["media"].push_back(std::move(entry));
     }
     out["opens_on"] = json_of(unlock_date(t));
+    out["unlock_not_before"] = json_of(t.current_verdict.not_before);
     out["access_until"] = json_of(t.current_verdict.ends_at);
     out["entitlement"] = nullptr;
     if (t.entitlement)
@@ -250,7 +251,7 @@ async::task<http::response> explain_access_route(gateway& g, api_call& c)
         return out;
     });
     const auto language = response_language(c.request, requested_language, t.student.locale);
-    const texts::localizer tr(g.pages.translations(), {language});
+    const texts::localizer tr(g.pages.translations(), {language, student_reads.time_zone});
     co_return http::response::json(200, explanation_json(t, tr, student_reads, g.urls.link_stepik_url()));
 }
 

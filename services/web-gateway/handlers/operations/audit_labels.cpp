@@ -94,6 +94,7 @@ constexpr auto audit_action_labels = std::to_array<std::pair<std::string_view, s
     {"media.change", say("Lesson videos updated")},
     {"media.upload", say("Recording sent to Boomstream")},
     {"media.download", say("Video list exported")},
+    {"course.unlock_dates", say("Unlock dates edited")},
     {"rule.set", say("Access rule edited")},
     {"rule.remove", say("Access rule removed")},
     {"sync.request", say("Stepik sync requested")},

@@ -53,7 +53,8 @@ nlohmann::json lessons_json(const student_snapshot& v, const student_course& c, 
     for_each_lesson(v, c, [&](const visible_lesson& l) {
         out["lessons"].push_back(
             {{"lesson_id", l.t.lesson.id}, {"title", l.t.lesson.title}, {"state", json_of(l.seen)},
-                {"stage", to_string(l.at)}, {"sentence", explain_access(tr, l.t, l.at, day).sentence}});
+                {"stage", to_string(l.at)}, {"unlock_not_before", json_of(l.t.current_verdict.not_before)},
+                {"sentence", explain_access(tr, l.t, l.at, day).sentence}});
     });
     return out;
 }
@@ -159,8 +160,8 @@ async::task<http::response> user_lessons_route(gateway& g, api_call& c)
             student_reads.time_zone = profile->time_zone;
         return load_scoped_student_view(tx, c.staff.rights, id);
     });
-    const texts::localizer tr(
-        g.pages.translations(), {response_language(c.request, requested_language, student.user.locale)});
+    const texts::localizer tr(g.pages.translations(),
+        {response_language(c.request, requested_language, student.user.locale), student_reads.time_zone});
     nlohmann::json out;
     out["courses"] = nlohmann::json::array();
     for (const auto& course : view.courses)

@@ -53,6 +53,8 @@ void write_json(json_writer& out, const lesson_view& l)
     out.member("sentence", l.sentence);
     out.member("action", l.action);
     out.member("link", l.link.empty() ? std::nullopt : std::optional(l.link));
+    out.member(
+        "unlock_not_before", l.not_before ? std::optional(base::to_iso8601(*l.not_before)) : std::nullopt);
     out.end_object();
 }
 

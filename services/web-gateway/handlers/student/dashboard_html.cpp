@@ -108,6 +108,8 @@ public:
             return is_watched();
         if (name == "is_done")
             return l_.is_done;
+        if (name == "unlock_day")
+            return std::string_view(l_.unlock_day);
         if (name == "task_count")
             return std::string_view(l_.task_count);
         if (name == "passed")

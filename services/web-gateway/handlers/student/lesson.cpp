@@ -76,6 +76,7 @@ public:
         out["state"] = json_of(p.seen);
         out["state_label"] = text(state_label_of(p.seen));
         out["rule"] = json_of(p.t.rule);
+        out["unlock_not_before"] = json_of(p.t.current_verdict.not_before);
         out["progress"] = progress_json(p.t);
         out["last_read_at"] = json_of(p.t.enrollment ? p.t.enrollment->last_read_at : std::nullopt);
         out["parts"] = nlohmann::json::array();

@@ -42,7 +42,7 @@ nlohmann::json lesson_list_item(
         {"state", style_of(l.state)}, {"icon", is_watched ? std::string_view("eye") : l.icon},
         {"state_label", is_watched ? tr.text(say("watched")) : l.state_label}, {"is_open", is_open},
         {"is_watched", is_watched}, {"is_done", l.is_done}, {"is_here", is_here},
-        {"task_count", l.task_count},
+        {"task_count", l.task_count}, {"unlock_day", l.unlock_day},
         {"length",
             is_open && l.video.seconds > 0 ? courses::format_video_time(l.video.seconds) : std::string()}};
 }

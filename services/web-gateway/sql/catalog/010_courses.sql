@@ -25,7 +25,12 @@ create or replace view v_subscriptions as select course_id, subscription_code, k
 
 create or replace view v_access_rules as select course_id, scope, scope_id, rule, days, set_at from access_rules;
 
--- The site caches a course's videos and rules. Every change gives the course a new media_version in the same transaction.
+create or replace view v_unlock_dates as select course_id, scope, scope_id, not_before from unlock_dates;
+
+-- The lessons that the author has made free, whether or not visitors can watch them yet.
+create or replace view v_free_lesson_ids as select course_id, lesson_id from free_lessons;
+
+-- The site caches a course's videos, rules and dates. Every change gives the course a new media_version in the same transaction.
 create or replace function bump_map_version() returns trigger language plpgsql as $$
 begin
     update catalog.courses set media_version = nextval('catalog.map_versions')
@@ -36,6 +41,10 @@ $$;
 create or replace trigger bump_version after insert or update or delete on lesson_media
     for each row execute function bump_map_version();
 create or replace trigger bump_version after insert or update or delete on access_rules
+    for each row execute function bump_map_version();
+create or replace trigger bump_version after insert or update or delete on unlock_dates
+    for each row execute function bump_map_version();
+create or replace trigger bump_version after insert or delete on free_lessons
     for each row execute function bump_map_version();
 
 -- For readers that must not see the keys in v_courses.

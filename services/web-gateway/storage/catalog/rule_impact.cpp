@@ -145,13 +145,13 @@ student_status read_student_status(
 
 rule_impact compute_rule_impact(db::transaction& tx, const course& c, const media_catalog& media,
     const std::vector<access_rule>& before, const std::vector<access_rule>& after, bool sees_everybody,
-    std::size_t limit)
+    std::size_t limit, const std::vector<lesson>* redated)
 {
     const auto now = base::now();
     courses::course sold = c;
     sold.reserved = courses::load_reservation(tx, c.id);
     const auto old_terms = unlock_conditions_of(media.structure, before, media.existing);
-    const auto new_terms = unlock_conditions_of(media.structure, after, media.existing);
+    const auto new_terms = unlock_conditions_of(redated ? *redated : media.structure, after, media.existing);
     std::unordered_map<std::int64_t, std::size_t> positions;
     for (std::size_t i = 0; i < old_terms.size(); ++i)
         positions.emplace(old_terms[i].lesson_id, i);

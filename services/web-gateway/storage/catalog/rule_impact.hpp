@@ -34,9 +34,9 @@ struct rule_impact
 };
 
 // Counts the lessons with a video that would unlock at once, for people with a Boomstream code. With `sees_everybody`
-// outsiders count, too: their number is that of the whole school.
+// outsiders count, too: their number is that of the whole school. `redated` are the lessons after a change of dates.
 rule_impact compute_rule_impact(db::transaction& tx, const course& c, const media_catalog& media,
     const std::vector<access_rule>& before, const std::vector<access_rule>& after, bool sees_everybody,
-    std::size_t limit);
+    std::size_t limit, const std::vector<lesson>* redated = nullptr);
 
 } // namespace coursegate::web_gateway

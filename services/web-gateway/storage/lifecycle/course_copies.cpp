@@ -7,10 +7,12 @@
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/key_owners.hpp"
 #include "storage/catalog/media.hpp"
+#include "storage/catalog/unlock_dates.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/text_validation.hpp"
+#include "coursegate/site/time_input.hpp"
 #include "coursegate/site/validation.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
@@ -26,17 +28,20 @@ namespace {
 
 constexpr db::statement update_copy_source{"catalog.update_copy_source", R"(
     update catalog.courses c set pending_copy_from = s.course_id, original_course_id = coalesce(s.original_course_id, s.course_id),
-      free_lessons_subscription_code = s.free_lessons_subscription_code
+      free_lessons_subscription_code = s.free_lessons_subscription_code, pending_copy_shift_days = $3
     from catalog.courses s where c.course_id = $1 and s.course_id = $2)"};
 
 constexpr db::statement select_paywalled{
     "catalog.select_paywalled", "select from access.v_reserved_courses where course_id = any ($1)"};
 
+constexpr db::statement select_dated{
+    "catalog.select_dated", "select from catalog.unlock_dates where course_id = any ($1) limit 1"};
+
 constexpr db::statement claim_due_copy{"catalog.claim_due_copy", R"(
     with due as (select course_id, pending_copy_from from catalog.courses c where pending_copy_from is not null
       and exists (select from learning.v_structure s where s.course_id = c.course_id) limit 1 for update skip locked)
     update catalog.courses c set pending_copy_from = null from due where c.course_id = due.course_id
-    returning due.course_id, due.pending_copy_from)"};
+    returning due.course_id, due.pending_copy_from, c.pending_copy_shift_days)"};
 
 constexpr db::statement copy_lesson_settings{"catalog.copy_lesson_settings", R"(
     with matches as (select $2::bigint as course_id, * from unnest($3::bigint[], $4::bigint[]) m (lesson_id, copy_id)),
@@ -78,6 +83,30 @@ std::vector<media_part> copied_videos(
     return out;
 }
 
+int days_to_shift(db::transaction& tx, std::int64_t source_id, const std::string& first_unlock_date)
+{
+    const auto dates = dates_in_course(load_unlock_dates(tx, source_id), load_course_lessons(tx, source_id));
+    if (dates.empty())
+        return 0;
+    if (first_unlock_date.empty())
+        throw validation_error("first_unlock_date",
+            texts::say("That course has unlock dates. Select the day of the first one in the copy."));
+    const auto first = std::ranges::min(dates, {}, &unlock_date_entry::not_before);
+    return site::calendar_days_until(
+        first.not_before, first.time_zone, first_unlock_date, "first_unlock_date");
+}
+
+// Leaves alone what the author has dated in the meantime.
+void copy_unlock_dates(
+    db::transaction& tx, const actor& by, std::int64_t copy_id, const course_calendar& copied)
+{
+    auto dates = load_unlock_dates(tx, copy_id);
+    for (const auto& date : copied)
+        if (find_unlock_date(dates, date.scope, date.scope_id) == nullptr)
+            dates.push_back(date);
+    put_unlock_dates(tx, by, copy_id, dates);
+}
+
 } // namespace
 
 const db::due_condition course_copy_is_due{std::chrono::seconds(1), R"(
@@ -107,8 +136,13 @@ bool has_paywalled_course(db::transaction& tx, const std::vector<std::int64_t>& 
     return !tx.exec(select_paywalled, course_ids).empty();
 }
 
+bool has_dated_course(db::transaction& tx, const std::vector<std::int64_t>& course_ids)
+{
+    return !tx.exec(select_dated, course_ids).empty();
+}
+
 void start_course_copy(db::transaction& tx, const actor& by, std::int64_t source_id, const course& copy,
-    bool is_new, bool may_drop_paywall)
+    bool is_new, bool may_drop_paywall, const std::string& first_unlock_date)
 {
     if (!is_new)
         throw invalid("copy_from", "Settings can be copied only when a course is first connected.");
@@ -116,7 +150,7 @@ void start_course_copy(db::transaction& tx, const actor& by, std::int64_t source
         throw validation_error("copy_without_paywall",
             texts::say(
                 "That course requires a purchase, but its copy will not. Confirm that students of the copy get the videos without paying."));
-    tx.exec(update_copy_source, copy.id, source_id);
+    tx.exec(update_copy_source, copy.id, source_id, days_to_shift(tx, source_id, first_unlock_date));
     write_audit(
         tx, by, "course.copy", "course/" + std::to_string(copy.id), nullptr, {{"copy_from", source_id}});
     for (const auto& [code, kind] : load_media_catalog(tx, require_course(tx, source_id, "copy_from")).kinds)
@@ -147,6 +181,9 @@ void finish_course_copy(db::transaction& tx)
     const auto matches = match_copied_lessons(original, load_course_lessons(tx, copy.id));
     for (const auto& rule : copied_rules(load_access_rules(tx, source_id), original, matches, copy.id))
         put_rule(tx, by, copy, rule);
+    copy_unlock_dates(tx, by, copy.id,
+        copied_dates(load_unlock_dates(tx, source_id), original, matches,
+            db::get<int>(due[0], "pending_copy_shift_days")));
     std::vector<std::int64_t> original_ids, copy_ids;
     for (const auto& [id, l] : matches) {
         original_ids.push_back(id);

@@ -15,13 +15,15 @@ course_settings with_copied_settings(db::transaction& tx, const base::keyring& k
     std::int64_t source_id, course_settings desired);
 
 bool has_paywalled_course(db::transaction& tx, const std::vector<std::int64_t>& course_ids);
+bool has_dated_course(db::transaction& tx, const std::vector<std::int64_t>& course_ids);
 
 // Call in the transaction that connects the course. Copies the team, and leaves the lessons to finish_course_copy().
-// Throws `request_error` unless `is_new`, and for a paywalled source unless `may_drop_paywall`.
+// Throws `request_error` unless `is_new`, and for a paywalled source unless `may_drop_paywall`. A source with
+// unlock dates needs `first_unlock_date` ("2027-09-06"), the day to which its earliest date moves.
 void start_course_copy(db::transaction& tx, const actor& by, std::int64_t source_id, const course& copy,
-    bool is_new, bool may_drop_paywall);
+    bool is_new, bool may_drop_paywall, const std::string& first_unlock_date);
 
-// Copies the videos, rules, descriptions and free lessons into one course whose lessons have been synced by now.
+// Copies the videos, rules, dates, descriptions and free lessons into one course whose lessons have been synced by now.
 void finish_course_copy(db::transaction& tx);
 extern const db::due_condition course_copy_is_due;
 

@@ -32,6 +32,10 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
 access_explanation explain_closure(
     const texts::localizer& tr, const course& c, const course_closure& closure);
 
+// "The video will not unlock before 5 January 2027 at 09:00 (Moscow, UTC+3)." for a lesson that has a date ahead and whose
+// rule is not met yet; else empty. explain_access() includes it.
+std::string unlock_date_note(const texts::localizer& tr, const access_trail& t);
+
 // Explains that an unlocked video does not play because the student has reached Boomstream's device limit.
 access_explanation explain_device_limit(const texts::localizer& tr, std::string_view lesson);
 

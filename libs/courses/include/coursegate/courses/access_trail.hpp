@@ -192,6 +192,7 @@ enum class stage
     tasks_not_open, // the lesson has not begun on Stepik
     tasks_closed,
     waits_for_days,
+    scheduled, // the rule is met, and the date in the author's calendar is ahead
     waits_for_previous,
     waits_for_author,  // rule `manual`
     cannot_be_passed,  // the author set on_pass on a lesson without tasks
@@ -206,8 +207,8 @@ enum class stage
 BOOST_DESCRIBE_ENUM(stage, open, revoked, access_ended, course_closed, no_video, no_subscription, no_account,
     no_stepik_account, no_code, course_paused, not_enrolled, not_connected, not_checked, left_course, teaches,
     stepik_unreadable, purchase_required, steps_missing, waiting_for_review, no_attempts_left, tasks_not_open,
-    tasks_closed, waits_for_days, waits_for_previous, waits_for_author, cannot_be_passed, not_in_course,
-    pending, requested, retrying, needs_author, video_unavailable, being_decided)
+    tasks_closed, waits_for_days, scheduled, waits_for_previous, waits_for_author, cannot_be_passed,
+    not_in_course, pending, requested, retrying, needs_author, video_unavailable, being_decided)
 std::string_view to_string(stage s);
 
 stage stage_of(const access_trail& t);

@@ -8,6 +8,8 @@
 // A paused course unlocks nothing new. A lesson that the student already has is treated as in a running course, so that
 // its video can be replaced and repaired, and can move to another account.
 //
+// A lesson's date delays its rule, and nothing else: manual grants and entitlements that unlock at once ignore it.
+//
 // The end of access is the course's, or the student's own if that is earlier. A student's own end never cuts an
 // entitlement short: end_of_access().
 //
@@ -49,6 +51,7 @@ struct unlock_conditions
     std::vector<std::int64_t> former_lesson_ids{}; // of its videos; who bought one of those keeps the video
     // A lesson without tasks does not follow its predecessor before it begins on Stepik. Empty for other lessons.
     std::optional<base::time_point> begins_at{};
+    std::optional<base::time_point> not_before{}; // the date in the author's calendar
 };
 
 // Lessons in course order, vanished ones included.
@@ -120,6 +123,7 @@ enum class reason
     module_not_open,   // would follow the lesson before it, but has not begun on Stepik
     not_enrolled,      // not enrolled in the course on Stepik, as far as we have read
     too_early,         // after_days: the day has not come
+    scheduled,         // the rule is met, and the date of this lesson or its predecessor is ahead
     waits_for_author,  // manual
     locked_manually,   // a person closed it
     not_in_course,     // the lesson is not part of the course (any more)
@@ -137,7 +141,7 @@ enum class reason
 };
 BOOST_DESCRIBE_ENUM(reason, passed, sent_for_review, always, enrolled, with_previous, days_passed,
     granted_manually, entitled, stays_open, purchase_required, not_passed, cannot_be_passed,
-    previous_not_open, module_not_open, not_enrolled, too_early, waits_for_author, locked_manually,
+    previous_not_open, module_not_open, not_enrolled, too_early, scheduled, waits_for_author, locked_manually,
     not_in_course, no_stepik_account, left_course, teaches, access_ended, course_closed, no_video,
     no_subscription, no_account, no_code, course_paused)
 std::string_view to_string(reason r);
@@ -157,6 +161,8 @@ struct verdict
     bool has_lapsed = false;
     bool once_bought = false; // purchase_required, and the rule would unlock the lesson after a purchase
     std::optional<base::time_point> ends_at{}; // end_of_access() of the lesson
+    // The date ahead in the author's calendar, if the student waits for it or can meet the rule before it.
+    std::optional<base::time_point> not_before{};
 };
 
 // When access to a lesson ends for a student; empty: never. That is the course's end, or `own_end` if that is

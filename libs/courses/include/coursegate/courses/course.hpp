@@ -57,6 +57,19 @@ struct lesson
     std::optional<base::time_point> begins_at{};
     std::optional<base::time_point> closes_at{};
 
+    // The author's calendar. A module's date is stored for the module, so it also holds for a lesson added later.
+    std::optional<base::time_point> own_date{};
+    std::optional<base::time_point> module_date{};
+    bool is_free = false; // anybody may watch it, so it has no date
+
+    // No rule unlocks the lesson before this time.
+    std::optional<base::time_point> not_before() const
+    {
+        if (is_free)
+            return std::nullopt;
+        return own_date ? own_date : module_date;
+    }
+
     // For display: the title, or the id if Stepik has no title.
     std::string name() const { return title.empty() ? std::to_string(id) : title; }
 };

@@ -41,6 +41,9 @@ struct lesson_view
     bool is_done = false;           // passed on Stepik
     bool expanded = false;          // it is next, and neither the card nor `task_count` says why it is locked
     bool has_extra_message = false; // `sentence` says more than that the video is unlocked
+    std::optional<base::time_point> not_before{}; // as in `verdict`
+    std::string date_note{};                      // see unlock_date_note
+    std::string unlock_day{};                     // of `not_before`, for the lesson's row
 };
 
 // How far the student is, in a module or a course.

@@ -14,8 +14,9 @@ struct next_action
         closed, // staff have closed the course for the student; its first lesson says so
         renew,  // a purchase has expired; there is no lesson
         buy,
-        join, // connect Stepik, or enroll there
-        wait, // the video is delayed, or no task can be solved now
+        join,      // connect Stepik, or enroll there
+        scheduled, // the video waits for its date
+        wait,      // the video is delayed, or no task can be solved now
         solve,
         catch_up,  // an older video that was never watched to the end
         unlocking, // the video is seconds away
@@ -53,12 +54,13 @@ private:
     const student_course& course_;
     base::time_point now_;
     base::time_point active_at_{};
+    base::time_point scheduled_for_ = base::time_point::max(); // the date of `scheduled_`
     int unlocked_count_ = 0;
     bool has_begun_tasks_ = false; // of `locked_`
     bool must_reconnect_ = false;
     bool is_blocked_for_good_ = false; // of `blocked_`
     std::int64_t blocked_work_id_ = 0; // a lesson before `locked_` whose tasks the student has sent in
-    next_action begun_, newest_, unwatched_, coming_, locked_, blocked_, for_sale_;
+    next_action begun_, newest_, unwatched_, coming_, locked_, blocked_, for_sale_, scheduled_;
 };
 
 // The first action among `courses`, which point into `view`.

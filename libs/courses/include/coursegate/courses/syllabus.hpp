@@ -39,7 +39,7 @@ struct syllabus
     std::string cover{}; // our URL of Stepik's cover, or else of the first poster; empty: neither exists
 };
 
-// A syllabus version is a string that changes with every edit: triggers count changes to videos and rules, stepik-sync
+// A syllabus version is a string that changes with every edit: triggers count changes to videos, rules and dates, stepik-sync
 // records the sync time in the transaction that stores Stepik's data, and boomstream-grant counts updates of video
 // details. Any statement that reads the version must build it as "student.select_version" (syllabus.cpp) does.
 

@@ -1,0 +1,269 @@
+#include "handlers/catalog/calendar_pages.hpp"
+
+#include "domain/catalog/rule_validation.hpp"
+#include "domain/user.hpp"
+#include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/unlock_preview.hpp"
+#include "handlers/middleware/admin_menu.hpp"
+#include "handlers/middleware/json_serializers.hpp"
+#include "handlers/middleware/staff_auth.hpp"
+#include "storage/catalog/courses.hpp"
+#include "storage/catalog/media.hpp"
+#include "storage/catalog/unlock_dates.hpp"
+
+#include "coursegate/courses/syllabus.hpp"
+#include "coursegate/site/page_form.hpp"
+#include "coursegate/site/request_reader.hpp"
+#include "coursegate/site/text_validation.hpp"
+#include "coursegate/site/time_input.hpp"
+#include "coursegate/site/time_zones.hpp"
+#include "coursegate/site/validation.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+// The form as typed.
+struct calendar_input : rule_scope
+{
+    std::string not_before{};
+    std::string every_days{};
+    std::string reason{};
+};
+
+struct calendar_view
+{
+    web_gateway::course course;
+    media_catalog media;
+    course_summary summary;
+    course_calendar dates; // in the order of the course
+    rule_impact gains;     // only in a preview
+    site::contact_links links;
+};
+
+calendar_view load_calendar_view(db::transaction& tx, std::int64_t course_id, const char* field)
+{
+    calendar_view out;
+    out.course = require_course(tx, course_id, field);
+    out.media = load_media_catalog(tx, out.course);
+    out.summary = load_course_summary(tx, course_id);
+    out.dates = dates_in_course(load_unlock_dates(tx, course_id), out.media.structure);
+    return out;
+}
+
+calendar_view preview_calendar_change(db::transaction& tx, const visitor& who, bool sees_everybody,
+    std::int64_t course_id, const calendar_change& change)
+{
+    auto out = load_calendar_view(tx, course_id, "course_id");
+    require_structure(tx, out.media, out.course, "course_id");
+    out.dates = dates_in_course(change_calendar(out.dates, out.media.structure, change), out.media.structure);
+    const auto rules = load_access_rules(tx, course_id);
+    const auto redated = with_unlock_dates(out.media.structure, out.dates);
+    out.gains = compute_rule_impact(tx, out.course, out.media, rules, rules, sees_everybody,
+        visible_names_limit(who, course_id), &redated);
+    out.links = {tx, who, out.gains.people, &affected_person::user_id};
+    return out;
+}
+
+// Keeps the dates of modules and lessons that have left the course, because they may return.
+calendar_view save_calendar_change(
+    db::transaction& tx, const actor& by, std::int64_t course_id, const calendar_change& change)
+{
+    lock_course(tx, course_id);
+    auto out = load_calendar_view(tx, course_id, "course_id");
+    require_structure(tx, out.media, out.course, "course_id");
+    const auto dates = change_calendar(load_unlock_dates(tx, course_id), out.media.structure, change);
+    put_unlock_dates(tx, by, course_id, dates);
+    out.dates = dates_in_course(dates, out.media.structure);
+    return out;
+}
+
+std::string time_zone_of_author(const visitor& who)
+{
+    return site::is_time_zone(who.time_zone) ? who.time_zone : "UTC";
+}
+
+calendar_change validate_calendar_input(const calendar_input& entered, const visitor& who)
+{
+    calendar_change out{entered.scope, entered.scope_id, {}, {}, time_zone_of_author(who)};
+    if (entered.not_before.empty())
+        return out;
+    // Of a time that occurs twice, the first is meant: that is when the clocks have reached it.
+    out.not_before = site::validate_time_input({entered.not_before, out.time_zone, "first"}, "not_before");
+    if (!entered.every_days.empty())
+        out.every_days =
+            static_cast<int>(validate_number(entered.every_days, "every_days", 1, max_days_between_modules));
+    return out;
+}
+
+nlohmann::json calendar_page_json(
+    gateway& g, const visitor& who, const calendar_view& v, const calendar_input& entered, bool links_dates)
+{
+    const page_translator tr(g.pages, who);
+    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
+    data["back_path"] = path_of_rule_scope(v.course.id, v.media, entered, "");
+    data["place"] = entered.scope_key;
+    data["not_before"] = entered.not_before;
+    data["every_days"] = entered.every_days;
+    data["reason"] = entered.reason;
+    data["has_dates"] = !v.dates.empty();
+    for (const auto& date : v.dates) {
+        nlohmann::json one{{"dated", scope_label(tr, v.media, date.scope, date.scope_id)},
+            {"date", tr.with_full_dates().format_event_time(date.not_before)}};
+        if (links_dates)
+            one["edit_path"] = path_of_course(v.course.id) + "/calendar?place=" + date.scope + ":" +
+                               std::to_string(date.scope_id);
+        data["dates"].push_back(std::move(one));
+    }
+    return data;
+}
+
+http::response render_calendar_form(gateway& g, const visitor& who, const calendar_view& v,
+    const calendar_input& entered, const std::string& wrong)
+{
+    const page_translator tr(g.pages, who);
+    auto data = calendar_page_json(g, who, v, entered, true);
+    data["wrong"] = wrong;
+    data["where"] = scope_label(tr, v.media, entered.scope, entered.scope_id);
+    data["is_course"] = entered.scope == "course";
+    data["can_repeat"] = entered.scope != "lesson";
+    data["zone"] = site::format_time_zone(tr, time_zone_of_author(who), tr.now());
+    return render_admin_page(
+        g, who, courses_path, "course_calendar", std::move(data), wrong.empty() ? 200 : 422);
+}
+
+http::response render_calendar_impact(
+    gateway& g, const visitor& who, const calendar_view& v, const calendar_input& entered)
+{
+    auto data = calendar_page_json(g, who, v, entered, false);
+    data["outlasts_access"] = std::ranges::any_of(
+        v.dates, [&](const unlock_date_entry& date) { return v.course.has_ended(date.not_before); });
+    add_impact_data(data, page_translator(g.pages, who), v.media, v.gains, v.links,
+        visible_names_limit(who, v.course.id) > 0);
+    return render_admin_page(g, who, courses_path, "calendar_impact", std::move(data));
+}
+
+std::string validate_calendar_zone(const std::optional<std::string>& given, const visitor& who)
+{
+    if (given && !site::is_time_zone(*given))
+        throw invalid("time_zone", "This must be the IANA name of a time zone, such as Europe/Berlin.");
+    return given.value_or(time_zone_of_author(who));
+}
+
+nlohmann::json unlock_dates_json(const course_calendar& dates)
+{
+    auto out = nlohmann::json::array();
+    for (const auto& date : dates)
+        out.push_back({{"scope", date.scope}, {"scope_id", date.scope_id},
+            {"unlock_not_before", base::to_iso8601(date.not_before)}});
+    return out;
+}
+
+} // namespace
+
+async::task<http::response> course_calendar_page(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    require_can_view(who, id);
+    const auto v =
+        co_await g.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
+    calendar_input current{parse_rule_scope(std::string(request.query.get("place").value_or("course")), id)};
+    const auto* date = find_unlock_date(v.dates, current.scope, current.scope_id);
+    if (current.scope == "course") {
+        const auto first = std::ranges::find(v.media.structure, false, &lesson::is_removed);
+        date = first == v.media.structure.end() ? nullptr
+                                                : find_unlock_date(v.dates, "module", first->module_id);
+        current.every_days = "7";
+    }
+    if (date != nullptr)
+        current.not_before = site::to_time_input(date->not_before, time_zone_of_author(who)).local;
+    co_return render_calendar_form(g, who, v, current, "");
+}
+
+// The preview only reads. Saving is one transaction. A crash before COMMIT changes nothing; after COMMIT the dates
+// are stored and their event is in the outbox.
+async::task<http::response> course_calendar_form(gateway& g, http::request& request, const visitor& who)
+{
+    const auto id = path_id(request, "course_id");
+    require_can_edit(who, id);
+    auto f = submitted_form(request);
+    const bool saves = f.text("step") == "save";
+    calendar_input entered{parse_rule_scope(f.text("place"), id)};
+    entered.not_before = f.text("not_before");
+    entered.every_days = f.text_or("every_days", "");
+    entered.reason = f.text_or("reason", "");
+    f.reject_unread_fields();
+    calendar_view v;
+    auto work = [&]() -> async::task<void> {
+        const auto change = validate_calendar_input(entered, who);
+        auto by = who.as_actor(request);
+        if (const auto why = validate_line(entered.reason, "reason", 500); !why.empty())
+            by.why = why;
+        if (saves)
+            v = co_await g.db.transact(
+                [&](db::transaction& tx) { return save_calendar_change(tx, by, id, change); });
+        else
+            v = co_await g.db.snapshot([&](db::transaction& tx) {
+                return preview_calendar_change(tx, who, rights_of(who).sees_all, id, change);
+            });
+    };
+    const auto wrong = co_await catch_form_error_text(g.pages, who, work());
+    if (wrong.empty() && saves)
+        co_return http::response::redirect(path_of_rule_scope(id, v.media, entered, "dates"));
+    if (wrong.empty())
+        co_return render_calendar_impact(g, who, v, entered);
+    v = co_await g.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
+    co_return render_calendar_form(g, who, v, entered, wrong);
+}
+
+async::task<http::response> put_unlock_dates_route(gateway& g, api_call& c)
+{
+    const auto id = path_id(c.request, "course_id");
+    body_reader body(c.request);
+    calendar_change change;
+    change.scope = body.text("scope");
+    change.scope_id = validate_scope(id, change.scope, body.optional_integer("scope_id"));
+    const auto date = body.nullable_text("unlock_not_before");
+    change.every_days = body.optional_integer("every_days", 1, max_days_between_modules);
+    change.time_zone = validate_calendar_zone(body.optional_text("time_zone"), c.who);
+    c.by.why = body.optional_reason();
+    body.reject_unread_fields();
+    if (!date)
+        throw request_error(error_kind::invalid, slug::missing_field,
+            "The date is required. Send null to remove it.", "unlock_not_before");
+    if (*date)
+        change.not_before = validate_time(**date, "unlock_not_before");
+    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+        nlohmann::json out;
+        out["dates"] = unlock_dates_json(save_calendar_change(tx, c.by, id, change).dates);
+        return json_response(200, out);
+    });
+}
+
+async::task<http::response> unlock_date_preview_route(gateway& g, api_call& c)
+{
+    const auto id = path_id(c.request, "course_id");
+    query_reader query(c.request);
+    calendar_change change;
+    change.scope = query.required_text("scope");
+    const auto scope_id = query.id("scope_id");
+    change.not_before = query.text("unlock_not_before", validate_time);
+    if (const auto days = query.text("every_days"))
+        change.every_days =
+            static_cast<int>(validate_number(*days, "every_days", 1, max_days_between_modules));
+    change.time_zone = validate_calendar_zone(query.text("time_zone"), c.who);
+    query.reject_unread_fields();
+    require_can_edit(c.staff.rights, id, "course_id"); // the response names people
+    change.scope_id = validate_scope(id, change.scope, scope_id);
+    const auto v = co_await g.db.snapshot([&](db::transaction& tx) {
+        return preview_calendar_change(tx, c.who, c.staff.rights.sees_all, id, change);
+    });
+    auto out = impact_json(v.gains, v.links);
+    out["dates"] = unlock_dates_json(v.dates);
+    co_return http::response::json(200, out);
+}
+
+} // namespace coursegate::web_gateway

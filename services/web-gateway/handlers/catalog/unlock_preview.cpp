@@ -1,0 +1,121 @@
+#include "handlers/catalog/unlock_preview.hpp"
+
+#include "domain/catalog/rule_validation.hpp"
+#include "domain/user.hpp"
+#include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/media_view.hpp"
+#include "handlers/middleware/staff_auth.hpp"
+
+#include "coursegate/site/validation.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace coursegate::web_gateway {
+namespace {
+
+constexpr std::size_t max_listed_people = 200;
+
+std::string title_of(const media_catalog& media, std::int64_t lesson_id)
+{
+    const auto found = std::find_if(
+        media.structure.begin(), media.structure.end(), [&](const lesson& l) { return l.id == lesson_id; });
+    return found == media.structure.end() || found->title.empty() ? std::to_string(lesson_id) : found->title;
+}
+
+} // namespace
+
+rule_scope parse_rule_scope(const std::string& key, std::int64_t course_id)
+{
+    rule_scope out;
+    out.scope_key = key;
+    const auto colon = key.find(':');
+    out.scope = key.substr(0, colon);
+    std::optional<std::int64_t> id;
+    if (colon != key.npos)
+        id = validate_number(key.substr(colon + 1), "place", 1, INT64_MAX);
+    out.scope_id = validate_scope(course_id, out.scope, id);
+    return out;
+}
+
+std::string scope_label(
+    const page_translator& tr, const media_catalog& media, const std::string& scope, std::int64_t id)
+{
+    if (scope == "course")
+        return tr.text(say("entire course"));
+    if (scope == "lesson")
+        return title_of(media, id);
+    const auto found = std::find_if(
+        media.structure.begin(), media.structure.end(), [&](const lesson& l) { return l.module_id == id; });
+    return tr.text(say("module {title}"),
+        {{"title", found == media.structure.end() ? std::to_string(id) : found->module_title}});
+}
+
+std::string path_of_rule_scope(
+    std::int64_t course_id, const media_catalog& media, const rule_scope& in, const std::string& done)
+{
+    for (const auto& l : media.structure)
+        if (!l.is_removed && in.scope != "course" &&
+            in.scope_id == (in.scope == "lesson" ? l.id : l.module_id))
+            return path_of_lesson_row(course_id, l.id, done);
+    return path_of_course(course_id) + (done.empty() ? "" : "?done=" + done);
+}
+
+std::size_t visible_names_limit(const visitor& who, std::int64_t course_id)
+{
+    return rights_of(who, right::students).can_view(course_id) ? max_listed_people : 0;
+}
+
+void add_impact_data(nlohmann::json& data, const page_translator& tr, const media_catalog& media,
+    const rule_impact& gains, const site::contact_links& links, bool names_people)
+{
+    data["nobody"] = gains.people_count == 0;
+    data["total"] = tr.plural(say("{n} person would get access immediately."),
+        say("{n} people would get access immediately."), gains.people_count);
+    if (gains.unenrolled_count > 0)
+        data["unenrolled_count"] = tr.plural(say("{n} of them is not enrolled in this course."),
+            say("{n} of them are not enrolled in this course."), gains.unenrolled_count);
+    data["lessons"] = nlohmann::json::array();
+    for (const auto& l : media.structure)
+        if (const auto n = gains.per_lesson.find(l.id); n != gains.per_lesson.end()) {
+            nlohmann::json one;
+            one["lesson_title"] = title_of(media, l.id);
+            one["people"] = tr.plural(say("{n} person"), say("{n} people"), n->second);
+            data["lessons"].push_back(std::move(one));
+        }
+    data["names_people"] = names_people;
+    data["people"] = nlohmann::json::array();
+    for (const auto& p : gains.people) {
+        nlohmann::json one;
+        links.add_with_email(one, p.user_id, p.email);
+        std::string lessons;
+        for (const auto id : p.lessons)
+            lessons += (lessons.empty() ? "" : ", ") + title_of(media, id);
+        one["gained"] = lessons;
+        data["people"].push_back(std::move(one));
+    }
+    data["more"] = gains.people.size() == max_listed_people;
+}
+
+nlohmann::json impact_json(const rule_impact& gains, const site::contact_links& links)
+{
+    nlohmann::json out;
+    out["people_count"] = gains.people_count;
+    out["unenrolled_count"] = gains.unenrolled_count;
+    out["lessons"] = nlohmann::json::array();
+    for (const auto& [lesson_id, people] : gains.per_lesson) {
+        nlohmann::json one;
+        one["lesson_id"] = lesson_id;
+        one["people"] = people;
+        out["lessons"].push_back(std::move(one));
+    }
+    out["people"] = nlohmann::json::array();
+    for (const auto& p : gains.people) {
+        out["people"].push_back(
+            {{"email", p.email}, {"name", links.name(p.user_id)}, {"lessons", p.lessons}});
+    }
+    return out;
+}
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,41 @@
+// What the forms for rules and for dates share: their scope, and the preview of who gets access.
+#pragma once
+
+#include "handlers/middleware/api_auth.hpp"
+#include "storage/catalog/rule_impact.hpp"
+
+#include "coursegate/site/contact_links.hpp"
+#include "coursegate/site/page_translator.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+namespace coursegate::web_gateway {
+
+struct rule_scope
+{
+    std::string scope_key; // "course", "module:50", "lesson:501"
+    std::string scope;
+    std::int64_t scope_id = 0;
+};
+
+// Throws `request_error`.
+rule_scope parse_rule_scope(const std::string& key, std::int64_t course_id);
+
+std::string scope_label(
+    const page_translator& tr, const media_catalog& media, const std::string& scope, std::int64_t id);
+
+// The row of the lesson, or of the module's first lesson.
+std::string path_of_rule_scope(
+    std::int64_t course_id, const media_catalog& media, const rule_scope& in, const std::string& done);
+
+// A member of the team who may not see students gets only their number.
+std::size_t visible_names_limit(const visitor& who, std::int64_t course_id);
+
+// For unlock_preview_total.part.html and unlock_preview_people.part.html.
+void add_impact_data(nlohmann::json& data, const page_translator& tr, const media_catalog& media,
+    const rule_impact& gains, const site::contact_links& links, bool names_people);
+
+// The same for the API.
+nlohmann::json impact_json(const rule_impact& gains, const site::contact_links& links);
+
+} // namespace coursegate::web_gateway

@@ -1,0 +1,117 @@
+// Unlock dates: the author's form and API, what students read, and copies.
+#include "classroom_fixture.hpp"
+
+#include "domain/catalog/course_copy.hpp"
+#include "storage/lifecycle/course_copies.hpp"
+
+using namespace coursegate;
+using namespace coursegate::web_gateway;
+using namespace coursegate::web_gateway::tests;
+
+namespace {
+
+struct dated_classroom : classroom
+{
+    std::string olga = add_member("olga@example.org", "323456789", R"({"role": "author", "course_id": 5})");
+    browser author = signed_in_browser("olga@example.org", "323456789");
+
+    dated_classroom()
+    {
+        g.sql(R"(update accounts.users set locale = 'en',
+            time_zone = case email when 'olga@example.org' then 'Europe/Berlin' else 'Asia/Tokyo' end)");
+    }
+
+    page_response submit(const std::string& step, const std::string& place, const std::string& not_before,
+        const std::string& every_days = "")
+    {
+        return author.post(
+            "/admin/courses/5/calendar", {{"csrf", author.csrf()}, {"step", step}, {"place", place},
+                                             {"not_before", not_before}, {"every_days", every_days}});
+    }
+    std::string stored_dates(int course_id = 5)
+    {
+        return g.query_value(
+            "select coalesce(string_agg(scope_id || to_char(not_before at time zone 'UTC', ' MM-DD HH24'), ', '"
+            " order by scope_id), '') from catalog.unlock_dates where course_id = " +
+            std::to_string(course_id));
+    }
+    reply explain(int lesson_id)
+    {
+        return g.call(
+            "GET", "/v1/access-explanation?lang=en&user=" + anna + "&lesson=" + std::to_string(lesson_id));
+    }
+};
+
+} // namespace
+
+TEST_CASE("an author dates one module each week, and students read the date in their time zone")
+{
+    dated_classroom c;
+    CHECK(c.submit("save", "course", "2037-03-29T02:30", "7").contains("daylight saving time"));
+    CHECK(c.submit("save", "course", "2037-03-23T09:00", "0").status == 422);
+    const auto preview = c.submit("look", "course", "2037-03-23T09:00", "7");
+    CHECK(preview.contains("30 March 2037 at 09:00"));
+    CHECK(preview.contains("ignore these dates"));
+    CHECK(c.stored_dates().empty());
+    REQUIRE(c.submit("save", "course", "2037-03-23T09:00", "7").status == 303);
+    CHECK(c.stored_dates() == "50 03-23 08, 51 03-30 07"); // the clocks go forward in between
+    CHECK(c.g.last_audit().at("/action") == "course.unlock_dates");
+
+    CHECK(c.explain(501).at("/stage") == "open");
+    CHECK(has(c.explain(504).at("/student/sentence"), "will not unlock before 30 March 2037 at 16:00"));
+    c.sign_in();
+    CHECK(c.b.get("/dashboard").contains("will not unlock before 30 March 2037 at 16:00"));
+    c.g.sql("update fixture.v_lesson_state set passed = true where lesson_id = 504");
+    CHECK(c.explain(504).at("/stage") == "scheduled");
+    CHECK(c.explain(504).at("/trail/unlock_not_before") == "2037-03-30T07:00:00.000000Z");
+    CHECK(c.b.get("/lessons/504").contains("unlocks on 30 March 2037 at 16:00"));
+
+    CHECK(c.submit("look", "module:51", "").contains("1 person would get access"));
+    CHECK(c.g.call("GET", "/v1/courses/5/unlock-date-preview?scope=course").at("/people_count") == "1");
+    c.g.sql("insert into catalog.free_lessons values (5, 504)");
+    CHECK(c.explain(504).at("/stage") == "being_decided");
+    REQUIRE(c.submit("save", "module:51", "").status == 303);
+    CHECK(c.stored_dates() == "50 03-23 08");
+}
+
+TEST_CASE("the API refuses a wrong date by its field, and a copy shifts the dates by calendar days")
+{
+    dated_classroom c;
+    const auto put = [&](const std::string& body) {
+        return c.g.call("PUT", "/v1/courses/5/unlock-dates", body);
+    };
+    CHECK(put(R"({"scope": "course"})").at("/field") == "unlock_not_before");
+    CHECK(put(R"({"scope": "module", "scope_id": 9, "unlock_not_before": null})").at("/field") == "scope_id");
+    CHECK(put(R"({"scope": "course", "unlock_not_before": null, "time_zone": "Mars"})").at("/field") ==
+          "time_zone");
+    CHECK(
+        put(R"({"scope": "lesson", "scope_id": 501, "unlock_not_before": "2027-01-04T08:00:00Z", "every_days": 7})")
+            .at("/field") == "every_days");
+    REQUIRE(put(R"({"scope": "course", "unlock_not_before": "2027-01-04T08:00:00Z", "every_days": 7,
+        "time_zone": "Europe/Berlin"})")
+                .status == 200);
+
+    const std::string copy = R"({"copy_from": 5, "stepik_client_id": "a", "stepik_client_secret": "b")";
+    CHECK(c.g.call("PUT", "/v1/courses/7", copy + "}").at("/field") == "first_unlock_date");
+    CHECK(c.g.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2027-02-30"})").status == 400);
+    REQUIRE(c.g.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2027-10-25"})").status == 201);
+    c.g.sql(R"(
+    insert into fixture.v_structure (course_id, module_id, module_position, module_title, lesson_id, lesson_position, lesson_title, gradable_steps)
+    select 7, module_id + 20, module_position, module_title || ' renamed', lesson_id + 200, lesson_position, lesson_title, gradable_steps
+    from fixture.v_structure)");
+    auto finish = [](db::transaction& tx) { finish_course_copy(tx); };
+    c.g.run([&]() -> async::task<void> { co_await c.g.db().transact(finish); });
+    CHECK(c.stored_dates(7) == "70 10-25 07, 71 11-01 08");
+
+    REQUIRE(put(R"({"scope": "course", "unlock_not_before": null})").status == 200);
+    CHECK(c.stored_dates().empty());
+}
+
+TEST_CASE("a copied lesson keeps its date in another module")
+{
+    const base::time_point monday{std::chrono::days(20'000)};
+    const std::vector<lesson> original{{1, "First", 1, 10, "One", 1, 1}, {2, "Moved", 1, 20, "Two", 2, 1}};
+    const std::vector<lesson> copy{{11, "First", 1, 30, "One", 1, 1}, {12, "Moved", 2, 30, "One", 1, 1}};
+    CHECK(copied_dates({{"module", 20, monday, "UTC"}}, original, match_copied_lessons(original, copy), 7) ==
+          course_calendar{{"lesson", 12, monday + std::chrono::days(7), "UTC"}});
+}
