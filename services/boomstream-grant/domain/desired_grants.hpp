@@ -28,6 +28,14 @@ using courses::reason;
 
 // --- Input ---
 
+// Which of a course's API keys has seen a subscription (storage/seen_subscriptions.hpp).
+enum class sighting
+{
+    none,
+    former_key, // Boomstream has not answered the new key yet
+    current_key,
+};
+
 // Course configuration from the author and from Stepik. The same for all its students.
 struct course_settings : courses::course
 {
@@ -39,6 +47,7 @@ struct course_settings : courses::course
     std::map<std::string, subscription_type> types; // by subscription, as the catalog stores them
     std::set<std::string>
         allow_duplicate_emails; // subscriptions in which one address is known to hold many codes
+    std::map<std::string, sighting> sightings; // by subscription
 
     subscription_type subscription_type_of(const std::string& subscription) const
     {

@@ -27,7 +27,8 @@ struct coverage
 
     bool operator==(const coverage&) const = default;
 
-    // While its course is closed for the student, a confirmed grant remembers its videos and has no buyers.
+    // While its course is closed for the student, a confirmed grant remembers its videos and has no buyers. So does
+    // a grant that may not use another course's buyer (shared_buyers.cpp).
     bool is_suspended() const { return scopes.empty() && !videos.empty(); }
     bool has_video(const std::string& video) const { return std::ranges::count(videos, video) > 0; }
     bool needs_scope(const std::string& scope) const { return std::ranges::count(scopes, scope) > 0; }

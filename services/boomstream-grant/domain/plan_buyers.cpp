@@ -19,6 +19,8 @@ void planner::plan_buyers()
 {
     fill_buyer_slots();
     for (auto& [key, slot] : slots_)
+        withhold_slot(slot);
+    for (auto& [key, slot] : slots_)
         if (slot.is_needed())
             reuse_buyer(slot);
     for (auto& planned : grants_)
@@ -81,7 +83,8 @@ void planner::move_to_running_course(const buyer_slot& slot)
 {
     std::vector<std::int64_t> running;
     for (const auto* planned : slot.grants)
-        if (is_in_running_course(*planned))
+        if (is_in_running_course(*planned) &&
+            (planned->course_id == slot.live->course_id || has_seen(planned->course_id, slot)))
             running.push_back(planned->course_id);
     if (running.empty() || std::ranges::count(running, slot.live->course_id) > 0)
         return;
@@ -103,9 +106,15 @@ void planner::reuse_buyer(buyer_slot& slot)
         discard_pending_buyer(slot);
     if (slot.live || (slot.pending && (!slot.awaits_call() || slot.pending->is_uncertain)))
         return;
+    const auto is_own = [&](const buyer* existing) {
+        return std::ranges::any_of(slot.grants, [&](const planned_grant* planned) {
+            return planned->claims_scopes() && planned->course_id == existing->course_id;
+        });
+    };
     const auto kept = std::ranges::find_if(slot.closing, [&](const buyer* existing) {
         return !existing->in_flight && !existing->is_uncertain && !existing->is_shared &&
-               existing->boom_code_version == who.boom_code_version;
+               existing->boom_code_version == who.boom_code_version &&
+               (is_own(existing) || is_claimed_by_right(slot));
     });
     if (kept == slot.closing.end())
         return;
@@ -226,6 +235,8 @@ void planner::add_buyer(const buyer_slot& slot, call_priority priority)
         if (planned->needs_buyer())
             out.priority = higher_priority(out.priority, planned->priority);
         if (is_paused(planned->course_id) && serves_running_course(slot))
+            continue;
+        if (!has_seen(planned->course_id, slot) && is_claimed_by_right(slot))
             continue;
         // Never call Boomstream for a lesson whose access has ended.
         const auto end = lesson_expiry(*planned);

@@ -1,5 +1,5 @@
 // Inside reconcile(): one student's plan while it is being made. Grants and responses are planned in
-// reconcile.cpp, buyers in plan_buyers.cpp.
+// reconcile.cpp, buyers in plan_buyers.cpp and shared_buyers.cpp.
 #pragma once
 
 #include "domain/reconcile.hpp"
@@ -51,6 +51,7 @@ struct planned_grant
     std::string revoke_reason{};
     std::string provider_reason{};
     std::optional<plan::cause_change> adopted{}; // applied once the grant is not closing
+    bool is_withheld = false;                    // lacks a scope, because it may not use that scope's buyer
 
     bool is_new() const { return row == row_change::insert; }
     bool is_withdrawn() const { return row == row_change::withdraw; }
@@ -68,6 +69,7 @@ struct planned_grant
         return !is_withdrawn() && state != grant_state::revoked &&
                (closing == closing_step::none || closing == closing_step::reopened);
     }
+    bool claims_scopes() const { return is_active() || is_unlocked_again(); }
     bool needs_buyer() const { return is_active() && awaits_request(state); }
 };
 
@@ -98,12 +100,7 @@ struct buyer_slot
     std::vector<const buyer*> closing;
     bool is_busy = false; // a new buyer's call would have to wait for another call
 
-    bool is_needed() const
-    {
-        return std::ranges::any_of(grants, [](const planned_grant* planned) {
-            return planned->is_active() || planned->is_unlocked_again();
-        });
-    }
+    bool is_needed() const { return std::ranges::any_of(grants, &planned_grant::claims_scopes); }
     bool awaits_call() const
     {
         return pending && pending->state == buyer_state::pending && !pending->in_flight;
@@ -202,6 +199,15 @@ private:
 
     // Updates the priority, media and retry time of a buyer that waits for its call or for manual action.
     void reschedule_buyer(const buyer& existing, const std::vector<planned_grant*>& grants, bool outdated);
+
+    // shared_buyers.cpp
+    sighting sighting_of(std::int64_t course_id, const buyer_slot& slot) const;
+    bool has_seen(std::int64_t course_id, const buyer_slot& slot) const;
+    // Whether a course that has seen the subscription needs the slot's buyer.
+    bool is_claimed_by_right(const buyer_slot& slot) const;
+    bool may_use_slot(const planned_grant& planned, const buyer_slot& slot) const;
+    // Takes the slot's scope from the grants that may not use its buyer.
+    void withhold_slot(buyer_slot& slot);
 
     // --- Responses to requests ---
 

@@ -338,7 +338,7 @@ void planner::leave_former_subscriptions()
             return std::any_of(of_lesson.begin(), of_lesson.end(), [&](std::size_t i) {
                 const auto& planned = grants_[i];
                 return planned.subscription == desired.subscription && planned.is_active() &&
-                       planned.state == grant_state::confirmed &&
+                       planned.state == grant_state::confirmed && !planned.is_withheld &&
                        planned.covers.playable_scopes == planned.covers.scopes;
             });
         };
@@ -459,7 +459,7 @@ void planner::retry_grant(planned_grant& planned)
 void planner::sync_grant_videos(planned_grant& planned)
 {
     const auto decision = decided_.find({planned.course_id, planned.lesson_id});
-    if (decision == decided_.end() || !(planned.is_active() || planned.is_unlocked_again()))
+    if (decision == decided_.end() || !planned.claims_scopes())
         return;
     const auto& course = *courses_.at(planned.course_id);
     auto next = planned.covers;

@@ -3,6 +3,7 @@
 #include "coursegate/log/log.hpp"
 #include "storage/api_key_health.hpp"
 #include "storage/audits.hpp"
+#include "storage/seen_subscriptions.hpp"
 
 #include <algorithm>
 
@@ -65,8 +66,13 @@ async::task<void> check_subscriptions(worker_context& context, subscription_chec
         }
     }
     co_await context.db.transact([&](db::transaction& tx) {
-        for (const auto& [code, problem] : problems)
+        for (const auto& [code, problem] : problems) {
             record_subscription_problem(tx, check.course_id, code, problem);
+            if (!problem.empty())
+                record_unknown_subscription(tx, check.course_id, check.key_digest, code);
+            else if (listed.has_value() && std::ranges::count(*listed, code, &listed_subscription::code) > 0)
+                record_seen_subscription(tx, check.course_id, check.key_digest, code);
+        }
     });
 }
 

@@ -4,6 +4,7 @@
 #include "storage/awaited_lesson_priority.hpp"
 #include "storage/plan_writer.hpp"
 #include "storage/secret_encryption.hpp"
+#include "storage/seen_subscriptions.hpp"
 
 #include <algorithm>
 
@@ -30,6 +31,10 @@ call first_call_of(const batch& loaded, const student& learner, const new_buyer&
     out.request.email = loaded.emails.at(learner.who.user_id);
     out.request.hash = std::move(code);
     out.request.ends_at = added.ends_at;
+    const auto& sightings = loaded.settings.all.at(course.course_id)->sightings;
+    if (const auto found = sightings.find(added.subscription);
+        found == sightings.end() || found->second != sighting::current_key)
+        out.unproven_key = key_digest_of(course);
     return out;
 }
 

@@ -107,6 +107,9 @@ async::task<void> video_metadata_sync::check_videos(videos_due& due, const std::
             evidence.is_listed = false; // the subscription itself is gone
         video.status = status_from(evidence);
     }
+    for (const auto& [subscription, list] : lists)
+        if (list.has_value() ? !list->empty() : list.error().needs_person)
+            due.is_subscription_known[subscription] = list.has_value();
 }
 
 // Never log or expose the URL: it may contain the video's code.

@@ -128,6 +128,7 @@ constexpr db::statement count_unfinished{"access.count_unfinished", R"(
         left join provider_health h using (course_id)
         where o.state in ('pending', 'requested')
           and o.priority = 'fresh'
+          and o.scopes <> '{}' -- else it names a subscription that its key has not seen
           and coalesce(h.ok, true)
           and not exists (select from accounts.v_boomstream_pause)
       ) as oldest

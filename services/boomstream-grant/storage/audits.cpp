@@ -13,6 +13,7 @@
 #include "storage/grant_events.hpp"
 #include "storage/lost_codes.hpp"
 #include "storage/secret_encryption.hpp"
+#include "storage/seen_subscriptions.hpp"
 #include "storage/student_locks.hpp"
 
 #include <algorithm>
@@ -105,6 +106,7 @@ constexpr db::statement select_subscriptions{"access.select_subscriptions", R"(
 
 constexpr db::statement read_clock{"access.read_clock", "select clock_timestamp() as at"};
 
+// An empty list of a foreign subscription must neither name nor repair its buyers. $5 is the digest of the key.
 constexpr db::statement select_local_buyers{"access.select_local_buyers", R"(
     select buyer_id, user_id, state, hash_ciphertext,
       request_deadline is null and settled_at < $2 as settled,
@@ -118,7 +120,15 @@ constexpr db::statement select_local_buyers{"access.select_local_buyers", R"(
       end as ends_at -- with an own end, the end that reconcile() has given the buyer
     from buyers
     left join accounts.v_student_expiries own using (user_id, course_id)
-    where subscription_code = $1 and hash_ciphertext <> '')"};
+    where subscription_code = $1
+      and hash_ciphertext <> ''
+      and (
+        course_id = $3
+        or exists (
+          select from seen_subscriptions s
+          where s.course_id = $3 and s.subscription_code = $1 and s.key_digest = $5
+        )
+      ))"};
 
 // Marks missing buyers as gone, so that each is added again with the student's current code. The grants stay
 // confirmed and move to the new buyer.
@@ -147,10 +157,11 @@ constexpr db::statement extend_buyers{"access.extend_buyers", R"(
     where buyer_id = any($1::uuid[]) and state = 'live' and request_deadline is null)"};
 
 // Deletes again a buyer that we deleted and Boomstream still lists, unless the same student has become a
-// buyer with that code again.
+// buyer with that code again. The key of course $2 has listed it, while its own course may have left the project.
 constexpr db::statement close_again{"access.close_again", R"(
     update buyers b
     set state = 'closing',
+        course_id = $2,
         due_at = now(),
         priority = 'backfill',
         settled_at = now()
@@ -340,8 +351,8 @@ std::vector<local_buyer> load_local_buyers(db::transaction& tx, const base::keyr
 {
     std::vector<local_buyer> out;
     int unreadable = 0;
-    for (const auto& row :
-        tx.exec(select_local_buyers, subscription, requested_at, course.course_id, course.ends_at))
+    for (const auto& row : tx.exec(select_local_buyers, subscription, requested_at, course.course_id,
+             course.ends_at, key_digest_of(course)))
     {
         auto b = db::read<local_buyer>(row);
         auto hash = decrypt_access_code(keys, b.buyer_id, db::get_bytes(row, "hash_ciphertext"));
@@ -362,12 +373,15 @@ std::vector<finding> compare_buyer_list(db::transaction& tx, const base::keyring
     const course_row& course, const std::string& subscription, const std::vector<listed_buyer>& listed,
     base::time_point requested_at)
 {
+    if (!listed.empty())
+        record_seen_subscription(tx, course.course_id, key_digest_of(course), subscription);
     const auto ours = load_local_buyers(tx, keys, subscription, course, requested_at);
     auto out = compare_buyers(ours, listed);
     if (!listed.empty() && recover_lost_codes(tx, keys, subscription, out))
         out = compare_buyers(load_local_buyers(tx, keys, subscription, course, requested_at), listed);
     record_activations(tx, ours, listed);
-    save_external_buyers(tx, keys, course.course_id, subscription, out);
+    if (!listed.empty() || load_sightings(tx, course)[subscription] == sighting::current_key)
+        save_external_buyers(tx, keys, course.course_id, subscription, out);
     return out;
 }
 
@@ -410,7 +424,8 @@ std::optional<subscription_check> claim_subscription_check(db::transaction& tx, 
         return std::nullopt;
     std::string problem;
     subscription_check out{*id, decrypt_api_key(keys, *course, problem),
-        db::column<std::string>(tx.exec(select_subscriptions_to_check, *id), "subscription_code")};
+        db::column<std::string>(tx.exec(select_subscriptions_to_check, *id), "subscription_code"),
+        key_digest_of(*course)};
     if (out.api_key.empty() || out.subscriptions.empty())
         return std::nullopt;
     return out;
@@ -436,7 +451,7 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
     if (const auto ids = buyer_ids_of_kind(findings, finding_kind::wrong_expiry); !ids.empty())
         done += static_cast<int>(tx.exec(extend_buyers, ids, course.ends_at).affected_rows());
     if (const auto ids = buyer_ids_of_kind(findings, finding_kind::extra); !ids.empty())
-        done += static_cast<int>(tx.exec(close_again, ids).affected_rows());
+        done += static_cast<int>(tx.exec(close_again, ids, course.course_id).affected_rows());
     if (done > 0)
         tx.wake_after_commit(backfill_topic);
     return done;

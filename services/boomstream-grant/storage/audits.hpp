@@ -69,6 +69,7 @@ struct subscription_check
     std::int64_t course_id = 0;
     base::secret api_key;
     std::vector<std::string> subscriptions; // all that the course has ever named
+    std::string key_digest{};
 };
 // Each running course is due every three minutes. A check that a crash or an outage ends waits for its next turn.
 std::optional<subscription_check> claim_subscription_check(db::transaction& tx, const base::keyring& keys);

@@ -6,11 +6,13 @@
 #include "storage/call_settlement.hpp"
 #include "storage/group_subscription_migration.hpp"
 #include "storage/rejected_calls.hpp"
+#include "storage/seen_subscriptions.hpp"
 #include "storage/shared_code_migration.hpp"
 #include "storage/stalled_players.hpp"
 #include "storage/video_metadata.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 namespace coursegate::boomstream_grant {
 
@@ -157,6 +159,17 @@ void add_granted_call(added_buyers& all, const call_outcome& result)
     all.per_video = all.per_video || result.made.scope != whole_group;
 }
 
+// In a fixed order, so that two instances cannot deadlock.
+void record_sightings(db::transaction& tx, const std::vector<call_outcome>& results)
+{
+    std::set<std::tuple<std::int64_t, std::string, std::string>> seen;
+    for (const auto& result : results)
+        if (!result.error && result.made.kind == call_kind::grant && !result.made.unproven_key.empty())
+            seen.emplace(result.made.course_id, result.made.request.subscription, result.made.unproven_key);
+    for (const auto& [course_id, subscription, key_digest] : seen)
+        record_seen_subscription(tx, course_id, key_digest, subscription);
+}
+
 void record_key_health(db::transaction& tx, settlement_result& out,
     const std::map<std::int64_t, std::string>& bad, const std::set<std::int64_t>& recently_healthy)
 {
@@ -247,6 +260,7 @@ settlement_result save_call_results(db::transaction& tx, const std::vector<call_
         std::string(texts::say("Boomstream returned a different access code from the one sent.")));
     postpone_code_migrations(tx, postponed);
     stop_group_migrations(tx, not_moved);
+    record_sightings(tx, results);
     record_key_health(tx, settling.out, bad, recently_healthy);
     return settling.finish();
 }

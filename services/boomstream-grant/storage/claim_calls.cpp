@@ -5,6 +5,7 @@
 #include "storage/device_activations.hpp"
 #include "storage/dirty_students.hpp"
 #include "storage/secret_encryption.hpp"
+#include "storage/seen_subscriptions.hpp"
 #include "storage/student_locks.hpp"
 
 #include <algorithm>
@@ -166,6 +167,11 @@ constexpr db::statement select_call_parameters{"access.select_call_parameters", 
       b.replaced_buyer_id is not null as is_migration,
       u.email,
       b.is_repeat and not b.renew as is_repeat,
+      (
+        select key_digest
+        from seen_subscriptions s
+        where s.course_id = b.course_id and s.subscription_code = b.subscription_code
+      ) as seen_by_key,
       -- A call for a group may name any of its videos, so one that is missing or replaced must not hold up
       -- the others.
       case
@@ -387,8 +393,8 @@ std::map<base::uuid, call> choose_calls(std::vector<call> candidates, int limit,
 
 // Locks the students and fills in the calls' parameters. Returns the calls that can be sent.
 call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys,
-    const std::map<std::int64_t, base::secret>& api_keys, call_priority priority,
-    std::map<base::uuid, call>& chosen)
+    const std::vector<course_row>& courses, const std::map<std::int64_t, base::secret>& api_keys,
+    call_priority priority, std::map<base::uuid, call>& chosen)
 {
     std::vector<base::uuid> users, buyer_ids;
     for (const auto& [buyer_id, due_call] : chosen) {
@@ -407,6 +413,10 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys,
             continue;
         read_call_columns(row, due_call);
         due_call.request.api_key = api_keys.at(due_call.course_id);
+        const auto digest =
+            key_digest_of(*std::ranges::find(courses, due_call.course_id, &course_row::course_id));
+        if (get_optional<std::string>(row, "seen_by_key") != digest)
+            due_call.unproven_key = digest;
         base::result<base::secret> hash = base::secret();
         if (!row["hash_ciphertext"].is_null())
             hash = decrypt_access_code(keys, due_call.buyer_id, db::get_bytes(row, "hash_ciphertext"));
@@ -460,7 +470,7 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
     claimed_calls out;
     out.more = std::ssize(due) >= limit;
     auto chosen = choose_calls(in_fair_order(due, scheduler), limit, limiter);
-    if (const auto attempts = prepare_calls(tx, keys, api_keys, priority, chosen); !attempts.empty())
+    if (const auto attempts = prepare_calls(tx, keys, courses, api_keys, priority, chosen); !attempts.empty())
         out.calls = mark_calls_claimed(tx, attempts, chosen, claim_duration);
     if (out.more && priority == call_priority::fresh)
         defer_bulk_calls(tx, course_ids);

@@ -4,6 +4,7 @@
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/db/rows.hpp"
 #include "domain/grant_enums.hpp"
+#include "storage/seen_subscriptions.hpp"
 
 namespace coursegate::boomstream_grant {
 
@@ -58,6 +59,7 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
     if (course.ends_at != no_expiry_date())
         out->access_until = course.ends_at;
     out->reserved = course.reserved;
+    out->sightings = load_sightings(tx, course);
     out->unlock_on_review = course.unlock_on_review;
     const auto media = courses::load_course_media(tx, course.course_id);
     read_subscriptions(tx, *out); // after the videos, so that a subscription that they name has its row
@@ -151,7 +153,7 @@ loaded_settings settings_cache::get(
             // The course's row is read each time. A cache entry that differs from the row is stale, like an
             // entry of another version.
             if (it != known_.end() && it->second.version == course.version &&
-                now - it->second.read_at < cache_ttl &&
+                now - it->second.read_at < cache_ttl && it->second.api_key_box == course.api_key_box &&
                 (it->second.what->state == courses::course_state::connected) == course.connected &&
                 it->second.what->ends_at == course.ends_at && it->second.what->reserved == course.reserved &&
                 it->second.what->unlock_on_review == course.unlock_on_review &&
@@ -163,7 +165,7 @@ loaded_settings settings_cache::get(
         }
         auto what = load_course_settings(tx, course);
         out.all.emplace(course.course_id, what);
-        out.fresh.push_back({std::move(what), course.version, now});
+        out.fresh.push_back({std::move(what), course.version, now, course.api_key_box});
     }
     return out;
 }

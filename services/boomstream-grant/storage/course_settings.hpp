@@ -55,6 +55,7 @@ struct cached_settings
     std::shared_ptr<const course_settings> what;
     std::int64_t version = 0;
     std::chrono::steady_clock::time_point read_at;
+    std::string api_key_box; // for which the sightings were read
 };
 
 struct loaded_settings

@@ -102,6 +102,27 @@ constexpr db::statement insert_dirty_course{"access.insert_dirty_course", R"(
     where d.priority = 'backfill' and excluded.priority = 'fresh')",
     db::plan_each_call};
 
+// Such a grant lacks a scope that its videos need. The two parts repeat the conditions of the partial indexes.
+constexpr db::statement insert_dirty_withheld{"access.insert_dirty_withheld", R"(
+    insert into reconcile_queue as d (user_id, priority)
+    select user_id, max(priority)
+    from (
+      select user_id, priority, subscription_code, scopes, videos
+      from grants
+      where course_id = $1 and state in ('pending', 'requested', 'failed')
+      union all
+      select user_id, 'backfill', subscription_code, scopes, videos
+      from grants
+      where course_id = $1 and state = 'confirmed' and entitled_by is distinct from 'canary'
+    ) g
+    where subscription_code = $2 and '*' <> all (scopes) and not scopes @> videos
+    group by user_id
+    order by 1
+    on conflict (user_id) do update
+    set priority = 'fresh'
+    where d.priority = 'backfill' and excluded.priority = 'fresh')",
+    db::plan_each_call};
+
 constexpr db::statement bump_version{"access.bump_version", R"(
     insert into course_versions as v (course_id)
     values ($1)
@@ -235,6 +256,12 @@ int mark_course_dirty(db::transaction& tx, std::int64_t course_id)
 {
     tx.exec(bump_version, course_id);
     return wake_workers_if_marked(tx, tx.exec(insert_dirty_course, course_id), false, true);
+}
+
+int mark_withheld_grants_dirty(db::transaction& tx, std::int64_t course_id, const std::string& subscription)
+{
+    tx.exec(bump_version, course_id);
+    return wake_workers_if_marked(tx, tx.exec(insert_dirty_withheld, course_id, subscription), true, true);
 }
 
 int mark_unfinished_dirty(db::transaction& tx)

@@ -47,6 +47,8 @@ int mark_students_dirty(db::transaction& tx, const std::vector<dirty_student>& s
 
 // Marks all students affected by a course change, with backfill priority, and increments the course's version.
 int mark_course_dirty(db::transaction& tx, std::int64_t course_id);
+// Like that, but only the students whose grant waits for the right to share a buyer (domain/shared_buyers.cpp).
+int mark_withheld_grants_dirty(db::transaction& tx, std::int64_t course_id, const std::string& subscription);
 
 // Marks students who have requests without an outcome. (Due calls and calls of unknown outcome have their own
 // lists, see provider_call_queue.hpp.)

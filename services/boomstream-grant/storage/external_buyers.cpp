@@ -67,6 +67,13 @@ constexpr db::statement select_one{"access.select_one", R"(
         where b.user_id = $3
           and b.subscription_code = f.subscription_code
           and b.state in ('pending', 'requested')
+          and (
+            b.course_id = $2
+            or (b.course_id, b.subscription_code) in (
+              select course_id, subscription_code
+              from seen_subscriptions
+            )
+          )
       ) as has_coming,
       array(
         select m.boom_media

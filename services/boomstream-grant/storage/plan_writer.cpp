@@ -312,22 +312,14 @@ constexpr db::statement reschedule_buyers{"access.reschedule_buyers", R"(
     from unnest($1::uuid[], $2::text[], $3::text[], $4::boolean[]) as t (buyer_id, priority, media, now)
     where b.buyer_id = t.buyer_id and b.state = 'pending')"};
 
-// An update that has failed with the former course's key is due at once. Anybody can name a subscription, so the new
-// course's key must have seen a video in it.
+// An update that has failed with the former course's key is due at once.
 constexpr db::statement change_buyer_courses{"access.change_buyer_courses", R"(
     update buyers b
     set course_id = t.course_id,
         failures = 0,
         due_at = case when b.extend then least(b.due_at, now()) else b.due_at end
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, course_id)
-    where b.buyer_id = t.buyer_id
-      and b.state = 'live'
-      and exists (
-        select from media m
-        where m.course_id = t.course_id
-          and m.subscription_code = b.subscription_code
-          and m.status = 'ready'
-      ))"};
+    where b.buyer_id = t.buyer_id and b.state = 'live')"};
 
 // Buyers with the nearest end go first: the update is due 30 days before the end, so from that date it goes
 // before passes queued later. Earlier it is not urgent. If a call is in flight, another call follows it.

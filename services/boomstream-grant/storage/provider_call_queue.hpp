@@ -46,6 +46,7 @@ struct call
     bool is_repeat = false;     // an `extend` that is sent as addbuyer: see stalled_players.hpp
     access request;             // for a revoke only key, subscription and hash count
     course_slot slot{};
+    std::string unproven_key{}; // the digest of its key, if that has not seen the subscription yet
 };
 
 // The email address used when the student's real address cannot hold one more code. Each buyer has its own address,

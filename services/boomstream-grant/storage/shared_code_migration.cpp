@@ -87,6 +87,7 @@ constexpr db::statement select_to_move{"access.select_to_move", R"(
         select from buyers o
         where o.user_id = b.user_id
           and o.subscription_code = b.subscription_code
+          and o.scope = b.scope
           and o.state in ('pending', 'requested')
       )
     order by b.subscription_code, b.user_id

@@ -2,7 +2,9 @@
 
 #include "coursegate/courses/entitlements.hpp"
 #include "coursegate/db/exec_by_key.hpp"
+#include "storage/seen_subscriptions.hpp"
 
+#include <algorithm>
 #include <unordered_map>
 
 namespace coursegate::boomstream_grant {
@@ -133,8 +135,17 @@ constexpr db::statement select_buyers{"access.select_buyers", R"(
       migration_due_at is not null as is_shared,
       is_selected_for_migration and state = 'live' as is_selected_for_migration,
       needs_migration_from_group, scope, is_uncertain,
-      state = 'closing' and migration_due_at is not null and due_at > now() + interval '1 day' as is_spare
-    from buyers
+      state = 'closing' and migration_due_at is not null and due_at > now() + interval '1 day' as is_spare,
+      -- Of a group's code. Empty: a key that the course no longer has; null: it is no group's, or is new.
+      case when scope = '*' then coalesce(
+        (
+          select key_digest
+          from seen_subscriptions s
+          where s.course_id = b.course_id and s.subscription_code = b.subscription_code
+        ),
+        case when end_date is not null then '' end
+      ) end as seen_by_key
+    from buyers b
     where user_id = any (array(table named_students))
       -- A returning student gets their previous code; legacy codes may be shared with other projects.
       and (state <> 'gone' or (hash_hmac is not null and migration_due_at is null))
@@ -378,6 +389,17 @@ private:
         }
     }
 
+    // The course may have moved to another project, whose owner must not learn a code that still plays in the former.
+    bool is_of_former_key(const pqxx::row& row) const
+    {
+        const auto seen_by = get_optional<std::string>(row, "seen_by_key");
+        if (!seen_by)
+            return false;
+        const auto course =
+            std::ranges::find(out_.courses, get<std::int64_t>(row, "course_id"), &course_row::course_id);
+        return course == out_.courses.end() || *seen_by != key_digest_of(*course);
+    }
+
     void read_buyers(const pqxx::result& rows)
     {
         for (const auto& row : rows) {
@@ -402,7 +424,7 @@ private:
             stored.needs_migration_from_group = get<bool>(row, "needs_migration_from_group");
             if (get<bool>(row, "is_selected_for_migration"))
                 learner->who.may_leave.insert(stored.subscription);
-            if (!row["hash_ciphertext"].is_null())
+            if (!row["hash_ciphertext"].is_null() && !is_of_former_key(row))
                 out_.codes[learner->who.user_id].push_back({stored.id, stored.course_id,
                     stored.boom_code_version, stored.is_shared, db::get_bytes(row, "hash_ciphertext"),
                     code_sharing_key(stored.subscription, stored.scope)});

@@ -5,6 +5,7 @@
 #include "coursegate/db/transaction.hpp"
 #include "storage/course_settings.hpp"
 #include "storage/secret_encryption.hpp"
+#include "storage/seen_subscriptions.hpp"
 
 #include <algorithm>
 
@@ -232,6 +233,7 @@ std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyr
         courses.begin(), courses.end(), [&](const course_row& c) { return c.course_id == out.course_id; });
     std::string problem;
     out.api_key = decrypt_api_key(keys, *course, problem);
+    out.key_digest = key_digest_of(*course);
     if (out.api_key.empty() || out.videos.empty())
         return std::nullopt;
     return out;
@@ -254,6 +256,11 @@ void save_video_metadata(db::transaction& tx, const videos_due& checked, const s
                 tx.exec(resume_calls_of_video, checked.course_id, video.boom_media);
         }
     }
+    for (const auto& [subscription, is_known] : checked.is_subscription_known)
+        if (is_known)
+            record_seen_subscription(tx, checked.course_id, checked.key_digest, subscription);
+        else
+            record_unknown_subscription(tx, checked.course_id, checked.key_digest, subscription);
     if (has_changed)
         tx.exec(bump_media_version, checked.course_id);
     if (completes_replacement)

@@ -8,6 +8,7 @@
 #include "coursegate/db/pool.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -28,6 +29,8 @@ struct videos_due
     std::int64_t course_id = 0;
     base::secret api_key;
     std::vector<due_video> videos;
+    std::string key_digest{};
+    std::map<std::string, bool> is_subscription_known{}; // to Boomstream, where the check has found that out
 };
 
 // Syncs access.media with the attached videos, and claims the due videos of one course for two minutes. After a crash

@@ -234,11 +234,13 @@ TEST_CASE("a subscription that two courses use ends with the last of them")
     w.add_lesson(21, 2, other);
     w.attach_video(11, "MEDIA011", "SHARED");
     w.attach_video(21, "MEDIA021", "SHARED", 1, other);
+    w.stub.videos = {{"MEDIA011", {}}, {"MEDIA021", {}}}; // so both keys see the subscription
     w.add_user(101);
     const auto end = [&] { return w.stub.buyers["SHARED"]["123456789"].end; };
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
         co_await w.until("open", [&] { return w.count_events("grant_issued") == 1; });
+        co_await w.wait_until_seen(other);
         co_await set_access_expiry(w, "'2090-06-30 20:59:59+00'");
         co_await w.until("its course's", [&] { return end() == "2090-06-30 23:59:59" && w.is_idle(); });
         w.sql("insert into catalog.access_rules (course_id, scope, scope_id, rule)"

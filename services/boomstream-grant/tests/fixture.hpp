@@ -441,6 +441,22 @@ public:
         };
         co_await until("lesson " + std::to_string(lesson) + " " + expected, reached);
     }
+    // Checks videos until the course's first key has seen a subscription.
+    async::task<void> wait_until_seen(std::int64_t course)
+    {
+        co_await check_videos_until("exists (select from access.seen_subscriptions where course_id = " +
+                                    std::to_string(course) + ")");
+    }
+    async::task<void> check_videos_until(std::string condition)
+    {
+        sql("update access.media set next_fetch_at = now()");
+        for (int i = 0; i < 600 && query_number("select (" + condition + ")::int") == 0; ++i) {
+            co_await daemons.at(0)->video_metadata.start_next_batch();
+            co_await async::sleep_for(50ms); // takes time: the batch runs in the background
+        }
+        INFO(condition);
+        REQUIRE(query_number("select (" + condition + ")::int") == 1);
+    }
     std::string dump_table(const std::string& table)
     {
         return query_value("select string_agg(row_to_json(t)::text, E'\\n') from (select * from access." +

@@ -302,6 +302,7 @@ TEST_CASE("one subscription in two courses: each course's grant is confirmed, wi
     w.add_lesson(21, 2, other);
     w.attach_video(11, "MEDIA011", "SHARED");
     w.attach_video(21, "MEDIA021", "SHARED", 1, other);
+    w.stub.videos = {{"MEDIA011", {}}, {"MEDIA021", {}}};
     const auto anna = w.add_user(101);
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
@@ -314,13 +315,12 @@ TEST_CASE("one subscription in two courses: each course's grant is confirmed, wi
         e.actor = "anna";
         e.reason = "by hand";
         co_await w.deliver(e, "boomstream-grant.requests");
+        co_await w.wait_for_grant_state(anna, 21, "pending");
+        co_await w.wait_until_seen(other);
         co_await w.wait_for_grant_state(anna, 21, "confirmed");
         CHECK(w.query_number("select count(*) from access.buyers where state <> 'gone'") == 1);
 
-        // Closing one of them keeps the buyer for the other, whose key is then used if it sees the subscription.
-        w.sql(R"(insert into access.media (course_id, boom_media, subscription_code, status)
-            values (4711, 'MEDIA021', 'SHARED', 'ready')
-            on conflict (course_id, boom_media) do update set status = 'ready')");
+        // Closing one of them keeps the buyer for the other, whose key is then used.
         const auto request = co_await w.request_manual_change(anna, 11, false);
         co_await w.until("answer", [&] { return w.request_state(request) == "done"; });
         CHECK(w.grant_states_of(anna, 21) == "confirmed");

@@ -125,6 +125,7 @@ TEST_CASE("a buyer that waits in a paused course moves to a running course that 
     authored_course other(8);
     other.add_lesson(21, 1, 2);
     other.add_part(21, "MEDIA021", "SUB11");
+    w.course.sightings["SUB11"] = other.sightings["SUB11"] = sighting::current_key;
     for (int i = 0; i < 2; ++i)
         w.given_grant(grant_state::pending, call_priority::fresh);
     w.anna.grants.back().course_id = 8;
@@ -153,6 +154,7 @@ TEST_CASE("a live buyer moves to a running course when its own is paused, has en
     authored_course other(8);
     other.add_lesson(21, 1, 2);
     other.add_part(21, "MEDIA021", "SUB11");
+    other.sightings["SUB11"] = sighting::current_key;
     for (int i = 0; i < 2; ++i)
         w.given_grant(grant_state::confirmed, call_priority::fresh);
     w.anna.grants.front().course_id = 8;

@@ -81,7 +81,8 @@ public:
     // Answers every call with this API key instead of the stub.
     std::map<std::string, std::function<async::task<http::response>()>> overrides;
     std::string key = "stub-key";
-    std::set<std::string> other_keys; // of other projects
+    std::set<std::string> other_keys;   // of other projects
+    std::set<std::string> foreign_keys; // of projects that have none of the subscriptions
     std::chrono::milliseconds latency{0};
     int peak_concurrency = 0;         // calls in flight for one (subscription, code)
     std::map<std::string, int> added; // addbuyer calls by subscription/code
@@ -151,6 +152,9 @@ private:
     async::task<http::response> handle_request(http::request& q)
     {
         const auto method = q.path_parameters.at("method");
+        const auto sent_key = q.headers.get("Authorization").value_or("").substr(7);
+        if (foreign_keys.contains(sent_key))
+            co_return failure_response("Subscription not found");
         if (method == "listmedia") {
             auto medias = nlohmann::json::array();
             for (const auto& [code, details] : videos)
@@ -159,7 +163,6 @@ private:
         }
         ++calls[method];
         const auto body = nlohmann::json::parse(q.body);
-        const auto sent_key = q.headers.get("Authorization").value_or("").substr(7);
         if (const auto found = overrides.find(sent_key); found != overrides.end())
             co_return co_await found->second();
         if (sent_key != key && !other_keys.contains(sent_key))
