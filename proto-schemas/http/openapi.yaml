@@ -2340,6 +2340,11 @@ paths:
         `course_connected` if anything other than the title and contact changed. Values from web-gateway's environment
         can be changed only there (`set_by_environment`). A course without a title gets Stepik's within seconds.
 
+        A user who replaces a key that they have entered replaces it in all courses that hold that key from them, and
+        whose keys they may edit. The new key is verified first. If it fails for this course, nothing changes. If it
+        fails for another course, that course keeps the old key, as `other_courses` reports. The admin token changes one
+        course, and verifies nothing.
+
         An earlier access expiry must be confirmed with the number of affected students. Send the request with `dry_run:
         true` to get `students_losing_access`, then send it again with that number. Extending or removing the expiry
         restores access and needs no confirmation.
@@ -2427,6 +2432,18 @@ paths:
                   - type: object
                     properties:
                       students_losing_access: {type: integer, minimum: 0, description: "In a dry run, the number of students who would lose access earlier."}
+                      other_courses:
+                        type: array
+                        description: The other courses that held a replaced key. Absent if there are none.
+                        items:
+                          type: object
+                          required: [course_id, provider, is_changed]
+                          properties:
+                            course_id: {type: integer, format: int64, minimum: 1}
+                            provider: {$ref: '#/components/schemas/KeyProvider'}
+                            is_changed: {type: boolean, description: False if the course keeps the old key.}
+                            problem: {type: string, description: 'Why it keeps the old key, as in a key check.'}
+                            sentence: {type: string, description: The same in English.}
               example: &course
                 course_id: 247644
                 title: Sample course
@@ -2763,8 +2780,8 @@ paths:
       x-scope: courses
       summary: Test a course's Stepik and Boomstream keys
       description: >-
-        Tests the given keys together with the stored ones, without saving. `PUT /v1/courses/{course_id}` accepts the
-        same body.
+        Tests the given keys together with the stored ones, without saving. If the body names only one provider's
+        settings, only that provider is asked. `PUT /v1/courses/{course_id}` accepts the same body.
       requestBody: *course_settings
       responses:
         '200':
@@ -4750,7 +4767,8 @@ paths:
       description: >-
         Includes problems from Stepik syncs, Boomstream calls and reconciliations, as on `/admin/problems`. Authors see
         only their own courses. A failure that is retried automatically appears in `/v1/failures` immediately, and here
-        after two minutes.
+        after two minutes. A key that several courses hold from one person is one problem, with the first of them as
+        `course_id`.
       parameters:
         - $ref: '#/components/parameters/Lang'
         - $ref: '#/components/parameters/Limit'
@@ -6703,6 +6721,7 @@ components:
             seen_at: {$ref: '#/components/schemas/NullableTime'}
             updated_at: {$ref: '#/components/schemas/NullableTime'}
 
+    KeyProvider: {type: string, enum: [stepik, boomstream]}
     Progress:
       type: object
       required: [enrolled, date_joined, left_at, teaches, known, passed, steps_passed, steps_total, missing_steps, earliest_passed_at, latest_passed_at, seen_at, backfill]

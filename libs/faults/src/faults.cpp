@@ -3,6 +3,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/slices/slices.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 #include <algorithm>
 
@@ -36,6 +37,29 @@ constexpr db::statement select_by_course{"faults.select_by_course", R"(
     group by kind, course_id, course_title order by 1, since, course_id)",
     db::keep_custom_plan};
 
+constexpr db::statement select_key_problems{"faults.select_key_problems",
+    "select kind, course_id, first_course_id from catalog.v_key_problems where course_id = any ($1::bigint[])"};
+
+// Runs no statement unless several courses have trouble with a provider.
+void identify_shared_keys(db::transaction& tx, std::vector<fault>& all)
+{
+    std::vector<std::int64_t> course_ids;
+    for (const auto& f : all)
+        if (f.course_id && is_key_problem(f.kind->name))
+            course_ids.push_back(*f.course_id);
+    if (course_ids.size() < 2)
+        return;
+    for (const auto& row : tx.exec(select_key_problems, course_ids))
+        for (auto& f : all)
+            if (f.course_id == db::get<std::int64_t>(row, "course_id") &&
+                f.kind->name == db::get<std::string>(row, "kind"))
+                f.key_id = db::get<std::int64_t>(row, "first_course_id");
+    for (auto& f : all)
+        if (std::ranges::count_if(all, [&](const fault& other) { return f.has_same_key(other); }) > 1)
+            f.reasons.emplace_back(texts::say(
+                "Several courses use this key. The person who entered it can change it for all of them at once."));
+}
+
 bool is_visible_in_all_courses(const slices::fault_kind& k, const readers& who)
 {
     const bool is_author = !who.authors_of || !who.authors_of->empty();
@@ -65,6 +89,7 @@ std::vector<fault> query_visible_faults(
         f.kind = &kinds().at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1));
         f.reasons = texts::phrases_from_json(db::get<std::string>(row, "reasons"));
     }
+    identify_shared_keys(tx, out);
     return out;
 }
 
@@ -110,9 +135,43 @@ std::string fault::help_page_path() const
     return out;
 }
 
+bool fault::has_same_key(const fault& other) const
+{
+    return key_id && key_id == other.key_id && kind == other.kind;
+}
+
+bool is_key_problem(std::string_view kind)
+{
+    return kind == "stepik" || kind == "boomstream";
+}
+
+std::vector<fault> merge_by_key(std::vector<fault> all)
+{
+    std::vector<fault> out;
+    for (auto& next : all) {
+        const auto first = std::ranges::find_if(out, [&](const fault& f) { return f.has_same_key(next); });
+        if (first == out.end()) {
+            out.push_back(std::move(next));
+            continue;
+        }
+        first->course_title += ", " + next.course_title;
+        first->n += next.n;
+        first->people += next.people;
+    }
+    return out;
+}
+
 std::vector<fault> load_faults(db::transaction& tx, const readers& who, int limit)
 {
-    return query_visible_faults(tx, select_faults, who, limit);
+    for (int row_limit = limit;; row_limit *= 2) {
+        auto rows = query_visible_faults(tx, select_faults, who, row_limit);
+        const bool has_all = std::ssize(rows) < row_limit;
+        auto out = merge_by_key(std::move(rows));
+        if (has_all || std::ssize(out) >= limit) {
+            out.resize(std::min(out.size(), static_cast<std::size_t>(limit)));
+            return out;
+        }
+    }
 }
 
 std::vector<fault> read_by_course(db::transaction& tx, const readers& who)

@@ -40,6 +40,10 @@ constexpr db::statement claim_resolved{"telegram.claim_resolved", R"(
     where ended_at is null and notified_at is not null and recovered_at <= now() - interval '2 minutes'
     returning incident_id, course_id, kind, started_at, recovered_at, report_count)"};
 
+constexpr db::statement select_reported{"telegram.select_reported", R"(
+    select incident_id, course_id, kind, started_at, now() as recovered_at, report_count from telegram.incidents
+    where ended_at is null and notified_at is not null and recovered_at is null and kind = $1 order by incident_id)"};
+
 constexpr db::statement select_staff{"telegram.select_staff", R"(
     select distinct c.bot, c.chat_id, n.locale, n.time_zone from accounts.v_staff_permissions r
     join accounts.v_notification_settings n on n.user_id = r.user_id and n.by_telegram
@@ -112,6 +116,11 @@ std::vector<incident> claim_changed_incidents(db::transaction& tx)
 std::vector<incident> claim_resolved_incidents(db::transaction& tx)
 {
     return db::read_all<incident>(tx.exec(claim_resolved));
+}
+
+std::vector<incident> list_reported_incidents(db::transaction& tx, const std::string& kind)
+{
+    return db::read_all<incident>(tx.exec(select_reported, kind));
 }
 
 std::vector<staff_chat> list_staff_chats(db::transaction& tx, std::optional<std::int64_t> course_id)

@@ -35,6 +35,8 @@ void sync_incidents(db::transaction& tx, const std::vector<faults::fault>& now);
 std::vector<incident> claim_new_incidents(db::transaction& tx);     // new incidents
 std::vector<incident> claim_changed_incidents(db::transaction& tx); // each at most once a minute
 std::vector<incident> claim_resolved_incidents(db::transaction& tx);
+// Those that were claimed as new and are still broken, the oldest first.
+std::vector<incident> list_reported_incidents(db::transaction& tx, const std::string& kind);
 
 struct staff_chat
 {

@@ -202,3 +202,45 @@ TEST_CASE("a student whose grants failed for two reasons counts as one waiting p
         CHECK(found.second.at(0).rows == 2);
     });
 }
+
+TEST_CASE("a key that several courses hold is one problem and one alert for each person")
+{
+    staff_fixture w;
+    const auto owner = base::to_string(w.add_staff(11, "author", 5));
+    const auto without_chat = base::to_string(w.add_staff(15, "author", 5));
+    w.add_staff(12, "author", 6);
+    w.sql("delete from telegram.chats where chat_id = 15;"
+          "insert into accounts.user_roles (user_id, role, course_id) values ('" +
+          owner + "', 'author', 6), ('" + without_chat + "', 'author', 6);" +
+          "update catalog.courses set boomstream_key_hmac = 'k', boomstream_key_owner_id = '" + owner + "';" +
+          "insert into access.provider_health (course_id, ok) values (5, false), (6, false)");
+    const auto titles_for = [&](std::vector<std::int64_t> course_ids) {
+        faults::readers who;
+        who.authors_of = std::move(course_ids);
+        std::string out;
+        w.owner().transact([&](db::transaction& tx) {
+            for (const auto& f : faults::load_faults(tx, who, 10))
+                out += f.course_title + ";";
+        });
+        return out;
+    };
+    CHECK(titles_for({5, 6}) == "Python <3, Another;");
+    CHECK(titles_for({6}) == "Another;");
+    w.run_scenario([&]() -> async::task<void> {
+        co_await watch_incidents(*w.ctx);
+        advance_time(w, "61 seconds");
+        co_await watch_incidents(*w.ctx);
+        CHECK(count_messages(w, "chat_id = 11") == 1);
+        CHECK(count_messages(w, "chat_id = 12 and body like '%Another%'") == 1);
+        CHECK(w.query_number("select count(*) from telegram.notification_requests") == 1);
+
+        // The second course has kept the old key.
+        w.sql("update catalog.courses set boomstream_key_hmac = 'new' where course_id = 5;"
+              "update access.provider_health set ok = true where course_id = 5");
+        co_await watch_incidents(*w.ctx);
+        advance_time(w, "121 seconds");
+        co_await watch_incidents(*w.ctx);
+        CHECK(count_messages(w, "chat_id = 11 and body like '%Another%'") == 1);
+        CHECK(count_messages(w, "chat_id = 12 and edited_message_key is null") == 1);
+    });
+}

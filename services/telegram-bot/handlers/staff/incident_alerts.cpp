@@ -110,21 +110,40 @@ std::vector<staff_chat> deduplicate_chats(
     return out;
 }
 
+// A person hears of a key once, however many courses hold it. Announcing an incident again reaches only those who have
+// not heard of it.
+void announce_incident(db::transaction& tx, bot_context& ctx, const incident& announced,
+    const std::vector<faults::fault>& now, std::vector<new_message>& out)
+{
+    const auto& problem = find_incident_problem(announced, now);
+    std::vector<incident> same_cause; // with `announced`
+    for (const auto& other : list_reported_incidents(tx, announced.kind))
+        if (other.incident_id == announced.incident_id ||
+            problem.has_same_key(find_incident_problem(other, now)))
+            same_cause.push_back(other);
+    notify_by_email(tx, same_cause.front(), problem);
+    std::set<std::int64_t> told;
+    for (const auto& other : same_cause)
+        for (const auto& chat : chats_of_incident(tx, other.incident_id))
+            told.insert(chat.chat_id);
+    const auto staff = list_staff_chats(tx, course_to_notify(problem));
+    for (const auto& chat : deduplicate_chats(ctx.bots, announced.course_id, staff)) {
+        if (told.contains(chat.chat_id))
+            continue;
+        const texts::localizer tr(ctx.texts, chat.locale);
+        out.push_back(message_for_chat(
+            chat, incident_message_key(announced, chat), incident_message(ctx, tr, announced, problem)));
+        add_incident_chat(tx, announced.incident_id, chat);
+    }
+}
+
 void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
 {
     const auto now = faults::read_by_course(tx, faults::everybody);
     sync_incidents(tx, now);
     std::vector<new_message> all;
-    for (const auto& i : claim_new_incidents(tx)) {
-        const auto& f = find_incident_problem(i, now);
-        notify_by_email(tx, i, f);
-        const auto staff = list_staff_chats(tx, course_to_notify(f));
-        for (const auto& c : deduplicate_chats(ctx.bots, i.course_id, staff)) {
-            const texts::localizer v(ctx.texts, c.locale);
-            all.push_back(message_for_chat(c, incident_message_key(i, c), incident_message(ctx, v, i, f)));
-            add_incident_chat(tx, i.incident_id, c);
-        }
-    }
+    for (const auto& i : claim_new_incidents(tx))
+        announce_incident(tx, ctx, i, now, all);
     for (const auto& i : claim_changed_incidents(tx))
         for (const auto& c : chats_of_incident(tx, i.incident_id)) {
             const texts::localizer v(ctx.texts, c.locale);
@@ -135,7 +154,8 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
             all.push_back(std::move(change));
         }
     std::vector<std::pair<staff_chat, incident>> ended;
-    for (const auto& i : claim_resolved_incidents(tx))
+    const auto resolved = claim_resolved_incidents(tx);
+    for (const auto& i : resolved)
         for (const auto& c : chats_of_incident(tx, i.incident_id)) {
             const texts::localizer v(ctx.texts, c.locale);
             const auto title =
@@ -146,6 +166,11 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
                 message_for_chat(c, incident_message_key(i, c) + "/end", resolved_message(v, i, title)));
             ended.emplace_back(c, i);
         }
+    // A course that has kept the old key may have had no alert of its own.
+    for (const auto& i : resolved)
+        if (faults::is_key_problem(i.kind))
+            for (const auto& remaining : list_reported_incidents(tx, i.kind))
+                announce_incident(tx, ctx, remaining, now, all);
     if (!all.empty())
         enqueue_messages(tx, all);
     for (const auto& [c, i] : ended)
@@ -156,6 +181,7 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
 
 std::string format_problem_list(const texts::localizer& v, std::vector<faults::fault> all)
 {
+    all = faults::merge_by_key(std::move(all));
     std::erase_if(all, [](const auto& f) { return f.kind->name == "refused"; });
     const bool has_more = all.size() > max_lines;
     all.resize(std::min(all.size(), max_lines));

@@ -2,6 +2,7 @@
 
 #include "domain/catalog/rule_validation.hpp"
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/key_change.hpp"
 #include "handlers/catalog/subscription_pages.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/accounts/roles.hpp"
@@ -22,6 +23,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 namespace coursegate::web_gateway {
@@ -84,6 +86,7 @@ struct stored_connection
     course_keys keys;
     std::vector<web_gateway::course> copy_sources{}; // for a new course
     bool has_paywalled_source = false;
+    std::vector<key_holder> key_holders{};
     bool has_dated_source = false;
 };
 
@@ -116,6 +119,33 @@ std::optional<course_credentials> credentials_to_verify(
     return out;
 }
 
+// One provider's trouble must not block the repair of the other's key. Without a change, both are verified.
+void skip_unchanged_providers(
+    course_credentials& keys, const course_settings& desired, const stored_connection& existing)
+{
+    if (!existing.course)
+        return;
+    const bool changes_stepik = changes_stepik_keys(desired, *existing.course, existing.keys);
+    const bool changes_boomstream = changes_boomstream_key(desired, existing.keys) ||
+                                    keys.subscription != existing.course->default_subscription;
+    keys.checks_stepik = changes_stepik || !changes_boomstream;
+    keys.checks_boomstream = changes_boomstream || !changes_stepik;
+}
+
+void add_other_key_holders(nlohmann::json& data, const page_translator& tr, const stored_connection& existing)
+{
+    std::map<key_provider, std::string> titles;
+    for (const auto& holder : existing.key_holders)
+        if (holder.course_id != existing.course->id) {
+            auto& list = titles[holder.provider];
+            list += (list.empty() ? "" : ", ") + holder.course_title;
+        }
+    for (const auto& [provider, list] : titles)
+        data[provider == key_provider::stepik ? "stepik_holders" : "boomstream_holders"] = tr.text(
+            say("A new key also replaces this one in your other courses, if it works there: {courses}."),
+            {{"courses", list}});
+}
+
 http::response render_connect_page(gateway& g, const visitor& who, const credentials_input& entered,
     const stored_connection& existing, const std::vector<std::string>& wrong, bool may_override,
     int status = 200)
@@ -141,6 +171,7 @@ http::response render_connect_page(gateway& g, const visitor& who, const credent
         data["path"] = path_of_course(entered.course_id);
         data["course_title"] = existing.course->name();
         data["by_environment"] = existing.course->source == "environment";
+        add_other_key_holders(data, tr, existing);
         data["has_api_key"] = existing.course->has_boomstream_key;
         if (const auto& at = existing.course->stepik_keys_updated_at)
             data["stepik_keys_updated_at"] = tr.text(say("Added on {day}."), {{"day", tr.format_day(*at)}});
@@ -176,6 +207,8 @@ async::task<stored_connection> load_visible_connection(
 {
     co_return co_await g.db.snapshot([&](db::transaction& tx) {
         auto out = claims ? stored_connection{} : load_connection(tx, g.keys, course_id);
+        if (out.course)
+            out.key_holders = list_key_holders(tx, who.user_id, course_id);
         std::vector<std::int64_t> source_ids;
         if (!out.course)
             for (auto& c : list_courses(tx))
@@ -210,6 +243,15 @@ void claim_course(
     assign_role(tx, g.keys, by, who.user_id, {std::string(role::author), stored.course.id});
 }
 
+// Chooses the message of the course's page.
+std::string outcome_of(const credential_check& tried)
+{
+    if (!may_be_saved(tried.problems, false))
+        return "settings"; // saved because the author insists: don't claim that the keys work
+    const bool is_noted = std::ranges::count(tried.problems, credential_problem::learners_not_visible) > 0;
+    return is_noted ? "connected_noted" : "connected";
+}
+
 std::string_view field_error_message(const std::string& field)
 {
     return field == "subscription"
@@ -228,6 +270,10 @@ async::task<credential_check> verify_course_settings(gateway& g, const course_se
         throw request_error(error_kind::invalid, slug::missing_field,
             "The client ID and client secret of your Stepik application are required.",
             "stepik_client_secret");
+    const bool names_stepik = desired.stepik_client_id || desired.stepik_client_secret;
+    const bool names_boomstream = desired.boomstream_api_key || desired.default_subscription;
+    keys->checks_stepik = names_stepik || !names_boomstream;
+    keys->checks_boomstream = names_boomstream || !names_stepik;
     co_return co_await verify_credentials(g.checks, std::move(*keys));
 }
 
@@ -286,6 +332,7 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
         wrong.push_back(tr.text(say("Enter the client ID and client secret of your Stepik application.")));
         co_return render_connect_page(g, who, entered, existing, wrong, false, 422);
     }
+    skip_unchanged_providers(*keys, desired, existing);
     const auto tried = co_await verify_credentials(g.checks, *keys);
     const bool lacks_proof = claims && !tried.is_managed; // "save anyway" does not skip the ownership check
     if (lacks_proof || !may_be_saved(tried.problems, entered.save_anyway)) {
@@ -306,7 +353,9 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
         if (!tried.title.empty() && tried.title.size() <= 200)
             desired.title = tried.title;
     const auto by = who.as_actor(request);
+    auto updates = co_await verify_key_updates(g, who, desired, false);
     wrong.push_back(co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
+        save_key_updates(tx, g, who, by, desired.id, updates);
         const auto done = put_course(tx, g.keys, by, desired, source);
         if (claims)
             claim_course(tx, g, who, by, done);
@@ -319,13 +368,9 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
     })));
     if (!wrong.front().empty())
         co_return render_connect_page(g, who, entered, existing, wrong, false, 422);
-    if (!may_be_saved(
-            tried.problems, false)) // saved because the author insists: don't claim that the keys work
-        co_return http::response::redirect(path_of_course(entered.course_id) + "?done=settings");
-    const bool is_noted = std::find(tried.problems.begin(), tried.problems.end(),
-                              credential_problem::learners_not_visible) != tried.problems.end();
-    co_return http::response::redirect(
-        path_of_course(entered.course_id) + (is_noted ? "?done=connected_noted" : "?done=connected"));
+    if (!updates.empty())
+        co_return render_key_updates(g, who, *existing.course, updates);
+    co_return http::response::redirect(path_of_course(entered.course_id) + "?done=" + outcome_of(tried));
 }
 
 } // namespace coursegate::web_gateway

@@ -12,8 +12,8 @@ async::task<http::response> connect_course_page(gateway& g, http::request& reque
 // course becomes the author of a course that nobody has here, if Stepik says that the keys manage it.
 async::task<http::response> connect_course_form(gateway& g, http::request& request, const visitor& who);
 
-// Checks the keys that the course would have with these settings, including the stored ones. Throws `request_error`
-// (missing_field) if there are too few keys to check.
+// Checks the keys that the course would have with these settings, at the providers that the settings name, or at both
+// if they name none. Throws `request_error` (missing_field) if there are too few keys to check.
 async::task<credential_check> verify_course_settings(gateway& g, const course_settings& desired);
 
 } // namespace coursegate::web_gateway

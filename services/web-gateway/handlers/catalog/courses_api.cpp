@@ -5,6 +5,7 @@
 #include "domain/errors.hpp"
 #include "handlers/catalog/connect_course.hpp"
 #include "handlers/catalog/course_pages.hpp"
+#include "handlers/catalog/key_change.hpp"
 #include "handlers/middleware/json_serializers.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/media.hpp"
@@ -140,6 +141,17 @@ nlohmann::json course_details_json(const course_resource& v)
     return out;
 }
 
+nlohmann::json key_update_json(const key_update& update)
+{
+    nlohmann::json out{{"course_id", update.holder.course_id},
+        {"provider", base::name_of(update.holder.provider)}, {"is_changed", !update.problem}};
+    if (update.problem) {
+        out["problem"] = to_string(*update.problem);
+        out["sentence"] = problem_message(*update.problem);
+    }
+    return out;
+}
+
 } // namespace
 
 async::task<http::response> list_courses_route(gateway& g, api_call& c)
@@ -259,7 +271,10 @@ async::task<http::response> put_course_route(gateway& g, api_call& c)
     if (copy_from)
         require_can_edit(rights_of(c.who, right::owner), *copy_from, "copy_from");
     const auto source = credentials_source(desired, g.environment_course);
+    auto updates = co_await verify_key_updates(g, c.who, desired, true);
     co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+        if (!dry_run)
+            save_key_updates(tx, g, c.who, c.by, desired.id, updates);
         const auto done = put_course(tx, g.keys, c.by,
             copy_from ? with_copied_settings(tx, g.keys, c.by, *copy_from, desired) : desired, source,
             dry_run);
@@ -267,6 +282,8 @@ async::task<http::response> put_course_route(gateway& g, api_call& c)
             start_course_copy(tx, c.by, *copy_from, done.course, done.created, may_drop_paywall,
                 first_unlock_date.value_or(""));
         auto out = json_of(done.course);
+        for (const auto& update : updates)
+            out["other_courses"].push_back(key_update_json(update));
         if (dry_run)
             out["students_losing_access"] = done.students_losing_access;
         return json_response(done.created && !dry_run ? 201 : 200, out);

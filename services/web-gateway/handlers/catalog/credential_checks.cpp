@@ -18,11 +18,13 @@ constexpr auto lookup_timeout = 15s;
 async::task<credential_check> verify_credentials(course_checks& checks, course_credentials keys)
 {
     credential_check out;
-    auto at_stepik = co_await checks.stepik.check_keys(std::move(keys.stepik));
-    out.problems = std::move(at_stepik.problems);
-    out.title = std::move(at_stepik.title);
-    out.is_managed = at_stepik.is_managed;
-    if (!keys.boomstream_api_key)
+    if (keys.checks_stepik) {
+        auto at_stepik = co_await checks.stepik.check_keys(std::move(keys.stepik));
+        out.problems = std::move(at_stepik.problems);
+        out.title = std::move(at_stepik.title);
+        out.is_managed = at_stepik.is_managed;
+    }
+    if (!keys.checks_boomstream || !keys.boomstream_api_key)
         co_return out;
     auto at_boomstream = co_await checks.boomstream.check_key(*keys.boomstream_api_key, keys.subscription);
     out.subscription_kind = std::move(at_boomstream.subscription_type);

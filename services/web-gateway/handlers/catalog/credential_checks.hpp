@@ -29,6 +29,8 @@ struct course_credentials
     stepik::application stepik;
     std::optional<base::secret> boomstream_api_key{};
     std::optional<std::string> subscription{};
+    bool checks_stepik = true;
+    bool checks_boomstream = true;
 };
 
 struct credential_check

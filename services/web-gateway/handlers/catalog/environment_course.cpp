@@ -1,6 +1,7 @@
 #include "handlers/catalog/environment_course.hpp"
 
 #include "storage/catalog/courses.hpp"
+#include "storage/catalog/key_owners.hpp"
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/log/log.hpp"
@@ -14,6 +15,7 @@ environment_course::environment_course(
 
 async::task<void> environment_course::start()
 {
+    co_await db_.transact([&](db::transaction& tx) { add_missing_key_hmacs(tx, keys_); });
     if (!configured_)
         co_return;
     actor by;

@@ -13,7 +13,8 @@ namespace coursegate::web_gateway {
 
 // start() writes the course in one transaction, with an audit row and course_connected if the course is new
 // or changed. A crash before COMMIT stores nothing; after COMMIT the next start finds nothing to change.
-// Several gateways that start together write the same values.
+// Several gateways that start together write the same values. Before that, start() stores the missing HMACs of all
+// courses' keys, which a migration cannot compute.
 class environment_course final : public async::component
 {
 public:

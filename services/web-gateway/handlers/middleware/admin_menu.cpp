@@ -84,11 +84,14 @@ menu_badge badge_of(const gateway& g, const site::visitor& who, std::string_view
                 *g.menu, e.only_with, rights_of(who, e.needs), e.open_to != audience::staff);
     out.is_critical = out.count > 0;
     const auto readers = faults::readers_for_rights(may);
+    std::vector<faults::fault> visible;
     for (const auto& problem : g.menu->problems)
-        if (faults::is_visible_to(problem, readers)) {
-            out.count += problem.rows;
-            out.is_critical = out.is_critical || problem.is_critical();
-        }
+        if (faults::is_visible_to(problem, readers))
+            visible.push_back(problem);
+    for (const auto& problem : faults::merge_by_key(std::move(visible))) {
+        out.count += problem.rows;
+        out.is_critical = out.is_critical || problem.is_critical();
+    }
     return out;
 }
 

@@ -73,6 +73,21 @@ create or replace view v_open_problems as
        or f.slice <> 'stepik-sync' and f.kind <> 'external_buyers'
           and exists (select from served_courses s where s.course_id = f.course_id);
 
+-- The keys that people have entered for courses whose keys they may still edit. Rows with the same `provider` and
+-- `first_course_id` are one key of one person.
+create or replace view personal_keys as
+    select course_id, provider, owner_id, min(course_id) over (partition by provider, owner_id, key_hmac) as first_course_id
+    from courses c cross join lateral (values ('stepik', stepik_keys_owner_id, stepik_secret_hmac),
+        ('boomstream', boomstream_key_owner_id, boomstream_key_hmac)) k (provider, owner_id, key_hmac)
+    where key_hmac is not null and exists (select from accounts.user_roles r
+        where r.user_id = k.owner_id and (r.course_id = c.course_id or r.role = 'admin'));
+
+-- Open problems of this kind and course are about such a key (libs/faults). The kind `stepik` has other causes, too.
+create or replace view v_key_problems as
+    select provider as kind, course_id, first_course_id from personal_keys k
+    where provider = 'boomstream' or exists (select from learning.v_course_health h
+        where h.course_id = k.course_id and h.problem_names && '{unreadable_key,wrong_secret,token_refused}');
+
 -- The subscriptions that a course names now, with what its students get through them.
 create or replace view used_subscriptions as
     select s.course_id, s.subscription_code, s.kind, s.set_at, m.videos, m.lessons

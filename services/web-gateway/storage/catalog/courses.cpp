@@ -243,7 +243,7 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
         const auto inserted = write_course(tx, insert_course, fresh);
         if (!inserted.empty()) {
             const put_course_result out{read_course(inserted[0]), true, true};
-            record_key_owner(tx, by, desired);
+            record_key_owner(tx, keys, by, desired);
             inherit_player_status(tx, keys, desired.id);
             if (out.course.default_subscription)
                 register_subscriptions(tx, desired.id, {*out.course.default_subscription});
@@ -268,7 +268,7 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
     if (before->course.archived_at && desired.state == course_state::connected)
         throw validation_error("state", texts::say("This course is archived. Restore it first."));
     if (!dry_run)
-        record_key_owner(tx, by, desired);
+        record_key_owner(tx, keys, by, desired);
 
     const auto after = apply_settings(keys, *before, desired, source);
     const bool new_secret = after.secret_ciphertext != before->secret_ciphertext;

@@ -9,6 +9,9 @@
 #include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::web_gateway {
+
+BOOST_DESCRIBE_STRUCT(key_holder, (), (course_id, course_title, provider, subscription))
+
 namespace {
 
 constexpr db::statement update_key_owners{"catalog.update_key_owners", R"(
@@ -19,6 +22,25 @@ constexpr db::statement update_key_owners{"catalog.update_key_owners", R"(
         and ($4 or boomstream_key_owner_id in (table authors) or boomstream_api_key_ciphertext is null)
         then null else former_author_id end
     where course_id = $1)"};
+
+// $2 and $4: whether to write $3 and $5.
+constexpr db::statement update_key_hmacs{"catalog.update_key_hmacs", R"(
+    update catalog.courses set stepik_secret_hmac = case when $2::boolean then $3::bytea else stepik_secret_hmac end,
+      boomstream_key_hmac = case when $4::boolean then $5::bytea else boomstream_key_hmac end
+    where course_id = $1)"};
+
+constexpr db::statement select_courses_without_hmacs{"catalog.select_courses_without_hmacs", R"(
+    select course_id from catalog.courses
+    where stepik_secret_hmac is null or boomstream_key_hmac is null and boomstream_api_key_ciphertext is not null
+    order by course_id for no key update)"};
+
+constexpr db::statement select_key_holders{"catalog.select_key_holders", R"(
+    select c.course_id, coalesce(nullif(c.title, ''), c.course_id::text) as course_title, o.provider,
+      coalesce((select min(coalesce(m.subscription_code, c.default_subscription)) from catalog.lesson_media m
+        where m.course_id = c.course_id), c.default_subscription) as subscription
+    from catalog.personal_keys k join catalog.personal_keys o using (provider, first_course_id)
+    join catalog.courses c on c.course_id = o.course_id
+    where k.course_id = $1 and k.owner_id = $2 order by c.course_id, o.provider desc)"};
 
 constexpr db::statement select_key_owners{"catalog.select_key_owners",
     "select stepik_keys_owner_id, boomstream_key_owner_id from catalog.courses where course_id = $1"};
@@ -47,13 +69,39 @@ std::optional<base::uuid> acting_user_id(const actor& by)
     return base::parse_uuid(by.who.substr(prefix.size())).value();
 }
 
+db::param hmac_param(const base::keyring& keys, const std::optional<base::secret>& key)
+{
+    return key ? db::bytea_param(keys.hmac("course_key", key->expose())) : db::param(std::nullopt);
+}
+
 } // namespace
 
-void record_key_owner(db::transaction& tx, const actor& by, const course_settings& entered)
+void record_key_owner(
+    db::transaction& tx, const base::keyring& keys, const actor& by, const course_settings& entered)
 {
-    if (entered.stepik_client_secret || entered.boomstream_api_key)
-        tx.exec(update_key_owners, entered.id, acting_user_id(by), entered.stepik_client_secret.has_value(),
-            entered.boomstream_api_key.has_value());
+    const bool has_secret = entered.stepik_client_secret.has_value();
+    const bool has_api_key = entered.boomstream_api_key.has_value();
+    if (!has_secret && !has_api_key)
+        return;
+    tx.exec(update_key_owners, entered.id, acting_user_id(by), has_secret, has_api_key);
+    tx.exec(update_key_hmacs, entered.id, has_secret, hmac_param(keys, entered.stepik_client_secret),
+        has_api_key, hmac_param(keys, entered.boomstream_api_key.value_or(std::nullopt)));
+}
+
+void add_missing_key_hmacs(db::transaction& tx, const base::keyring& keys)
+{
+    for (const auto id : db::column<std::int64_t>(tx.exec(select_courses_without_hmacs), "course_id")) {
+        const auto stored = load_course_keys(tx, keys, id);
+        tx.exec(update_key_hmacs, id, stored.stepik_client_secret.has_value(),
+            hmac_param(keys, stored.stepik_client_secret), stored.boomstream_api_key.has_value(),
+            hmac_param(keys, stored.boomstream_api_key));
+    }
+}
+
+std::vector<key_holder> list_key_holders(
+    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id)
+{
+    return db::read_all<key_holder>(tx.exec(select_key_holders, course_id, user_id));
 }
 
 course_settings load_own_keys(

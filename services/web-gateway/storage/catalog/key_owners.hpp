@@ -3,14 +3,42 @@
 
 #include "domain/course.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
 
+#include <vector>
+
 namespace coursegate::web_gateway {
 
+// API: KeyProvider.
+enum class key_provider
+{
+    stepik,
+    boomstream,
+};
+BOOST_DESCRIBE_ENUM(key_provider, stepik, boomstream)
+
+struct key_holder
+{
+    std::int64_t course_id = 0;
+    std::string course_title;
+    key_provider provider = key_provider::stepik;
+    std::optional<std::string>
+        subscription{}; // one that the course uses, and that its key must therefore see
+};
+
 // For the keys that `entered` has.
-void record_key_owner(db::transaction& tx, const actor& by, const course_settings& entered);
+void record_key_owner(
+    db::transaction& tx, const base::keyring& keys, const actor& by, const course_settings& entered);
+// For the keys that were entered before their HMACs were stored.
+void add_missing_key_hmacs(db::transaction& tx, const base::keyring& keys);
+
+// For each key of the course that is this person's: all courses that hold it from them and whose keys they may still
+// edit, with this one, in the order of their IDs.
+std::vector<key_holder> list_key_holders(
+    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id);
 
 // Settings that have only the course's keys that belong to `by`.
 course_settings load_own_keys(

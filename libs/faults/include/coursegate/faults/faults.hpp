@@ -43,12 +43,15 @@ struct fault
     std::string detail;      // the provider's own message
     std::vector<texts::phrase> reasons;
     std::int64_t rows = 1; // how many faults of load_faults() this one stands for
+    // The same number in the faults about one key that several courses hold from one person.
+    std::optional<std::int64_t> key_id{};
 
     bool is_critical() const;                       // otherwise it is a warning
     texts::phrase sentence() const;                 // what is broken
     texts::phrase impact() const;                   // how many are concerned; may have no text
     std::vector<texts::phrase> explanation() const; // `reasons`, then `detail`
     std::string help_page_path() const;             // the path on the site where help is
+    bool has_same_key(const fault& other) const;
 };
 
 // The first `limit` faults: by the order of kinds(), then the oldest first.
@@ -57,6 +60,11 @@ std::vector<fault> load_faults(db::transaction& tx, const readers& who, int limi
 // The same with one fault for each course and kind: numbers are summed, and details are joined. A
 // student whom several rows name is counted once.
 std::vector<fault> read_by_course(db::transaction& tx, const readers& who);
+
+bool is_key_problem(std::string_view kind); // whether a rejected key is reported as this kind
+// Makes one fault of those about the same key; it has the first course's ID, and the titles of all. load_faults() does
+// this itself. Pass only one reader's faults, because another reader may not see all of these courses.
+std::vector<fault> merge_by_key(std::vector<fault> all);
 
 // Those of all slices of this build. Kinds that a later version has added to the view are not read.
 const std::vector<slices::fault_kind>& kinds();
