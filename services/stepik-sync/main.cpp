@@ -48,9 +48,7 @@ try {
 
     // The poller runs the schedule, and its readers find and store the passed lessons.
     stepik_sync::student_reader student_reader{stepik_client, database, token_store, keys,
-        {.sign_in = {.client_id = config.sign_in_client_id, .client_secret = config.sign_in_client_secret},
-            .max_enrollment_age = std::chrono::seconds(
-                config.sweep_interval_seconds.value_or(stepik_sync::enrollment_check_seconds))}};
+        {.client_id = config.sign_in_client_id, .client_secret = config.sign_in_client_secret}};
     stepik_sync::submission_reader submission_reader{stepik_client, database, keys};
     stepik_sync::poller poller{sweep_store, student_reader, submission_reader, database};
     stepik_sync::connection_monitor connection_monitor{health_store};

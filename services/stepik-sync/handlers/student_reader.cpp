@@ -6,10 +6,9 @@
 namespace coursegate::stepik_sync {
 
 student_reader::student_reader(stepik_client& stepik, db::pool& pool, token_store& tokens,
-    const base::keyring& keys, const settings& configuration)
+    const base::keyring& keys, const application& sign_in)
     : pool_(pool), gradebook_(stepik, keys),
-      student_tokens_(stepik, token_refresh(stepik, tokens, configuration.sign_in), keys,
-          configuration.max_enrollment_age)
+      student_tokens_(stepik, token_refresh(stepik, tokens, sign_in), keys)
 {}
 
 progress_source& student_reader::source_of(const student_context& context)

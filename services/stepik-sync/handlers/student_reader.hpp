@@ -9,14 +9,9 @@ namespace coursegate::stepik_sync {
 class student_reader
 {
 public:
-    struct settings
-    {
-        application sign_in; // the Stepik application that students authorise
-        std::chrono::seconds max_enrollment_age{300};
-    };
-
+    // `sign_in`: the Stepik application that students authorise.
     student_reader(stepik_client& stepik, db::pool& pool, token_store& tokens, const base::keyring& keys,
-        const settings& configuration);
+        const application& sign_in);
 
     // Errors: stepik_errc. Whatever Stepik refuses to a student's token is `refused` or `not_connected`, so that the
     // other codes always describe the author's application or Stepik itself.

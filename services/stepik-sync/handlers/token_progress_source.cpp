@@ -1,5 +1,6 @@
 #include "handlers/token_progress_source.hpp"
 
+#include "domain/polling_policy.hpp"
 #include "domain/step_selection.hpp"
 #include "handlers/connection_monitor.hpp"
 
@@ -58,8 +59,9 @@ async::task<token_source::failure> token_source::read_with_token(
     const auto& known = snapshot.context;
     if (known.is_enrolled)
         snapshot.row = stored_row_of(known);
-    const bool trusts_enrollment = known.is_enrolled && !known.is_teacher &&
-                                   known.enrollment_checked_at > known.loaded_at - max_enrollment_age_;
+    const bool trusts_enrollment =
+        known.is_enrolled && !known.is_teacher &&
+        known.enrollment_checked_at > known.loaded_at - std::chrono::seconds(enrollment_check_seconds);
     failure error;
     if (!trusts_enrollment)
         error = co_await read_enrollment(student, snapshot, priority);

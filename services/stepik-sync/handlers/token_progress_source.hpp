@@ -10,10 +10,8 @@ namespace coursegate::stepik_sync {
 class token_source final : public progress_source
 {
 public:
-    // A known enrollment is checked again after twelve times `sweep_every`: an hour by default.
-    token_source(stepik_client& stepik, token_refresh tokens, const base::keyring& keys,
-        std::chrono::seconds sweep_every)
-        : stepik_(stepik), tokens_(std::move(tokens)), keys_(keys), max_enrollment_age_(12 * sweep_every)
+    token_source(stepik_client& stepik, token_refresh tokens, const base::keyring& keys)
+        : stepik_(stepik), tokens_(std::move(tokens)), keys_(keys)
     {}
 
     async::task<base::result<progress_snapshot>> read(
@@ -33,7 +31,6 @@ private:
     stepik_client& stepik_;
     token_refresh tokens_;
     const base::keyring& keys_;
-    std::chrono::seconds max_enrollment_age_;
 };
 
 } // namespace coursegate::stepik_sync

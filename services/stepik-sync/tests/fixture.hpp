@@ -33,7 +33,7 @@ struct instance
           students(pool, std::chrono::seconds(300)), emails(pool, std::chrono::seconds(300)),
           tokens(pool, keyring),
           reader(stepik, pool, tokens, keyring,
-              {{.client_id = "sign-in", .client_secret = base::secret("sign-in-secret")}}),
+              {.client_id = "sign-in", .client_secret = base::secret("sign-in-secret")}),
           people(stepik, reader, students, emails, structure, watch, keyring),
           on_page(stepik, sweeps, structure, watch, keyring), on_structure(stepik, structure, watch, keyring),
           on_connected(structure), on_sync(reader, requests, shares, watch)

@@ -45,9 +45,9 @@ struct free_course : world
     }
 
     std::string stored_progress_source() { return query_value("select progress_source from courses"); }
-    void backdate_enrollment()
+    void backdate_enrollment(const std::string& time = "12 hours 1 minute")
     {
-        sql("update token_readings set enrollment_checked_at = now() - interval '2 hours'");
+        sql("update token_readings set enrollment_checked_at = now() - interval '" + time + "'");
     }
 };
 
@@ -102,6 +102,9 @@ TEST_CASE_METHOD(free_course, "only an explicit response makes a connected stude
     run_lookups();
     take_events();
     stub.remove_student(vera);
+    backdate_enrollment("11 hours 59 minutes");
+    CHECK_FALSE(poll_student());
+    CHECK(take_events({"student_left"}).empty());
     backdate_enrollment();
     for (const auto& unclear :
         {stub_stepik::error_response(403, "no"), stub_stepik::error_response(404, "no"),
