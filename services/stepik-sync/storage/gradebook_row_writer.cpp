@@ -49,6 +49,9 @@ constexpr db::statement read_lesson_states{"learning.read_lesson_states", R"(
     from lesson_progress
     where course_id = (select $1::bigint) and stepik_user_id = any (array(select unnest($2::bigint[]))))"};
 
+constexpr db::statement read_first_sweep_end{
+    "learning.read_first_sweep_end", "select first_sweep_done_at from courses where course_id = $1::bigint"};
+
 // Never replaces a newer sync. discovery_source keeps the inserting transaction's mark, so if two transactions
 // find the same new student, only one publishes student_enrolled.
 //
@@ -56,8 +59,8 @@ constexpr db::statement read_lesson_states{"learning.read_lesson_states", R"(
 // who left and came back between two syncs has a new date_joined and counts as never away.
 //
 // $1 course, $2 students, $3 when they joined, $4 when they last viewed it, $5 digests of their results
-// (empty: decide again next time), $6 digests of their sets of steps, $7 when the rows were read, $8 this is
-// the first sweep, $9 the transaction's mark, $10 who is staff
+// (empty: decide again next time), $6 digests of their sets of steps, $7 when the rows were read, $8 whose
+// passes are backfill, $9 the transaction's mark, $10 who is staff
 constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
     with written as (
       insert into enrollments as e (
@@ -66,10 +69,11 @@ constexpr db::statement upsert_rows{"learning.upsert_rows", R"(
       select $1::bigint, t.student, t.joined, t.viewed,
         nullif(t.digest, ''),
         nullif(t.layout, ''),
-        t.is_teacher, $7::timestamptz, $7::timestamptz, $8::boolean, $9::uuid
+        t.is_teacher, $7::timestamptz, $7::timestamptz, t.is_backfill, $9::uuid
       from unnest(
-        $2::bigint[], $3::timestamptz[], $4::timestamptz[], $5::bytea[], $6::bytea[], $10::boolean[])
-        as t (student, joined, viewed, digest, layout, is_teacher)
+        $2::bigint[], $3::timestamptz[], $4::timestamptz[], $5::bytea[], $6::bytea[], $8::boolean[],
+        $10::boolean[])
+        as t (student, joined, viewed, digest, layout, is_backfill, is_teacher)
       on conflict (course_id, stepik_user_id) do update
       set date_joined = excluded.date_joined,
           last_viewed = excluded.last_viewed,
@@ -201,6 +205,7 @@ struct changed_row
     const stored_row* stored = nullptr; // nullptr: the row is new
     grade_results results{};            // empty for staff
     row_decision decision{};
+    bool is_backfill = false; // the passes that it shows may be old
 
     bool is_known_student() const { return stored != nullptr && !row->is_teacher; }
     bool has_returned_or_changed_role() const
@@ -314,6 +319,7 @@ struct stored_progress
 {
     std::map<std::int64_t, lesson_states> by_student;
     course_steps steps;
+    std::optional<base::time_point> first_sweep_done_at; // read only if a row is new
 };
 
 // Sets of steps that no stored row has, each with its digest.
@@ -355,9 +361,16 @@ stored_progress load_progress_and_save_layouts(db::transaction& tx, std::int64_t
         {read_lesson_states, {course_id, known_students}}, course_steps_query(course_id, unpassed)};
     for (const auto& [layout, step_ids] : layouts)
         queries.push_back({insert_layout, {course_id, db::bytea_param(as_bytes(layout)), step_ids}});
+    const bool has_new_row =
+        std::ranges::any_of(rows, [](const changed_row& changed) { return changed.stored == nullptr; });
+    if (has_new_row)
+        queries.push_back({read_first_sweep_end, {course_id}});
     const auto results = tx.exec_batch("learning.read_progress", queries);
 
     stored_progress progress;
+    if (has_new_row && !results.back().empty())
+        progress.first_sweep_done_at =
+            db::get_optional<base::time_point>(results.back()[0], "first_sweep_done_at");
     for (const auto& row : results[0]) {
         auto& lessons = progress.by_student[db::get<std::int64_t>(row, "stepik_user_id")];
         lessons[db::get<std::int64_t>(row, "lesson_id")] = db::read<lesson_state>(row);
@@ -370,6 +383,16 @@ stored_progress load_progress_and_save_layouts(db::transaction& tx, std::int64_t
     return progress;
 }
 
+// The first sweep is not always the first to see an old pass. A refresh or a lookup may come before it, it may skip a
+// row or fail to read one, and the results of staff are not read until they become students.
+bool may_show_old_passes(const changed_row& changed, const stored_progress& progress)
+{
+    if (changed.stored != nullptr)
+        return changed.stored->known.is_teacher;
+    const auto& joined_at = changed.row->date_joined;
+    return !progress.first_sweep_done_at || (joined_at && *joined_at < *progress.first_sweep_done_at);
+}
+
 row_decision decide_lessons(
     const rows_to_save& input, const changed_row& changed, const stored_progress& progress)
 {
@@ -377,7 +400,7 @@ row_decision decide_lessons(
     const read_context reading{.read_at = input.read_at,
         .previous = stored == nullptr ? std::nullopt : std::optional(stored->known.last_read_at),
         .last_viewed = changed.row->last_viewed,
-        .backfill = input.first_sweep};
+        .backfill = changed.is_backfill};
     const bool lists_same_steps = stored != nullptr && stored->layout == changed.results.layout;
     const auto newer = lessons_changed_since(
         changed.results.steps, lists_same_steps ? reading.previous : std::nullopt, progress.steps.lessons);
@@ -396,7 +419,7 @@ db::query upsert_rows_query(
     std::vector<std::int64_t> students;
     std::vector<std::optional<base::time_point>> joined_at, viewed_at;
     std::vector<std::string> digests, layouts;
-    std::vector<bool> is_teacher;
+    std::vector<bool> is_backfill, is_teacher;
     for (const auto& changed : rows) {
         students.push_back(changed.row->user);
         joined_at.push_back(changed.row->date_joined);
@@ -405,12 +428,12 @@ db::query upsert_rows_query(
         const bool must_parse_again = changed.decision.undecided || changed.results.malformed > 0;
         digests.push_back(must_parse_again ? std::string{} : as_bytes(changed.row->results_digest));
         layouts.push_back(changed.results.layout ? as_bytes(*changed.results.layout) : std::string{});
+        is_backfill.push_back(changed.is_backfill);
         is_teacher.push_back(changed.row->is_teacher);
     }
-    return {
-        upsert_rows, {input.course_id, students, db::timestamp_array(joined_at),
-                         db::timestamp_array(viewed_at), db::bytea_array_param(digests),
-                         db::bytea_array_param(layouts), input.read_at, input.first_sweep, mark, is_teacher}};
+    return {upsert_rows, {input.course_id, students, db::timestamp_array(joined_at),
+                             db::timestamp_array(viewed_at), db::bytea_array_param(digests),
+                             db::bytea_array_param(layouts), input.read_at, is_backfill, mark, is_teacher}};
 }
 
 // The arrays of upsert_lesson_rows.
@@ -568,7 +591,7 @@ void add_review_events(const rows_to_save& input, const changed_row& changed, ro
             const events::lesson_sent_for_review sent{.course_id = input.course_id,
                 .stepik_user_id = changed.row->user,
                 .lesson_id = change.lesson_id,
-                .backfill = input.first_sweep};
+                .backfill = changed.is_backfill};
             saved.events.push_back(events::wrap("stepik-sync", sent, input.cause));
         }
 }
@@ -628,8 +651,10 @@ rows_saved save_rows(db::transaction& tx, const rows_to_save& input)
 
     if (auto& changed_rows = classified.changed; !changed_rows.empty()) {
         const auto progress = load_progress_and_save_layouts(tx, input.course_id, changed_rows, stored);
-        for (auto& changed : changed_rows)
+        for (auto& changed : changed_rows) {
+            changed.is_backfill = input.first_sweep || may_show_old_passes(changed, progress);
             changed.decision = decide_lessons(input, changed, progress);
+        }
         const auto written = write_progress(tx, input, changed_rows);
         add_events(input, changed_rows, written, saved);
         if (!input.first_sweep)

@@ -22,7 +22,7 @@ struct rows_to_save
     std::int64_t course_id = 0;
     const std::vector<grade_row>* rows = nullptr; // outlives the call
     base::time_point read_at{};                   // last byte of the response, by the database's clock
-    bool first_sweep = false;                     // passes found are backfill
+    bool first_sweep = false;                     // all passes found are backfill
     bool is_single_lookup = false; // also store staff; a sweep skips staff that were never looked up
     results_reader read_results;
     events::cause cause;

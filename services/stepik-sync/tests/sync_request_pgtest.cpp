@@ -113,11 +113,38 @@ TEST_CASE_METHOD(request_world, "a student whom no sweep has seen yet is enrolle
 {
     initial_sync();
     take_events();
-    stub.add_student(ann);
+    const bool was_skipped = GENERATE(false, true); // by the first sweep
+    auto& student = stub.add_student(ann);
+    if (!was_skipped)
+        student.date_joined = base::to_iso8601(base::now());
     stub.pass_lesson(ann, 20);
     CHECK(deliver_request(make_request())["newly_passed_lesson_ids"] == nlohmann::json{20});
     CHECK(take_events({"student_enrolled"}).size() == 1);
-    CHECK(query_value("select in_first_sweep from enrollments") == "f");
+    CHECK(query_value("select in_first_sweep from enrollments") == (was_skipped ? "t" : "f"));
+    CHECK(take_pass_events().at(0)["backfill"] == was_skipped);
+}
+
+TEST_CASE_METHOD(request_world, "a check before the end of the first sweep finds old passes as backfill")
+{
+    stub.add_student(ann);
+    stub.pass_lesson(ann, 20);
+    run_schedule_tick();
+    deliver_work(); // only the structure
+    REQUIRE(query_value("select first_sweep_done_at from courses") == "(none)");
+    deliver_request(make_request());
+    CHECK(take_pass_events().at(0)["backfill"] == true);
+}
+
+TEST_CASE_METHOD(request_world, "the old passes of a teacher who becomes a student are backfill")
+{
+    stub.add_student(ann).is_teacher = true;
+    stub.pass_lesson(ann, 20);
+    stub.add_student(ann + 1);
+    initial_sync();
+    deliver_request(make_request());
+    stub.find_student(ann).is_teacher = false;
+    run_full_sweep();
+    CHECK(take_pass_events().at(0)["backfill"] == true);
 }
 
 TEST_CASE_METHOD(request_world, "a failure returns a message and allows another request")
