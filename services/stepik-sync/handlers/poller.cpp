@@ -67,7 +67,7 @@ async::task<void> poller::poll_lesson(planned_lesson_poll planned)
     }
 }
 
-// Errors are not reported here: the sweeps detect connection problems.
+// Failed calls are not reported here: the sweeps detect connection problems.
 async::task<void> poller::poll_student(planned_poll planned)
 {
     const reading_guard guard{being_read_, {planned.course.course_id, planned.stepik_user_id}};

@@ -1,5 +1,6 @@
 #include "handlers/student_reader.hpp"
 
+#include "coursegate/log/log.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "handlers/progress_metrics.hpp"
 
@@ -56,7 +57,16 @@ async::task<base::result<rows_saved>> student_reader::read_and_save(
     if (!snapshot.has_value())
         co_return snapshot.error();
     auto saved = co_await save(*snapshot);
-    record_row_metrics(saved, 0, "look", std::chrono::steady_clock::now() - snapshot->last_byte_at);
+    record_row_metrics(saved, snapshot->is_unreadable ? 1 : 0, "look",
+        std::chrono::steady_clock::now() - snapshot->last_byte_at);
+    if (!snapshot->is_unreadable && saved.skipped == 0)
+        co_return saved;
+    const std::string error = snapshot->is_unreadable ? "the row is malformed" : saved.first_error;
+    log::warning("could not parse gradebook row",
+        {{"course_id", course.course_id}, {"stepik_user_id", stepik_user_id}, {"error", error}});
+    // A row with some unreadable entries has been saved without them.
+    if (snapshot->is_unreadable || !snapshot->results.has_value())
+        co_return base::fail(stepik_errc::bad_response, error);
     co_return saved;
 }
 

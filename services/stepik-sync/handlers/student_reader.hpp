@@ -21,7 +21,7 @@ public:
     // Saves progress and its events in one transaction. After a crash before it, the next sync finds the same.
     async::task<rows_saved> save(const progress_snapshot& snapshot);
 
-    // read() and save().
+    // read() and save(). An unreadable row is logged, and is `bad_response`.
     async::task<base::result<rows_saved>> read_and_save(
         const course_row& course, std::int64_t stepik_user_id, call_priority priority);
 

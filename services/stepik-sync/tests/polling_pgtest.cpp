@@ -96,9 +96,10 @@ TEST_CASE_METHOD(polling_world, "a failed sync is repeated later, and loses noth
 {
     solve(ann, 101);
     stub.pass_step(ann, 102);
-    http::response refusal;
-    refusal.status = 400;
-    stub.overrides["/api/course-grades"] = {refusal};
+    const std::string row = GENERATE("", R"({"user": 900000101, "results": {}, "date_joined": 12})");
+    CAPTURE(row);
+    stub.overrides["/api/course-grades"] = {http::response::text(
+        row.empty() ? 400 : 200, R"({"meta": {"has_next": false}, "course-grades": [)" + row + "]}")};
     run_poller_tick(*one);
     backdate_students("4 seconds");
     CHECK(planned_students().empty());
