@@ -152,6 +152,8 @@ def test_a_gradebook_that_shows_less_is_not_available(world, probe):
 
 def test_planted_secrets_never_reach_the_report(world, probe):
     """Each response also carries a copy of itself with a secret in every field, so that the run still completes."""
+    # The copy is unknown data, beside which a missing list does not count as empty.
+    world.control("PUT", "/settings", {"omit_empty_lists": False})
     private = {
         "hunter",
         "7654321",

@@ -72,7 +72,7 @@ class Probe:
 
     def project(self):
         buyers = self.world.control("GET", "/ledger")["buyers"]
-        return self.ppv("list", ver="1.2")["Items"], [(b["email"], b["deleted"]) for b in buyers]
+        return self.ppv("list", ver="1.2").get("Items", []), [(b["email"], b["deleted"]) for b in buyers]
 
     def start(self, *flags, stdin=subprocess.PIPE, **env):
         """The environment names no database and no broker."""

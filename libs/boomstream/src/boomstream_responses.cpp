@@ -230,11 +230,26 @@ call_result<document> parse_checked_response(const raw_response& r, const redact
     return doc;
 }
 
-// The entries of a list, which comes as [...], {"Item": [...]}, {"Item": {...}}, or as a single entry that
-// has the member `mark`. The member `name` must be present even if the list is empty.
-call_result<std::vector<const json*>> items_of(const json& doc, std::string_view name, std::string_view mark)
+// Boomstream may leave out an empty list. A response that has other data instead, or that nothing identifies as a
+// success, must not pass for one: its reader would conclude that everything is gone.
+bool omits_empty_list(const document& doc)
 {
-    const auto* items = find_member(doc, name);
+    if (!doc.success && (!find_member(doc.content, "Version") || find_member(doc.content, "Message")))
+        return false;
+    for (auto it = doc.content.begin(); it != doc.content.end(); ++it)
+        if (it->is_structured() && !it->empty() && !equals_ignore_case(it.key(), "Versions"))
+            return false;
+    return true;
+}
+
+// The entries of a list, which comes as [...], {"Item": [...]}, {"Item": {...}}, or as a single entry that
+// has the member `mark`.
+call_result<std::vector<const json*>> items_of(
+    const document& doc, std::string_view name, std::string_view mark)
+{
+    const auto* items = find_member(doc.content, name);
+    if (!items && omits_empty_list(doc))
+        return std::vector<const json*>();
     if (!items)
         return make_call_error(outcome::unknown, "Boomstream response has no list");
     if (items->is_object())
@@ -306,7 +321,7 @@ call_result<std::vector<listed_subscription>> parse_subscriptions(
     const auto a = parse_checked_response(r, secrets);
     if (!a.has_value())
         return a.error();
-    const auto items = items_of(a->content, "Items", "Code");
+    const auto items = items_of(*a, "Items", "Code");
     if (!items.has_value())
         return items.error();
     std::vector<listed_subscription> out;
@@ -377,7 +392,7 @@ call_result<std::vector<listed_buyer>> parse_buyer_list(
     const auto a = parse_checked_response(r, secrets);
     if (!a.has_value())
         return a.error();
-    const auto items = items_of(a->content, "Items", "Hash");
+    const auto items = items_of(*a, "Items", "Hash");
     if (!items.has_value())
         return items.error();
     std::vector<listed_buyer> out;
@@ -407,7 +422,7 @@ call_result<std::vector<video_info>> parse_video_details(
         return a.error();
     if (find_member(a->content, "Folders") && !find_member(a->content, "Medias"))
         return std::vector<video_info>(); // a folder that has only other folders
-    const auto items = items_of(a->content, find_member(a->content, "Medias") ? "Medias" : "Items", "Code");
+    const auto items = items_of(*a, find_member(a->content, "Medias") ? "Medias" : "Items", "Code");
     if (!items.has_value())
         return items.error();
     std::vector<video_info> out;

@@ -204,17 +204,18 @@ TEST_CASE("an empty list is accepted, and a malformed one is an error")
 {
     for (const auto* body : {R"({"Items":[],"Status":"Success"})", R"({"Items":"","Status":"Success"})",
              R"({"Items":null,"Status":"Success"})", R"({"Items":{},"Status":"Success"})", R"({"Items":[]})",
-             R"({"Items":{"Item":[]},"Status":"Success"})", R"({"Items":{"Item":""},"Status":"Success"})"})
+             R"({"Items":{"Item":[]},"Status":"Success"})", R"({"Items":{"Item":""},"Status":"Success"})",
+             R"({"Status":"Success"})", R"({"Version":"1.0","Versions":[{"version":"1.0"}]})"})
     {
         CAPTURE(body);
         const auto a = parse_as_buyer_list(200, body);
         REQUIRE(a.has_value());
         CHECK(a->empty());
     }
-    for (const auto* body :
-        {"", "<Response/>", "{}", R"({"Items":7,"Status":"Success"})", R"({"Items":[{"Hash")",
-            R"({"Status":"Success"})", R"({"Buyers":[{"Hash":"123456789"}],"Status":"Success"})",
-            R"({"Items":{"Buyer":[{"Hash":"123456789"}]},"Status":"Success"})"})
+    for (const auto* body : {"", "<Response/>", "{}", R"({"Items":7,"Status":"Success"})",
+             R"({"Items":[{"Hash")", R"({"Version":"1.0","Message":"Try later"})",
+             R"({"Buyers":[{"Hash":"123456789"}],"Status":"Success"})",
+             R"({"Items":{"Buyer":[{"Hash":"123456789"}]},"Status":"Success"})"})
     {
         CAPTURE(body);
         CHECK(outcome_of(parse_as_buyer_list(200, body)) == "unknown");
@@ -252,5 +253,6 @@ TEST_CASE("video details are parsed in every response format")
     CHECK((bare->front().poster_url.empty() && !bare->front().seconds));
     CHECK(about(R"({"Medias":""})")->empty());
     CHECK(outcome_of(about(R"({"Status":"Failed","Message":"Invalid API key"})")) == "misconfigured");
-    CHECK(outcome_of(about(R"({"Status":"Success"})")) == "unknown");
+    CHECK(about(R"({"Status":"Success"})")->empty());
+    CHECK(outcome_of(about(R"({"Status":"Success","Videos":[{"Code":"AbCd1234"}]})")) == "unknown");
 }

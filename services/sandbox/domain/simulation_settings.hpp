@@ -40,6 +40,7 @@ struct settings
     bool empty_video_lists = false;   // listmedia and bulkinfo succeed without any video
     bool api_key_ok = true;           // false: as if the project's key had been changed
     std::string list_shape = "array"; // array | item_list | item_object | rotating
+    bool omit_empty_lists = true;     // leave an empty Items, Medias or Folders out of a JSON response
     bool omit_status = false;         // leave Status out of a successful JSON response
     std::string numbers = "recorded"; // recorded (some as strings) | strings (all)
     bool duplicate_buyers = true;     // addbuyer without a hash: a second buyer for the same email

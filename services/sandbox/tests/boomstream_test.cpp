@@ -134,7 +134,7 @@ TEST_CASE("updatebuyer changes the expiry and the activations, deletebuyer ends 
     CHECK(updated.value["Recovery"] == 3);
     const auto deleted = p.call_boomstream("ppv/deletebuyer", {{"code", "SBXGROUP"}, {"hash", "123456789"}});
     CHECK(deleted.value["Status"] == "Success");
-    CHECK(p.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value["Items"].empty());
+    CHECK_FALSE(p.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value.contains("Items"));
     CHECK(p.call_control("GET", "ledger").value["buyers"][0]["live"] == false);
 }
 

@@ -41,6 +41,10 @@ struct boomstream_api::impl
 
     http::response make_response(const parameters& p, json body, bool failed)
     {
+        if (p.wants_json && w.settings.omit_empty_lists)
+            for (const auto* name : {"Items", "Medias", "Folders"})
+                if (body.contains(name) && body[name].empty())
+                    body.erase(name);
         if (p.wants_json)
             for (const auto* name : {"Items", "Medias"})
                 if (body.contains(name) && body[name].is_array())

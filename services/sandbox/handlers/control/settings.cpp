@@ -55,6 +55,7 @@ const std::vector<setting_spec>& setting_specs()
         {"empty_video_lists", &settings::empty_video_lists},
         {"api_key_ok", &settings::api_key_ok},
         {"list_shape", &settings::list_shape, 0, 0, {"array", "item_list", "item_object", "rotating"}},
+        {"omit_empty_lists", &settings::omit_empty_lists},
         {"omit_status", &settings::omit_status},
         {"numbers", &settings::numbers, 0, 0, {"recorded", "strings"}},
         {"duplicate_buyers", &settings::duplicate_buyers},
