@@ -22,6 +22,8 @@ config read_config(runtime::environment& env)
         "maximum concurrent migrations of legacy shared codes, and of unlocked videos out of group "
         "subscriptions; 0: disabled",
         0, 10'000, 50));
+    out.workers.placeholder_domain = placeholder_email_domain(env.url(
+        "APP_URL", "public URL of the site, whose host name is used in made-up addresses of buyers", ""));
 
     out.boomstream.deadline = deadline;
     out.workers.call_deadline = deadline;

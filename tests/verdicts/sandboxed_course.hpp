@@ -56,6 +56,11 @@ public:
         testkit::run(loop, [this] { return server_.stop(); });
     }
 
+    void refuse_emails_ending_in(const std::string& suffix)
+    {
+        sandbox_.settings.refused_email_suffix = suffix;
+    }
+
     sandbox::project& boomstream_project() { return *sandbox_.find_project("sandbox-key"); }
 
     // Both at Boomstream and in the catalog.

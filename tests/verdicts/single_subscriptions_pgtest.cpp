@@ -1,5 +1,6 @@
 // Buyers in a subscription of type single, and the address trial that comes before them.
 #include "sandboxed_course.hpp"
+#include "storage/provider_call_queue.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;
@@ -117,6 +118,37 @@ TEST_CASE("videos unlock after a lost response even if the list of buyers can ne
     });
     c.check_own_codes(2);
     CHECK(c.count_events("grant_issued") == 1);
+}
+
+TEST_CASE("videos unlock if Boomstream refuses placeholder addresses")
+{
+    single_course c("replaced");
+    c.refuse_emails_ending_in("@example.com");
+    c.run_with_sandbox([&]() -> async::task<void> {
+        co_await c.record_and_deliver_pass(101, 11);
+        co_await c.pass_time_until("open", [&] { return c.grant_states_of(c.anna, 11) == "confirmed"; });
+    });
+    c.check_own_codes(2);
+}
+
+TEST_CASE("a student whose address is in .invalid gets a placeholder, and a buyer keeps its domain")
+{
+    single_course c;
+    c.sql("update accounts.users set email = 'stepik-101@no-mail.invalid'");
+    c.run_with_sandbox([&]() -> async::task<void> {
+        co_await c.record_and_deliver_pass(101, 12);
+        co_await c.wait_until_idle();
+    });
+    c.check_own_codes(1);
+    CHECK(c.live_buyers_in("SINGLE1").at(0).email.ends_with("@example.com"));
+
+    c.sql("update access.buyers set alias_domain = 'old.example.org', extend = true, due_at = now(), "
+          "priority = 'fresh'");
+    db::session worker(instance::pool_settings(c));
+    const auto claimed = worker.transact([&](db::transaction& tx) {
+        return claim_calls(tx, c.keys, read_courses(tx), call_priority::fresh, 1, std::chrono::hours(1));
+    });
+    CHECK(claimed.calls.at(0).request.email.ends_with("@old.example.org"));
 }
 
 TEST_CASE("a grant is confirmed only when all its videos have buyers, and stays so when they change")

@@ -3,6 +3,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/boomstream/moscow_time.hpp"
+#include "coursegate/boomstream/placeholder_email.hpp"
 #include "coursegate/metrics/metrics.hpp"
 
 #include <nlohmann/json.hpp>
@@ -239,7 +240,7 @@ async::task<call_result<void>> boomstream_client::check_buyer_permissions(base::
         auto body = list_parameters(settings_, "00000000");
         if (method != "listbuyers")
             body.update({{"ver", settings_.version}, {"media", "00000000"}, {"hash", "000000000"},
-                {"email", "key-check@coursegate.invalid"}, {"notification", 0}});
+                {"email", std::string("key-check@") + default_placeholder_domain}, {"notification", 0}});
         const auto result =
             co_await call_api(method, body, api_key, no_hash, answers::parse_success, max_response_size);
         if (!result.has_value() &&

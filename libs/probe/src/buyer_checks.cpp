@@ -4,6 +4,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/boomstream/moscow_time.hpp"
+#include "coursegate/boomstream/placeholder_email.hpp"
 
 #include <algorithm>
 
@@ -28,7 +29,8 @@ boomstream_checks::buyer boomstream_checks::new_buyer(
     return {.api_key = key_,
         .subscription = subscription,
         .media = s_.given.videos[video],
-        .email = "probe-" + base::to_hex(base::random_bytes(4)) + "@coursegate.invalid",
+        .email = "probe-" + base::to_hex(base::random_bytes(4)) + "@" +
+                 boomstream::placeholder_email_domain(s_.given.site_url),
         .hash = base::secret(base::random_digits(9)),
         .ends_at = boomstream::no_expiry_date()};
 }

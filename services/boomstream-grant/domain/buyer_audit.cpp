@@ -38,7 +38,8 @@ std::vector<finding> compare_buyers(
     std::unordered_map<std::string, int> there;
     there.reserve(theirs.size());
     for (const auto& t : theirs) {
-        if (is_synthetic_email(t.email))
+        // A student may have chosen an address that looks like ours.
+        if (is_synthetic_email(t.email) && !by_hash.contains(t.hash.expose()))
             continue;
         if (++there[t.hash.expose()] > 1) {
             finding f;

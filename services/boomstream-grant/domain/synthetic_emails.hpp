@@ -1,5 +1,8 @@
-// Synthetic email addresses for probe, visitor and preview buyers. No email is sent to them.
+// Made-up email addresses of buyers. No email is sent to them, because we turn Boomstream's notifications off.
+// `domain` comes from placeholder_email_domain().
 #pragma once
+
+#include "coursegate/base/uuid.hpp"
 
 #include <cstdint>
 #include <string>
@@ -7,27 +10,53 @@
 
 namespace coursegate::boomstream_grant {
 
-inline std::string probe_buyer_email(std::int64_t course_id, const std::string& subscription)
+// The mark is not in the domain, which changes with the site's URL.
+inline std::string synthetic_email(const std::string& name, const std::string& domain)
 {
-    return "trial-" + std::to_string(course_id) + "-" + subscription + "@coursegate.invalid";
+    return name + ".coursegate@" + domain;
+}
+
+inline std::string probe_buyer_name(std::int64_t course_id, const std::string& subscription)
+{
+    return "trial-" + std::to_string(course_id) + "-" + subscription;
 }
 
 // Each buyer has its own, because an address may hold only one code. `day` is like "2027-01-05".
-inline std::string visitor_buyer_email(
+inline std::string visitor_buyer_name(
     const std::string& day, std::int64_t course_id, const std::string& video)
 {
-    return "visitors-" + day + "-" + std::to_string(course_id) + "-" + video + "@coursegate.invalid";
+    return "visitors-" + day + "-" + std::to_string(course_id) + "-" + video;
 }
 
-inline std::string preview_buyer_email(const std::string& preview_id)
+inline std::string preview_buyer_name(const std::string& preview_id)
 {
-    return "preview-" + preview_id + "@coursegate.invalid";
+    return "preview-" + preview_id;
 }
 
+// Of a probe, visitor or preview buyer. Older ones are in coursegate.invalid.
 inline bool is_synthetic_email(std::string_view email)
 {
-    return email.ends_with("@coursegate.invalid") &&
+    return (email.find(".coursegate@") != std::string_view::npos || email.ends_with("@coursegate.invalid")) &&
            (email.starts_with("trial-") || email.starts_with("visitors-") || email.starts_with("preview-"));
+}
+
+// An account without an address may have one in .invalid, which Boomstream may refuse.
+inline bool is_usable_email(std::string_view email)
+{
+    return !email.empty() && !email.ends_with(".invalid");
+}
+
+// The address of a student's buyer when their own cannot hold one more code. Each buyer has its own, because the old
+// buyer still exists after a rotation. With an empty `domain`, it is a subaddress of the student's: anna+…@example.org.
+inline std::string alias_email(
+    const base::uuid& buyer_id, const std::string& domain, const std::string& own_email)
+{
+    const auto id = base::to_string(buyer_id);
+    const auto at = own_email.rfind('@');
+    if (!domain.empty() || at == std::string::npos)
+        return "student-" + id + "@" + domain;
+    // The part before the @ may have 64 characters. The end of an ID is its random part.
+    return own_email.substr(0, at).substr(0, 51) + "+" + id.substr(id.size() - 12) + own_email.substr(at);
 }
 
 } // namespace coursegate::boomstream_grant

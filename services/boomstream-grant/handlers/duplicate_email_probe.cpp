@@ -16,12 +16,13 @@ constexpr int max_probe_failures = 30; // about a day of attempts
 
 using test_buyers = std::array<access, 2>;
 
-access make_test_buyer(const base::keyring& keys, const email_probe& probe, int number)
+access make_test_buyer(const worker_context& context, const email_probe& probe, int number)
 {
     access out;
-    out.email = probe_buyer_email(probe.course_id, probe.subscription_code);
+    const auto name = probe_buyer_name(probe.course_id, probe.subscription_code);
+    out.email = synthetic_email(name, context.settings.placeholder_domain);
     auto digits = std::to_string(8 + number);
-    for (const char byte : keys.hmac("address_trial", digits + out.email).substr(0, 8))
+    for (const char byte : context.keys.hmac("address_trial", digits + name).substr(0, 8))
         digits += static_cast<char>('0' + static_cast<unsigned char>(byte) % 10);
     out.hash = base::secret(std::move(digits));
     // Each attempt takes other videos, because the subscription may lack some.
@@ -78,8 +79,7 @@ async::task<std::optional<call_error>> run_email_probe(worker_context& context, 
         probe.subscription_code, [&](db::transaction& tx) {
             return renew_email_probe_claim(tx, probe, context.settings.claim_duration());
         });
-    const test_buyers buyers{
-        make_test_buyer(context.keys, probe, 0), make_test_buyer(context.keys, probe, 1)};
+    const test_buyers buyers{make_test_buyer(context, probe, 0), make_test_buyer(context, probe, 1)};
     std::optional<call_error> failure;
     if (!probe.has_result)
         failure = co_await catch_call_failure(probe_duplicate_email(context.db, calls, probe, buyers));

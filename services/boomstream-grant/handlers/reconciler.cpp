@@ -1,5 +1,6 @@
 #include "handlers/reconciler.hpp"
 
+#include "domain/synthetic_emails.hpp"
 #include "storage/access_codes.hpp"
 #include "storage/awaited_lesson_priority.hpp"
 #include "storage/plan_writer.hpp"
@@ -56,8 +57,9 @@ bool may_skip_queue(
     const bool course_allows_call = course.connected && !course.writes_paused && !course.has_ended;
     const bool may_be_migration = added.priority == call_priority::backfill && !learner.who.may_leave.empty();
     const bool email_is_decided =
-        added.scope == whole_group ||
-        loaded.settings.all.at(added.course_id)->allow_duplicate_emails.contains(added.subscription);
+        is_usable_email(loaded.emails.at(learner.who.user_id)) &&
+        (added.scope == whole_group ||
+            loaded.settings.all.at(added.course_id)->allow_duplicate_emails.contains(added.subscription));
     return added.free && !added.is_deferred && course_allows_call && !may_be_migration && email_is_decided;
 }
 
@@ -106,7 +108,8 @@ batch_plan plan_batch(
 
 round_result reconcile_round(db::transaction& tx, settings_cache& cache, const base::keyring& keys,
     call_priority priority, int max_students, int permits, due_calls older,
-    std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler, course_limiter limiter)
+    std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler, course_limiter limiter,
+    const std::string& placeholder_domain)
 {
     auto loaded = claim_dirty_students(tx, cache, priority, max_students);
     limiter.set_course_count(std::ranges::count_if(
@@ -134,8 +137,8 @@ round_result reconcile_round(db::transaction& tx, settings_cache& cache, const b
 
     const int permits_left = permits - static_cast<int>(out.calls.size());
     if (out.more_calls && permits_left > 0) {
-        auto claimed =
-            claim_calls(tx, keys, loaded.courses, priority, permits_left, claim_duration, scheduler, limiter);
+        auto claimed = claim_calls(tx, keys, loaded.courses, priority, permits_left, claim_duration,
+            scheduler, limiter, placeholder_domain);
         out.more_calls = claimed.more;
         std::ranges::move(claimed.calls, std::back_inserter(out.calls));
     }

@@ -39,6 +39,6 @@ enum class due_calls
 round_result reconcile_round(db::transaction& tx, settings_cache& cache, const base::keyring& keys,
     call_priority priority, int max_students, int permits, due_calls older,
     std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler = {},
-    course_limiter limiter = {});
+    course_limiter limiter = {}, const std::string& placeholder_domain = default_placeholder_domain);
 
 } // namespace coursegate::boomstream_grant

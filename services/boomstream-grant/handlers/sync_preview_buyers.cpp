@@ -11,11 +11,12 @@ namespace {
 
 constexpr int preview_activations = 5;
 
-async::task<void> add_preview_buyer(call_sequence& calls, const preview_buyer& preview)
+async::task<void> add_preview_buyer(
+    call_sequence& calls, const preview_buyer& preview, const std::string& domain)
 {
     access buyer;
     buyer.media = preview.boom_media;
-    buyer.email = preview_buyer_email(base::to_string(preview.preview_id));
+    buyer.email = synthetic_email(preview_buyer_name(base::to_string(preview.preview_id)), domain);
     buyer.has_alias = true;
     buyer.hash = preview.hash;
     buyer.ends_at = preview.ends_at;
@@ -40,7 +41,8 @@ async::task<std::chrono::microseconds> sync_next_preview_buyer(worker_context& c
         next->subscription_code, [&](db::transaction& tx) {
             return renew_preview_claim(tx, *next, context.settings.claim_duration());
         });
-    auto steps = next->is_wanted ? add_preview_buyer(calls, *next) : calls.delete_buyer(next->hash);
+    auto steps = next->is_wanted ? add_preview_buyer(calls, *next, context.settings.placeholder_domain)
+                                 : calls.delete_buyer(next->hash);
     const auto failure = co_await catch_call_failure(std::move(steps));
     co_await context.db.transact([&](db::transaction& tx) {
         if (!failure)

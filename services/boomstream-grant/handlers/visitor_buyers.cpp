@@ -34,7 +34,7 @@ class visitor_buyer_sync
 {
 public:
     visitor_buyer_sync(worker_context& context, const free_video& video)
-        : db_(context.db), video_(video),
+        : db_(context.db), video_(video), domain_(context.settings.placeholder_domain),
           calls_(context, video.course_id, call_priority::backfill, video.api_key, video.subscription_code,
               [&context, &video](db::transaction& tx) {
                   return renew_free_video_claim(tx, video, context.settings.claim_duration());
@@ -71,7 +71,8 @@ private:
     {
         access buyer;
         buyer.media = video_.boom_media;
-        buyer.email = visitor_buyer_email(visitor.day, video_.course_id, video_.boom_media);
+        buyer.email =
+            synthetic_email(visitor_buyer_name(visitor.day, video_.course_id, video_.boom_media), domain_);
         buyer.hash = base::secret(visitor.hash);
         buyer.ends_at = visitor.ends_at;
         buyer.activations = visitors_activations;
@@ -111,6 +112,7 @@ private:
 
     db::pool& db_;
     const free_video& video_;
+    const std::string& domain_;
     call_sequence calls_;
 };
 

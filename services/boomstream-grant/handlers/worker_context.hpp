@@ -4,6 +4,7 @@
 #include "clients/video_provider.hpp"
 #include "coursegate/async/task_group.hpp"
 #include "coursegate/base/keyring.hpp"
+#include "coursegate/boomstream/placeholder_email.hpp"
 #include "coursegate/budget/call_budget.hpp"
 #include "coursegate/db/pool.hpp"
 #include "domain/course_limiter.hpp"
@@ -34,6 +35,7 @@ struct worker_settings
     int max_concurrent_moves = 50;         // old codes that are replaced at the same time
     // The pool checks for work once a second and wakes the loops. Otherwise each idle loop checks at `poll`.
     bool is_woken_by_pool = true;
+    std::string placeholder_domain = default_placeholder_domain; // of made-up email addresses
 
     // How long after its start a call may take effect.
     std::chrono::milliseconds claim_duration() const { return call_deadline + late_effect_window; }

@@ -81,7 +81,8 @@ async::task<bool> workers::run_round(work_queue& queue)
             [this, &queue, &permit, max_students, has_older_calls, claim](db::transaction& tx) {
                 const auto calls = has_older_calls ? due_calls::yes : due_calls::no;
                 return reconcile_round(tx, known_courses_, context_.keys, queue.priority, max_students,
-                    permit.calls, calls, claim, queue.scheduler, context_.limiter);
+                    permit.calls, calls, claim, queue.scheduler, context_.limiter,
+                    context_.settings.placeholder_domain);
             });
     }
     catch (...) {

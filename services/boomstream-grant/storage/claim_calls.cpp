@@ -1,5 +1,6 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/log/log.hpp"
+#include "domain/synthetic_emails.hpp"
 #include "storage/bulk_calls.hpp"
 #include "storage/call_settlement.hpp"
 #include "storage/device_activations.hpp"
@@ -216,7 +217,11 @@ constexpr db::statement select_call_parameters{"access.select_call_parameters", 
     where b.buyer_id = any($1::uuid[]))"};
 
 // Checks again for a call in flight for the same student and subscription: the first check ran before the student's
-// row was locked. The first call decides the buyer's address permanently.
+// row was locked. The first call decides whether the buyer has an alias, and the alias changes only while Boomstream
+// refuses to add it. A probe without a result may have been refused for its placeholder address, so the alias then
+// stays in the student's own domain.
+// $1 buyers, $2 the numbers of their last calls, $3 milliseconds of the claim, $4 the domain of placeholders, $5 the
+// buyers whose student has no usable address
 const std::string mark_in_flight_sql = fmt::format(R"(
     update buyers b
     set state = case when b.state = 'pending' then 'requested' else b.state end,
@@ -230,7 +235,17 @@ const std::string mark_in_flight_sql = fmt::format(R"(
         failing_since = case
           when b.failures + b.unsent_count > 0 then coalesce(b.failing_since, b.requested_at)
         end,
-        uses_alias_email = b.uses_alias_email or (
+        alias_domain = case
+          when b.alias_domain is not null and (b.state <> 'pending' or b.failures = 0) then b.alias_domain
+          when b.scope = '*' or b.buyer_id = any($5::uuid[]) or exists (
+            select from duplicate_email_probes a
+            where a.course_id = b.course_id
+              and a.subscription_code = b.subscription_code
+              and a.allows_duplicate_email is not null
+          ) then $4::text
+          else ''
+        end,
+        uses_alias_email = b.uses_alias_email or (b.state = 'pending' and b.buyer_id = any($5::uuid[])) or (
           b.scope <> '*'
           and b.call_number = 0
           and b.state = 'pending'
@@ -243,7 +258,7 @@ const std::string mark_in_flight_sql = fmt::format(R"(
         )
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and {} and {}
-    returning b.buyer_id, b.call_number, b.uses_alias_email)",
+    returning b.buyer_id, b.call_number, b.uses_alias_email, b.alias_domain)",
     no_call_in_flight, code_awaits_no_deletion);
 const db::statement mark_in_flight{"access.mark_in_flight", mark_in_flight_sql};
 
@@ -277,11 +292,6 @@ constexpr db::statement mark_grants_requested{"access.mark_grants_requested", R"
       and g.subscription_code = b.subscription_code
       and b.scope = any (g.scopes)
       and g.state in ('pending', 'failed'))"};
-
-std::string alias_email(const base::uuid& buyer_id)
-{
-    return "student-" + base::to_string(buyer_id) + "@coursegate.invalid";
-}
 
 namespace {
 
@@ -355,17 +365,24 @@ void read_call_columns(const pqxx::row& row, call& due_call)
 
 // Claims the calls for `claim_duration`. A call whose buyer has changed meanwhile is left out.
 std::vector<call> mark_calls_claimed(db::transaction& tx, const call_attempts& attempts,
-    std::map<base::uuid, call>& chosen, std::chrono::milliseconds claim_duration)
+    std::map<base::uuid, call>& chosen, std::chrono::milliseconds claim_duration,
+    const std::string& placeholder_domain)
 {
     const std::int64_t claim_ms = claim_duration.count();
-    std::vector<base::uuid> added;
+    std::vector<base::uuid> without_email, added;
+    for (const auto& buyer_id : attempts.ids)
+        if (!is_usable_email(chosen.at(buyer_id).request.email))
+            without_email.push_back(buyer_id);
     std::vector<call> out;
-    for (const auto& row : tx.exec(mark_in_flight, attempts.ids, attempts.numbers, claim_ms)) {
+    for (const auto& row :
+        tx.exec(mark_in_flight, attempts.ids, attempts.numbers, claim_ms, placeholder_domain, without_email))
+    {
         auto& due_call = chosen.at(get<base::uuid>(row, "buyer_id"));
         due_call.call_number = get<int>(row, "call_number");
         due_call.request.has_alias = get<bool>(row, "uses_alias_email");
         if (due_call.request.has_alias)
-            due_call.request.email = alias_email(due_call.buyer_id);
+            due_call.request.email =
+                alias_email(due_call.buyer_id, get<std::string>(row, "alias_domain"), due_call.request.email);
         if (due_call.kind == call_kind::grant)
             added.push_back(due_call.buyer_id);
         out.push_back(std::move(due_call));
@@ -445,7 +462,8 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys,
 
 claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
     const std::vector<course_row>& courses, call_priority priority, int limit,
-    std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler, course_limiter limiter)
+    std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler, course_limiter limiter,
+    const std::string& placeholder_domain)
 {
     std::map<std::int64_t, base::secret> api_keys;
     std::vector<std::int64_t> course_ids;
@@ -471,7 +489,7 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
     out.more = std::ssize(due) >= limit;
     auto chosen = choose_calls(in_fair_order(due, scheduler), limit, limiter);
     if (const auto attempts = prepare_calls(tx, keys, courses, api_keys, priority, chosen); !attempts.empty())
-        out.calls = mark_calls_claimed(tx, attempts, chosen, claim_duration);
+        out.calls = mark_calls_claimed(tx, attempts, chosen, claim_duration, placeholder_domain);
     if (out.more && priority == call_priority::fresh)
         defer_bulk_calls(tx, course_ids);
     return out;

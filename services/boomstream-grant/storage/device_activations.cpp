@@ -1,6 +1,7 @@
 #include "storage/device_activations.hpp"
 
 #include "coursegate/db/transaction.hpp"
+#include "domain/synthetic_emails.hpp"
 #include "storage/dirty_students.hpp"
 #include "storage/provider_call_queue.hpp"
 #include "storage/secret_encryption.hpp"
@@ -43,6 +44,7 @@ constexpr db::statement renew_with_known_limit{"access.renew_with_known_limit", 
 constexpr db::statement select_without_limit{"access.select_without_limit", R"(
     select distinct on (b.subscription_code) b.subscription_code,
       b.course_id, b.buyer_id, b.boom_media, b.hash_ciphertext, b.uses_alias_email,
+      coalesce(b.alias_domain, '') as alias_domain,
       coalesce(u.email, '') as email
     from buyers b
     left join subscription_lists l using (subscription_code)
@@ -141,7 +143,9 @@ std::vector<unknown_device_limit> claim_unknown_device_limits(db::transaction& t
         auto& buyer = one.buyer;
         buyer.subscription = get<std::string>(row, "subscription_code");
         buyer.media = get<std::string>(row, "boom_media");
-        buyer.email = get<bool>(row, "uses_alias_email") ? alias_email(id) : get<std::string>(row, "email");
+        buyer.email = get<std::string>(row, "email");
+        if (get<bool>(row, "uses_alias_email"))
+            buyer.email = alias_email(id, get<std::string>(row, "alias_domain"), buyer.email);
         if (auto hash = decrypt_access_code(keys, id, db::get_bytes(row, "hash_ciphertext"));
             hash.has_value())
             buyer.hash = std::move(*hash);

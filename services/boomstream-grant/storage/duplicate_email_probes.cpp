@@ -26,13 +26,19 @@ constexpr db::statement insert_email_probes{"access.insert_email_probes", R"(
     on conflict (course_id, subscription_code) do update
     set videos = excluded.videos)"};
 
-// An author may have a subscription for each of fifty videos. One probe serves all of those.
+// An author may have a subscription for each of fifty videos. One probe serves all of those, also if it has
+// failed without a result.
 constexpr db::statement share_results{"access.share_results", R"(
     update duplicate_email_probes a
     set allows_duplicate_email = o.allows_duplicate_email,
+        failures = case when o.allows_duplicate_email is null then o.failures else 0 end,
         due_at = null
     from (
-      select course_id, bool_and(coalesce(allows_duplicate_email, false)) as allows_duplicate_email
+      select course_id,
+        max(failures) as failures,
+        case
+          when count(allows_duplicate_email) > 0 then bool_and(coalesce(allows_duplicate_email, false))
+        end as allows_duplicate_email
       from duplicate_email_probes
       where admits_buyers
       group by 1

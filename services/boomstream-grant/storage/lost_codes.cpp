@@ -2,9 +2,9 @@
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/db/transaction.hpp"
+#include "domain/synthetic_emails.hpp"
 #include "storage/access_codes.hpp"
 #include "storage/audits.hpp"
-#include "storage/provider_call_queue.hpp"
 #include "storage/secret_encryption.hpp"
 
 #include <map>
@@ -26,6 +26,7 @@ constexpr db::statement take_lost_codes{"access.take_lost_codes", R"(
     set hash_ciphertext = null
     where subscription_code = $1 and hash_ciphertext = '' and state = 'gone'
     returning buyer_id, uses_alias_email,
+      coalesce(alias_domain, '') as alias_domain,
       coalesce(
         (
           select email
@@ -62,8 +63,10 @@ bool recover_lost_codes(db::transaction& tx, const base::keyring& keys, const st
     std::map<std::string, std::vector<base::uuid>> lost; // by email address
     for (const auto& row : tx.exec(take_lost_codes, subscription)) {
         const auto id = db::get<base::uuid>(row, "buyer_id");
-        const bool has_alias = db::get<bool>(row, "uses_alias_email");
-        lost[has_alias ? alias_email(id) : base::to_lower(db::get<std::string>(row, "email"))].push_back(id);
+        auto email = db::get<std::string>(row, "email");
+        if (db::get<bool>(row, "uses_alias_email"))
+            email = alias_email(id, db::get<std::string>(row, "alias_domain"), email);
+        lost[base::to_lower(email)].push_back(id);
     }
     std::map<std::string, std::vector<base::secret>> unknown;
     for (const auto& f : findings)

@@ -12,6 +12,7 @@
 
 #include "clients/video_provider.hpp"
 #include "coursegate/base/keyring.hpp"
+#include "coursegate/boomstream/placeholder_email.hpp"
 #include "coursegate/db/pool.hpp"
 #include "domain/course_limiter.hpp"
 #include "domain/fair_scheduler.hpp"
@@ -49,10 +50,6 @@ struct call
     std::string unproven_key{}; // the digest of its key, if that has not seen the subscription yet
 };
 
-// The email address used when the student's real address cannot hold one more code. Each buyer has its own address,
-// because the old buyer still exists after a rotation. No mail goes there: we turn Boomstream's notifications off.
-std::string alias_email(const base::uuid& buyer_id);
-
 struct call_outcome
 {
     call made;
@@ -74,7 +71,7 @@ struct claimed_calls
 claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
     const std::vector<course_row>& courses, call_priority priority, int limit,
     std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler = {},
-    course_limiter limiter = {});
+    course_limiter limiter = {}, const std::string& placeholder_domain = default_placeholder_domain);
 
 // Marks the grants as requested that wait for the buyers $1 (uuid[]), whose calls have just been claimed.
 extern const db::statement mark_grants_requested;

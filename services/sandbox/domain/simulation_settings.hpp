@@ -46,11 +46,12 @@ struct settings
     bool duplicate_buyers = true;     // addbuyer without a hash: a second buyer for the same email
     // Addbuyer with a new hash for a known email: second (adds a buyer) | replaced | kept (keeps the old hash).
     std::string same_email = "second";
-    bool info_needs_buyer = true;              // ppv/info insists on media, email and hash
-    bool buyers_begin_without_devices = false; // a new buyer has Recovery 0 until updatebuyer
-    bool repeat_listed_buyers = false;         // listbuyers shows every buyer twice
-    bool config_spends_activation = false;     // does /{code}/config count as a device?
-    int boomstream_per_second = 0;             // HTTP 429 above it; 0: no limit
+    std::string refused_email_suffix = ".invalid"; // addbuyer refuses such addresses; empty: none
+    bool info_needs_buyer = true;                  // ppv/info insists on media, email and hash
+    bool buyers_begin_without_devices = false;     // a new buyer has Recovery 0 until updatebuyer
+    bool repeat_listed_buyers = false;             // listbuyers shows every buyer twice
+    bool config_spends_activation = false;         // does /{code}/config count as a device?
+    int boomstream_per_second = 0;                 // HTTP 429 above it; 0: no limit
 
     // Boomstream's player
     std::string seek = "percent";  // the unit of a seek's position: percent | seconds

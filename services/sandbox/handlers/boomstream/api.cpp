@@ -104,6 +104,9 @@ struct boomstream_api::impl
             asked.activation = 0;
         p.required("media");
         p.required("email");
+        if (const auto& refused = w.settings.refused_email_suffix;
+            !refused.empty() && asked.email.ends_with(refused))
+            throw failure{"Invalid parameter value: email " + asked.email};
         if (w.settings.quota_exceeded)
             throw failure{"Buyer limit exceeded"};
         const auto& knob = w.settings.same_email;

@@ -14,7 +14,7 @@ nlohmann::ordered_json violate_assumption(std::string_view id, const project& of
     };
     if (id == "B2" && method == "ppv/addbuyer" && std::ranges::any_of(of.subscriptions(), has_code_elsewhere))
         return {{"Message", "Buyer added"}};
-    if (id == "B3" && method == "ppv/addbuyer" && p.text("email").ends_with(".invalid"))
+    if (id == "B3" && method == "ppv/addbuyer" && p.text("email").starts_with("probe-"))
         throw failure{"Invalid parameter value: email " + p.text("email")};
     if (id == "B14" && method == "ppv/delete")
         return {{"Message", "Subscription deleted"}};

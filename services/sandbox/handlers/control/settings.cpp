@@ -60,6 +60,7 @@ const std::vector<setting_spec>& setting_specs()
         {"numbers", &settings::numbers, 0, 0, {"recorded", "strings"}},
         {"duplicate_buyers", &settings::duplicate_buyers},
         {"same_email", &settings::same_email, 0, 0, {"second", "replaced", "kept"}},
+        {"refused_email_suffix", &settings::refused_email_suffix},
         {"info_needs_buyer", &settings::info_needs_buyer},
         {"buyers_begin_without_devices", &settings::buyers_begin_without_devices},
         {"repeat_listed_buyers", &settings::repeat_listed_buyers},

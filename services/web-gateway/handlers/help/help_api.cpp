@@ -6,6 +6,7 @@
 #include "storage/help/faq.hpp"
 #include "storage/help/questions.hpp"
 
+#include "coursegate/boomstream/placeholder_email.hpp"
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -171,8 +172,8 @@ async::task<http::response> ask_in_chat_route(gateway& g, api_call& c)
     co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         const auto known = find_user_by_telegram_id(tx, person.id);
         params.user_id = known ? *known
-                               : create_provisional_account(
-                                     tx, g.keys, c.by, person, placeholder_email_domain(g.urls.site));
+                               : create_provisional_account(tx, g.keys, c.by, person,
+                                     boomstream::placeholder_email_domain(g.urls.site));
         return create_question_response(tx, params);
     });
 }

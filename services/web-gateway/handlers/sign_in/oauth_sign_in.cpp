@@ -28,6 +28,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
+#include "coursegate/boomstream/placeholder_email.hpp"
 #include "coursegate/http/content_security_policy.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -244,8 +245,8 @@ sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& g, cons
         params.first_name = who.first_name;
         params.last_name = who.last_name;
         params.locale = reader_of(request).language;
-        owner = sign_up_user(
-            tx, g.keys, by, params, {{}, "telegram-" + who.subject, placeholder_email_domain(g.urls.site)});
+        owner = sign_up_user(tx, g.keys, by, params,
+            {{}, "telegram-" + who.subject, boomstream::placeholder_email_domain(g.urls.site)});
         link_identity(tx, by, *owner, who);
     }
     if (!owner)

@@ -2,12 +2,9 @@
 
 #include "handlers/middleware/site_urls.hpp"
 
-#include "coursegate/base/url.hpp"
 #include "coursegate/slices/enabled_modules.hpp"
 #include "coursegate/slices/page_roles.hpp"
 #include "coursegate/slices/routes.hpp"
-
-#include <boost/asio/ip/address.hpp>
 
 #include <algorithm>
 
@@ -29,14 +26,6 @@ bool allows_self_sign_up(const std::string& next)
     return is_invitation_page(path) || path == "/help/ask" ||
            std::ranges::any_of(slices::enabled_slices(),
                [&](const slices::slice& s) { return std::ranges::any_of(s.routes, fits); });
-}
-
-std::string placeholder_email_domain(const std::string& site)
-{
-    const std::string host(base::split_url(site).host);
-    boost::system::error_code no_address;
-    boost::asio::ip::make_address(host, no_address);
-    return no_address && host.find('.') != host.npos ? host : "students.invalid";
 }
 
 } // namespace coursegate::web_gateway

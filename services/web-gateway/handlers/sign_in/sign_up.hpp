@@ -13,8 +13,4 @@ namespace coursegate::web_gateway {
 bool allows_self_sign_up(const std::string& next);
 bool is_invitation_page(std::string_view path);
 
-// The domain for placeholder emails: the site's own host name. That domain exists, and only the site's operator could
-// receive mail there.
-std::string placeholder_email_domain(const std::string& site);
-
 } // namespace coursegate::web_gateway

@@ -17,6 +17,7 @@
 #include "storage/catalog/courses.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/boomstream/placeholder_email.hpp"
 #include "coursegate/site/form.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/slices/page_roles.hpp"
@@ -43,7 +44,7 @@ async::task<http::response> complete_stepik_sign_in(gateway& g, http::request& r
     const auto cookie = generate_token();
     stepik_sign_up_options n;
     n.language = reader_of(request).language;
-    n.mail_domain = placeholder_email_domain(g.urls.site);
+    n.mail_domain = boomstream::placeholder_email_domain(g.urls.site);
     n.creates_new_account = creates_new_account;
     n.needs_no_course = creates_new_account || allows_self_sign_up(next);
     n.confirm_first = !is_new && is_returning_browser(request);

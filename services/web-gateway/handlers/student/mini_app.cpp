@@ -23,6 +23,7 @@
 #include "storage/sign_in/mini_app_sessions.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/boomstream/placeholder_email.hpp"
 #include "coursegate/courses/access_explanation.hpp"
 #include "coursegate/http/content_security_policy.hpp"
 #include "coursegate/log/log.hpp"
@@ -176,7 +177,7 @@ base::uuid sign_up_by_launch(
     if (user.language.empty())
         user.language = reader_of(request).language;
     return create_provisional_account(
-        tx, g.keys, visitor().as_actor(request), user, placeholder_email_domain(g.urls.site));
+        tx, g.keys, visitor().as_actor(request), user, boomstream::placeholder_email_domain(g.urls.site));
 }
 
 app_session_result begin_app_sign_in(db::transaction& tx, const gateway& g, const http::request& request,
