@@ -4992,12 +4992,13 @@ paths:
                     type: array
                     items:
                       type: object
-                      required: [buyer_id, email, subscription_code, lessons, ends_at, is_ignored, user_id]
+                      required: [buyer_id, email, subscription_code, lessons, can_keep, ends_at, is_ignored, user_id]
                       properties:
                         buyer_id: {type: string, format: uuid}
                         email: {type: string}
                         subscription_code: {type: string}
-                        lessons: {type: integer, minimum: 0, description: How many lessons of the course the subscription unlocks.}
+                        lessons: {type: integer, minimum: 0, description: "How many lessons of the course have a video in the subscription. A buyer of a single subscription has one of those videos."}
+                        can_keep: {type: boolean, description: "The resolution `keep` works for this buyer."}
                         ends_at: {$ref: '#/components/schemas/NullableTime'}
                         is_ignored: {type: boolean, description: Staff chose to ignore this buyer.}
                         user_id: {type: string, format: uuid, nullable: true, description: The student with this email address.}
@@ -5010,6 +5011,7 @@ paths:
                     email: anna@example.org
                     subscription_code: SBX00001
                     lessons: 1
+                    can_keep: true
                     ends_at: null
                     is_ignored: false
                     user_id: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f
@@ -5036,7 +5038,8 @@ paths:
         An imported buyer belongs to the student: the student's own code replaces the old one, and the course's expiry
         applies. If the rules unlock nothing in the subscription for the student, `keep` unlocks its lessons manually so
         that no access is lost, and `rules` locks them until they are passed. `leave` ignores all external buyers of the
-        course and stops reporting them. At most 500 per call. Emits `buyer_import_requested`.
+        course and stops reporting them. `keep` skips the buyers of a single subscription with several lessons, because
+        Boomstream does not list their video, and is an error if no other buyer is left. At most 500 per call. Emits `buyer_import_requested`.
       parameters:
         - $ref: '#/components/parameters/Actor'
         - $ref: '#/components/parameters/IdempotencyKey'

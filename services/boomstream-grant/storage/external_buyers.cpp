@@ -1,6 +1,7 @@
 #include "storage/external_buyers.hpp"
 
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/texts/catalogue.hpp"
 #include "domain/grant_enums.hpp"
 #include "storage/access_codes.hpp"
 #include "storage/dirty_students.hpp"
@@ -173,16 +174,18 @@ std::string import_external_buyer(
     tx.exec(insert_student, t.user_id);
     const auto student = tx.exec(lock_student, t.user_id);
     if (student.empty())
-        return "The student was not found.";
+        return std::string(texts::say("The student was not found."));
     const auto found = tx.exec(select_one, t.external_buyer_id, course.course_id, t.user_id);
     if (found.empty())
-        return "This buyer is no longer listed in Boomstream or has already been imported.";
+        return std::string(
+            texts::say("This buyer is no longer listed in Boomstream or has already been imported."));
     const auto subscription = get<std::string>(found[0], "subscription_code");
     const auto row = base::to_string(t.external_buyer_id);
     const auto hash = keys.decrypt(encryption_context(row), db::get_bytes(found[0], "hash_ciphertext"));
     if (!hash.has_value())
-        return "The access code of this buyer cannot be decrypted (it was encrypted with a different "
-               "SECRET_KEY). Compare with Boomstream again.";
+        return std::string(
+            texts::say("The access code of this buyer cannot be decrypted (it was encrypted with a different "
+                       "SECRET_KEY). Compare with Boomstream again."));
 
     std::string media;
     bool is_open = false;
@@ -193,21 +196,23 @@ std::string import_external_buyer(
         lessons.push_back(get<std::int64_t>(l, "lesson_id"));
     }
     if (lessons.empty())
-        return "No lesson in this course uses this subscription.";
+        return std::string(texts::say("No lesson in this course uses this subscription."));
     // Boomstream's list does not name a buyer's video. Where it may be one of several, no grant uses the buyer, and
     // the planner deletes it.
     const auto videos = get<std::vector<std::string>>(found[0], "single_videos");
     const std::string scope = videos.size() == 1 ? videos.front() : whole_group;
     if (t.keep && !videos.empty() && lessons.size() > 1)
-        return "Boomstream does not report which video this buyer can watch. Unlock that lesson manually, then "
-               "apply the access rules.";
+        return std::string(texts::say(
+            "Boomstream does not report which video this buyer can watch. Unlock that lesson manually, then "
+            "apply the access rules."));
 
     const auto hmac = hmac_of_code(keys, *hash);
     const bool is_own =
         get<bool>(tx.exec(is_students_own, t.user_id, subscription, db::bytea_param(hmac))[0], "is_own");
     if (!is_own && get<bool>(found[0], "has_coming"))
-        return "Access to this subscription is still being granted to the student. Import this buyer when that "
-               "finishes.";
+        return std::string(texts::say(
+            "Access to this subscription is still being granted to the student. Import this buyer when that "
+            "finishes."));
     if (!is_own) {
         const auto buyer_id = base::new_uuid();
         const bool has_own = get<bool>(found[0], "has_own"); // then the external buyer is a duplicate

@@ -184,6 +184,31 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     CHECK(c.call_with_key(key, "POST", one, R"({"resolution": "leave", "reason": "theirs"})")
               .size("/requests") == 1);
     CHECK(c.g.last_event("buyer_import_requested").at("/data/resolution") == "leave");
+
+    // The page waits for the result, and shows a refusal.
+    const std::string result = "/admin/problems/external-buyers?done=import&course=5";
+    CHECK(c.b.get(result).header("Refresh") == "2");
+    c.g.sql("insert into fixture.v_buyer_requests values ('" + event.at("/data/request_id") + "', '" +
+            c.anna + "', 5, 'refused', 'The student was not found.', now())");
+    const auto refused = c.b.get(result);
+    CHECK(refused.contains("anna@example.org. The student was not found."));
+    CHECK(refused.header("Refresh").empty());
+
+    // In a single subscription with several lessons, nobody knows which video there is to keep.
+    c.g.sql("update catalog.lesson_media set subscription_code = 'SAAAAAAAA';"
+            "update catalog.subscriptions set kind = 'single'");
+    const auto single = c.b.get("/admin/problems/external-buyers?course=5");
+    CHECK(single.contains("one video; Boomstream does not say which"));
+    CHECK(single.contains(R"(value="rules" checked)"));
+    CHECK_FALSE(single.contains(R"(value="keep")"));
+    CHECK(c.call_with_key(key, "POST", one, R"({"resolution": "keep", "reason": "x"})")
+            .error_summary()
+            .ends_with(" resolution"));
+    c.b.post("/admin/problems/external-buyers",
+        {{"csrf", csrf}, {"course", "5"}, {"by_rules", "00000000-0000-7000-8000-000000000001"},
+            {"reason", "x"}});
+    CHECK(c.g.last_event("buyer_import_requested").at("/data/resolution") == "rules");
+    CHECK_FALSE(c.b.get(result).contains("Not imported"));
 }
 
 TEST_CASE("authorized staff retry all grants of a cause, with a reason")

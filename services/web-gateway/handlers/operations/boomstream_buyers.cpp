@@ -14,10 +14,12 @@
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
+#include "coursegate/texts/phrase.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <map>
 
 namespace coursegate::web_gateway {
 namespace {
@@ -59,10 +61,41 @@ std::vector<imported_buyer> import_or_ignore_buyers(db::transaction& tx, const a
     if (d.buyer && (found.empty() || !found.front().user_id))
         throw request_error(error_kind::not_found, slug::user_not_found,
             "Buyer not found, or no student has their email address.", "buyer");
+    if (d.buyer && !found.front().can_import())
+        throw invalid("buyer", std::string(say("No lesson in this course uses this subscription.")));
+    const bool keeps = d.action == "keep";
     for (const auto& b : found)
-        if (b.user_id)
-            out.push_back({b.id, b.user_id,
-                request_buyer_import(tx, by, course_id, b.id, *b.user_id, d.action == "keep")});
+        if (b.can_import() && (!keeps || b.are_lessons_known()))
+            out.push_back(
+                {b.id, b.user_id, request_buyer_import(tx, by, course_id, b.id, *b.user_id, keeps)});
+    if (out.empty() && std::ranges::any_of(found, &external_buyer::can_import))
+        throw invalid("resolution",
+            std::string(say("Boomstream does not report which video this buyer can watch. Unlock that lesson "
+                            "manually, then apply the access rules.")));
+    return out;
+}
+
+std::string describe_unlocked_lessons(const page_translator& tr, const external_buyer& buyer)
+{
+    if (buyer.lessons == 0)
+        return tr.text(say("no lessons unlocked in this course"));
+    if (!buyer.are_lessons_known())
+        return tr.text(say("one video; Boomstream does not say which"));
+    return buyer.lessons <= 3 ? buyer.lesson_titles
+                              : tr.plural(say("{n} lesson"), say("{n} lessons"), buyer.lessons);
+}
+
+nlohmann::json refusals_view(const page_translator& tr, const std::vector<unfinished_import>& imports)
+{
+    std::map<std::string, std::string> students; // by reason
+    for (const auto& one : imports)
+        if (one.refusal) {
+            auto& emails = students[*one.refusal];
+            emails += (emails.empty() ? "" : ", ") + one.email;
+        }
+    auto out = nlohmann::json::array();
+    for (const auto& [reason, emails] : students)
+        out.push_back({{"emails", emails}, {"why", translate(tr, texts::phrase(reason))}});
     return out;
 }
 
@@ -89,12 +122,15 @@ async::task<http::response> external_buyers_page(gateway& g, http::request& requ
 {
     query_reader query(request);
     const auto course_id = query.required_id("course");
+    const bool is_after_import = query.text("done").has_value();
     query.reject_unread_fields();
     require_can_view(who, course_id);
     const auto scope = scope_of(staff_member_of(who));
     std::string title;
     external_buyer_counts count;
+    std::vector<unfinished_import> imports;
     const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+        imports = unfinished_imports_of(tx, scope, course_id, max_imported);
         title = require_course(tx, course_id, "course").name();
         count = count_external_buyers(tx, scope, course_id);
         return external_buyers_of(tx, scope, course_id, 0, max_buyers_shown);
@@ -111,7 +147,18 @@ async::task<http::response> external_buyers_page(gateway& g, http::request& requ
                             say("{n} of them match existing students."), count.matched_student_count);
     data["none"] = count.all == 0;
     const bool may = rights_of(who).can_edit(course_id);
-    data["may_take"] = may && count.matched_student_count > 0;
+    const auto offers = [&](bool are_lessons_known) {
+        return may && std::ranges::any_of(found, [&](const external_buyer& b) {
+            return b.can_import() && b.are_lessons_known() == are_lessons_known;
+        });
+    };
+    data["may_keep"] = offers(true);
+    data["has_unknown_videos"] = offers(false);
+    data["may_take"] = offers(true) || offers(false);
+    const bool is_importing = is_after_import && !imports.empty() && !imports.front().refusal;
+    data["is_importing"] = is_importing;
+    data["is_imported"] = is_after_import && imports.empty();
+    data["refusals"] = refusals_view(tr, imports);
     data["may_decide"] = may;
     data["may_leave"] = may && count.ignored < count.all;
     data["rows"] = nlohmann::json::array();
@@ -121,25 +168,30 @@ async::task<http::response> external_buyers_page(gateway& g, http::request& requ
         one["email"] = b.email;
         one["student_path"] = b.user_id ? student_page_path(*b.user_id) : std::string();
         one["student"] = b.name.empty() ? b.email : b.name;
-        one["opens"] = b.lessons == 0   ? tr.text(say("no lessons unlocked in this course"))
-                       : b.lessons <= 3 ? b.lesson_titles
-                                        : tr.plural(say("{n} lesson"), say("{n} lessons"), b.lessons);
+        one["opens"] = describe_unlocked_lessons(tr, b);
         one["until"] = b.ends_at ? tr.format_last_day(*b.ends_at) : tr.text(say("no expiry date"));
-        one["takes"] = may && b.user_id && b.lessons > 0;
+        one["takes"] = may && b.can_import() && b.are_lessons_known();
+        one["takes_by_rules"] = may && b.can_import() && !b.are_lessons_known();
         data["rows"].push_back(std::move(one));
     }
     data["more"] = count.all > max_buyers_shown;
-    co_return render_admin_page(g, who, health_path, "external_buyers", std::move(data));
+    auto out = render_admin_page(g, who, health_path, "external_buyers", std::move(data));
+    if (is_importing)
+        out.headers.set("Refresh", "2"); // shows the result without a script
+    co_return out;
 }
 
 async::task<http::response> external_buyers_form(gateway& g, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const auto course_id = f.id("course");
-    const auto what = f.text("what"); // take, leave, or one buyer
+    const auto by_rules = f.text_or("by_rules", "");                // one buyer, whatever the resolution says
+    const auto what = by_rules.empty() ? f.text("what") : by_rules; // take, leave, or one buyer
     buyer_decision d;
     d.action = what == "leave" ? what : validate_buyer_action(f.text_or("resolution", "keep"));
     f.text_or("resolution", "");
+    if (!by_rules.empty())
+        d.action = "rules";
     if (what != "take" && what != "leave")
         d.buyer = validate_uuid(what, "what");
     const auto by = actor_with_reason(who, request, f);
@@ -150,7 +202,10 @@ async::task<http::response> external_buyers_form(gateway& g, http::request& requ
         require_course(tx, course_id, "course");
         import_or_ignore_buyers(tx, by, scope, course_id, d);
     });
-    co_return http::response::redirect(std::string(health_path) + "?done=buyers");
+    co_return http::response::redirect(
+        std::string(health_path) +
+        (d.action == "leave" ? "?done=buyers"
+                             : "/external-buyers?done=import&course=" + std::to_string(course_id)));
 }
 
 async::task<http::response> list_external_buyers_route(gateway& g, api_call& c)
@@ -170,7 +225,8 @@ async::task<http::response> list_external_buyers_route(gateway& g, api_call& c)
     const auto shape = [](const external_buyer& b) -> nlohmann::json {
         return {{"buyer_id", base::to_string(b.id)}, {"email", b.email},
             {"subscription_code", b.subscription_code}, {"lessons", b.lessons},
-            {"ends_at", json_of(b.ends_at)}, {"is_ignored", b.is_ignored}, {"user_id", json_of(b.user_id)}};
+            {"can_keep", b.can_import() && b.are_lessons_known()}, {"ends_at", json_of(b.ends_at)},
+            {"is_ignored", b.is_ignored}, {"user_id", json_of(b.user_id)}};
     };
     const auto cursor = [&](const external_buyer&) { return std::to_string(skip + limit); };
     auto out = list_response("buyers", found, limit, shape, cursor);

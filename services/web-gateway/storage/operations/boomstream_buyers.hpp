@@ -30,8 +30,13 @@ struct external_buyer
     bool is_ignored = false;
     std::optional<base::uuid> user_id{}; // the student with this email, if the reader may see them
     std::string name;
+    bool is_single = false; // the subscription's type: the buyer has one of its videos
+
+    bool can_import() const { return user_id && lessons > 0; }
+    // Boomstream does not list which video a buyer has.
+    bool are_lessons_known() const { return !is_single || lessons <= 1; }
 };
-// Buyers that match a student come first, then by email. Skips `skip` and returns up to `limit`. `id`: only this
+// Buyers that can be imported come first, then by email. Skips `skip` and returns up to `limit`. `id`: only this
 // buyer.
 std::vector<external_buyer> external_buyers_of(db::transaction& tx, const student_scope& scope,
     std::int64_t course_id, int skip, int limit, const std::optional<base::uuid>& id = {});
@@ -44,5 +49,14 @@ struct external_buyer_counts
 };
 external_buyer_counts count_external_buyers(
     db::transaction& tx, const student_scope& scope, std::int64_t course_id);
+
+struct unfinished_import
+{
+    std::string email;                    // of the student
+    std::optional<std::string> refusal{}; // nullopt: boomstream-grant has not answered yet
+};
+// The requests of each student's latest import within a day that were refused or still wait; those that wait come first.
+std::vector<unfinished_import> unfinished_imports_of(
+    db::transaction& tx, const student_scope& scope, std::int64_t course_id, int limit);
 
 } // namespace coursegate::web_gateway
