@@ -53,10 +53,11 @@ verdict entitled_verdict(std::size_t by)
     return out;
 }
 
-verdict evaluate_previous_lesson_rule(
-    const unlock_conditions& l, const student_status& who, const verdict* before, base::time_point now)
+verdict evaluate_previous_lesson_rule(const unlock_conditions& l, const student_status& who,
+    const lesson_status& there, const verdict* before, base::time_point now)
 {
-    if (l.begins_at > now && (before != nullptr || who.joined_at))
+    // Stepik's date takes no video away, also when the student changes accounts.
+    if (l.begins_at > now && !there.has_moved && (before != nullptr || who.joined_at))
         return deny_verdict(reason::module_not_open, l.begins_at);
     if (before == nullptr)
         return evaluate_enrollment(who); // the first lesson needs only the enrollment
@@ -137,7 +138,7 @@ verdict evaluate_rule(const course& c, const unlock_conditions& l, const student
         return evaluate_enrollment(who);
     case rule_kind::with_previous:
         return l.passes_too && there.passed ? allow_verdict(reason::passed)
-                                            : evaluate_previous_lesson_rule(l, who, before, now);
+                                            : evaluate_previous_lesson_rule(l, who, there, before, now);
     case rule_kind::after_days:
         return evaluate_after_days_rule(l.days, who, now);
     case rule_kind::always:

@@ -367,8 +367,10 @@ call_priority planner::priority_of(const desired_grant& desired) const
 bool planner::has_waited_for_date(std::int64_t course_id, const lesson_decision& decision) const
 {
     const auto before = student_.decisions.find({course_id, decision.lesson_id});
-    return before != student_.decisions.end() &&
-           courses::parse_reason(before->second.why) == reason::scheduled &&
+    if (before == student_.decisions.end())
+        return false;
+    const auto why = courses::parse_reason(before->second.why);
+    return (why == reason::scheduled || why == reason::module_not_open) &&
            decision.grant_cause != cause::manual && decision.grant_cause != cause::entitled;
 }
 
