@@ -174,12 +174,20 @@ constexpr db::statement select_call_parameters{"access.select_call_parameters", 
         where s.course_id = b.course_id and s.subscription_code = b.subscription_code
       ) as seen_by_key,
       -- A call for a group may name any of its videos, so one that is missing or replaced must not hold up
-      -- the others.
+      -- the others. That includes the videos of other courses that wait for this buyer.
       case
         when b.scope = '*' then (
           select m.boom_media
           from media m
-          where m.course_id = b.course_id
+          where m.course_id = any (
+              b.course_id || array(
+                select g.course_id
+                from grants g
+                where g.user_id = b.user_id
+                  and g.subscription_code = b.subscription_code
+                  and b.scope = any (g.scopes)
+              )
+            )
             and m.subscription_code = b.subscription_code
             and (m.status = 'ready' or m.status = 'not_checked' and m.boom_media = b.boom_media)
           order by m.is_rejected, m.boom_media <> b.boom_media
