@@ -133,6 +133,9 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
     case stage::waits_for_days:
         return {say("The video for “{lesson}” unlocks on {date}."), say("Check back on that date.")};
     case stage::scheduled:
+        if (t.course.has_ended(t.current_verdict.not_before.value_or(t.now)))
+            return {say("The video for “{lesson}” unlocks on {time}, but your access ends before that."),
+                write_to_author};
         return {say("The video for “{lesson}” unlocks on {time}."), say("It will unlock automatically.")};
     case stage::waits_for_previous:
         return {say("The video for “{lesson}” unlocks together with “{previous}”."),
@@ -249,6 +252,15 @@ std::string purchase_link(const access_trail& t)
                : path + (path.find('?') == path.npos ? "?" : "&") + "lesson=" + std::to_string(t.lesson.id);
 }
 
+std::string with_unlock_date(const std::string& sentence, const std::string& note, stage s)
+{
+    // Where only the author can unlock the video, its date does not apply.
+    if (note.empty() || s == stage::no_attempts_left || s == stage::tasks_closed)
+        return sentence;
+    // "Check back on that date" follows, and means the day on which the tasks open.
+    return s == stage::tasks_not_open ? note + " " + sentence : sentence + " " + note;
+}
+
 } // namespace
 
 access_explanation explain_access(const texts::localizer& tr, const access_trail& t, stage s,
@@ -306,8 +318,7 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
         out.sentence += " " + *t.decision->message_to_student;
     if (t.closure && t.closure->message_to_student)
         out.sentence += " " + *t.closure->message_to_student;
-    if (const auto note = unlock_date_note(tr, t); !note.empty())
-        out.sentence += " " + note;
+    out.sentence = with_unlock_date(out.sentence, unlock_date_note(tr, t), s);
     if (!t.closure && t.has_entitlement_ended())
         out.sentence = tr.text(say("Your access has ended.")) + " " + out.sentence;
     out.action = tr.text(action, args);

@@ -642,3 +642,29 @@ TEST_CASE("a lesson without tasks is decided again when its module begins")
     evaluate_trail(t);
     CHECK(t.current_verdict.open);
 }
+
+TEST_CASE("a video is not promised for a date after the end of access")
+{
+    auto t = make_trail();
+    t.current_verdict.why = reason::scheduled;
+    t.current_verdict.not_before = noon + 48h;
+    t.course.access_until = noon + 49h;
+    CHECK(explain("en", t, stage::scheduled).action == "It will unlock automatically.");
+    t.course.access_until = noon + 24h;
+    const auto explanation = explain("en", t, stage::scheduled);
+    CHECK_THAT(explanation.sentence, Catch::EndsWith("but your access ends before that."));
+    CHECK(explanation.to_author);
+}
+
+TEST_CASE("a lesson's date does not contradict the state of its tasks")
+{
+    auto t = make_trail();
+    t.current_verdict.not_before = noon + 48h;
+    t.lesson.begins_at = noon + 24h;
+    t.lesson.closes_at = noon;
+    CHECK_THAT(
+        explain("en", t, stage::tasks_not_open).sentence, Catch::StartsWith("The video will not unlock"));
+    for (const auto state : {stage::no_attempts_left, stage::tasks_closed})
+        CHECK_THAT(
+            explain("en", t, state).sentence, Catch::EndsWith("only the author can unlock its video."));
+}

@@ -109,6 +109,7 @@ constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
           limit 1
         )) as subscription_code)"};
 
+// A cohort's date queues more grants than Boomstream takes in minutes. They are not late while that queue moves.
 constexpr db::statement count_unfinished{"access.count_unfinished", R"(
     select count(*) filter (where priority = 'fresh') as fresh,
       count(*) filter (where priority = 'backfill') as backfill,
@@ -131,6 +132,22 @@ constexpr db::statement count_unfinished{"access.count_unfinished", R"(
           and o.scopes <> '{}' -- else it names a subscription that its key has not seen
           and coalesce(h.ok, true)
           and not exists (select from accounts.v_boomstream_pause)
+          and (
+            o.seen_at is not null
+            or o.cause in ('manual', 'entitled')
+            or o.course_id not in (
+              select course_id
+              from provider_health p
+              where exists (
+                select from v_grants g
+                where g.course_id = p.course_id
+                  and g.confirmed_at > now() - interval '1 minute'
+                  and g.priority = 'fresh'
+                  and g.seen_at is null
+                offset 0
+              )
+            )
+          )
       ) as oldest
     from grants
     where state in ('pending', 'requested', 'failed'))"};

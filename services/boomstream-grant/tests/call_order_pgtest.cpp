@@ -1,6 +1,7 @@
 // The order in which queued calls go out.
 #include "coursegate/events/device_reset_requested.hpp"
 #include "fixture.hpp"
+#include "storage/api_key_health.hpp"
 #include "storage/dirty_students.hpp"
 
 using namespace coursegate;
@@ -166,4 +167,18 @@ TEST_CASE("a cohort unlocks on its date, behind a new pass and a student who wai
     CHECK(w.query_value("select user_id from access.buyers order by requested_at limit 1") ==
           base::to_string(passer));
     CHECK(w.query_number("select count(*) from access.grants where state = 'confirmed'") == 5);
+
+    // The rest of a cohort raises no alert while its queue moves. A new pass always does.
+    const auto is_late = [&](const std::string& change) {
+        w.sql("update access.grants set " + change);
+        std::chrono::seconds oldest{};
+        worker.transact([&](db::transaction& tx) { oldest = count_pending_grants(tx).oldest; });
+        return oldest > 2min;
+    };
+    const std::string queue_again =
+        "state = 'pending', confirmed_at = null, queued_at = now() - interval '5 minutes' where user_id = '";
+    CHECK_FALSE(is_late(queue_again + base::to_string(waiting) + "'"));
+    CHECK(is_late("confirmed_at = confirmed_at - interval '2 minutes'"));
+    CHECK_FALSE(is_late("confirmed_at = now() where state = 'confirmed'"));
+    CHECK(is_late(queue_again + base::to_string(passer) + "'"));
 }

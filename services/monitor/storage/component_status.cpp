@@ -9,13 +9,16 @@ BOOST_DESCRIBE_STRUCT(outage, (), (part, started_at, ended_at))
 namespace {
 
 // A problem in one course concerns only its author; a component is broken when all courses have the problem. Two
-// failed runs of the canary student count too, whatever the daemons report.
+// failed runs of the canary student count too, whatever the daemons report. A cohort's date queues many grants that no
+// new pass or person has caused; they are not late while that queue moves.
 constexpr db::statement select_broken{"monitor.select_broken", R"(
     with canary as (select (array_agg(component order by started_at desc))[1] as component from (select component, started_at from monitor.canary_runs
         where ended_at > now() - interval '15 minutes' order by started_at desc limit 2) last
         having count(*) filter (where component <> '') = 2
           and exists (select from catalog.v_course_titles where state = 'connected')), -- else it has nowhere to try again
-      asked as (select h.* from access.v_provider_health h join catalog.v_course_titles c using (course_id) where c.state = 'connected'),
+      asked as (select h.*, exists (select from access.v_grants g where g.course_id = h.course_id and g.priority = 'fresh'
+          and g.seen_at is null and g.confirmed_at > now() - interval '1 minute' offset 0) as is_cohort_moving
+        from access.v_provider_health h join catalog.v_course_titles c using (course_id) where c.state = 'connected'),
       found (part, is_broken) as (values
       ('stepik', exists (select from canary where component = 'stepik') or coalesce((select bool_and(not h.ok)
         from learning.v_course_health h join catalog.v_course_titles c using (course_id)
@@ -28,6 +31,7 @@ constexpr db::statement select_broken{"monitor.select_broken", R"(
       ('videos', exists (select from canary where component <> 'web-gateway')
         or coalesce((select max(last_ok_at) < now() - interval '2 minutes' from asked), false)
         or (select count(distinct user_id) >= 3 from access.v_grants join asked using (course_id) where asked.ok and priority = 'fresh'
+          and (seen_at is not null or cause in ('manual', 'entitled') or not is_cohort_moving)
           and state in ('pending', 'requested') and queued_at < now() - $1::bigint * interval '1 second')))
     select part from found where is_broken)"};
 

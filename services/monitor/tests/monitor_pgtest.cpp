@@ -227,6 +227,25 @@ TEST_CASE("staff see unlock latency; the public sees component status and outage
           std::string::npos);
 }
 
+TEST_CASE("a cohort that waits for its videos is no outage while its queue moves")
+{
+    monitor_fixture s;
+    const auto is_outage = [&](const std::string& change) {
+        s.sql(change);
+        const auto broken = s.in_transaction(
+            [](db::transaction& tx) { return find_failing_components(tx, std::chrono::seconds(60)); });
+        return broken.contains("videos");
+    };
+    CHECK(is_outage(R"(
+    insert into access.provider_health (course_id, ok, last_ok_at) values (5, true, now());
+    insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, cause, priority, queued_at)
+    select gen_random_uuid(), gen_random_uuid(), 5, 51, 'GROUP001', 'AAAAAAAA', 'pending', 'on_pass', 'fresh',
+      now() - interval '5 minutes' from generate_series(1, 4))"));
+    CHECK_FALSE(is_outage("update access.grants set state = 'confirmed', confirmed_at = now()"
+                          " where grant_id = (select grant_id from access.grants limit 1)"));
+    CHECK(is_outage("update access.grants set seen_at = queued_at where state = 'pending'"));
+}
+
 TEST_CASE("a canary run syncs from Stepik, unlocks a lesson by entitlement, and locks it again")
 {
     monitor_fixture s;

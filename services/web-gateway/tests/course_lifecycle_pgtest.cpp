@@ -363,7 +363,7 @@ TEST_CASE("archiving ends paid subscriptions only after a confirmation that coun
         c.g.call("PUT", "/v1/courses/5/archive", R"({"subscriptions_ending": 2})").at("/state") == "paused");
 }
 
-TEST_CASE("nobody is stuck or away in an archived course")
+TEST_CASE("nobody is stuck or away in an archived or paused course, or while there is nothing to solve")
 {
     running_course c;
     c.g.sql("update fixture.v_enrollments set last_viewed = now() - interval '20 days'");
@@ -372,9 +372,41 @@ TEST_CASE("nobody is stuck or away in an archived course")
         c.g.run([&]() -> async::task<void> { co_await c.g.db().transact(update); });
         return c.g.count_rows("accounts.at_risk_students");
     };
+    const auto stays_at_risk = [&](const std::string& change, const std::string& undo) {
+        const auto is_away = [&] {
+            at_risk();
+            return c.g.count_rows("accounts.at_risk_students where risk_type <> 'no_account'") > 0;
+        };
+        REQUIRE(is_away());
+        c.g.sql(change);
+        const bool out = is_away();
+        c.g.sql(undo);
+        return out;
+    };
+    CHECK_FALSE(stays_at_risk(
+        "update catalog.courses set state = 'paused'", "update catalog.courses set state = 'connected'"));
+    CHECK_FALSE(stays_at_risk("update fixture.v_structure set closes_at = now()",
+        "update fixture.v_structure set closes_at = null"));
+    CHECK_FALSE(stays_at_risk("insert into catalog.unlock_dates select distinct 5, 'module', module_id,"
+                              " now() + interval '1 day', 'UTC' from fixture.v_structure",
+        "delete from catalog.unlock_dates"));
+    CHECK_FALSE(stays_at_risk("update fixture.v_lesson_state set in_review_since = now() where not passed",
+        "update fixture.v_lesson_state set in_review_since = null"));
     CHECK(at_risk() > 0);
     c.g.call("PUT", "/v1/courses/5/archive");
     CHECK(at_risk() == 0);
+}
+
+TEST_CASE("a student has one lesson left only if it can be solved now")
+{
+    running_course c;
+    const auto finishing = [&] { return c.g.count_rows("accounts.finishing_students(5)"); };
+    REQUIRE(finishing() == 1);
+    c.g.sql(GENERATE(as<std::string>{},
+        "update fixture.v_lesson_state set in_review_since = now() where not passed",
+        "update fixture.v_structure set begins_at = now() + interval '1 day'",
+        "update fixture.v_structure set closes_at = now()"));
+    CHECK(finishing() == 0);
 }
 
 TEST_CASE("a paywalled course is copied only after a confirmation that the copy is free")

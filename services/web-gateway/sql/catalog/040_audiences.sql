@@ -29,7 +29,7 @@ language sql stable as $$
         on l.previous = f.lesson_id $$;
 
 -- The students who have passed all lessons of a course but one. Each of them has passed one of the last two lessons, so
--- nobody else's passes are counted.
+-- nobody else's passes are counted. The remaining lesson is open on Stepik, and does not wait for a review.
 create or replace function accounts.finishing_students(course bigint) returns table (stepik_user_id bigint) language sql stable as $$
     with lessons as materialized (
         select * from learning.v_structure where course_id = course and not is_removed and gradable_steps > 0)
@@ -38,9 +38,13 @@ create or replace function accounts.finishing_students(course bigint) returns ta
             array(select lesson_id from lessons order by module_position desc, lesson_position desc limit 2)) offset 0) far
     where (select count(*) - 1 from lessons) = (
         select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
-        where l.course_id = course and l.stepik_user_id = far.stepik_user_id and l.passed) $$;
+        where l.course_id = course and l.stepik_user_id = far.stepik_user_id and l.passed)
+      and exists (select from lessons where coalesce(begins_at <= now(), true) and coalesce(closes_at > now(), true)
+        and lesson_id <> all (array(select l.lesson_id from learning.v_lesson_state l where l.course_id = course
+            and l.stepik_user_id = far.stepik_user_id and (l.passed or l.in_review_since is not null)))) $$;
 
 -- The lesson that holds a student up: the first that is begun and not passed, or else the first that is not passed.
+-- Lessons that wait for a review or are not open on Stepik come last.
 create or replace function accounts.blocking_lesson(course bigint, student bigint)
 returns table (lesson_id bigint, module_id bigint, lesson_title text, steps_passed integer, steps_total integer)
 language sql stable as $$
@@ -49,7 +53,8 @@ language sql stable as $$
     from learning.v_structure s left join learning.v_lesson_state l
         on l.course_id = course and l.stepik_user_id = student and l.lesson_id = s.lesson_id
     where s.course_id = course and not s.is_removed and s.gradable_steps > 0 and l.passed is not true
-    order by coalesce(l.steps_passed, 0) = 0, s.module_position, s.lesson_position limit 1 $$;
+    order by (l.in_review_since is not null or s.begins_at > now() or s.closes_at <= now()) is true,
+        coalesce(l.steps_passed, 0) = 0, s.module_position, s.lesson_position limit 1 $$;
 
 create or replace view accounts.v_own_audiences as
     select kind, null::uuid as item_id, null::bigint as number, course_id, array[course_id] as guarded_by, '' as title,

@@ -91,22 +91,27 @@ constexpr db::statement lock_segments{"accounts.lock_segments",
     "select pg_try_advisory_xact_lock(hashtextextended('at_risk_students', $1::bigint)) as is_mine"};
 
 // Classifies the next $3 students after the ID $2, and returns the last ID, or null at the end of the course. Reads
-// only as much of each student's progress as decides the case; OFFSET keeps these lookups by student.
+// only as much of each student's progress as decides the case; OFFSET keeps these lookups by student. A student who only
+// waits for a date or a review is not at risk, and during a pause we cannot tell who is.
 constexpr db::statement store_segments{"accounts.store_segments", R"(
-    with lessons as materialized (select lesson_id from learning.v_structure
-      where course_id = $1 and not is_removed and gradable_steps > 0 and coalesce(begins_at <= now(), true)),
+    with lessons as materialized (select lesson_id from learning.v_structure s
+      where course_id = $1 and not is_removed and gradable_steps > 0
+        and coalesce(begins_at <= now(), true) and coalesce(closes_at > now(), true)
+        and coalesce((select not_before <= now() from catalog.unlock_dates d where d.course_id = $1
+          and (scope, scope_id) in (('lesson', s.lesson_id), ('module', s.module_id)) order by scope = 'module' limit 1), true)),
     batch as materialized (select * from learning.v_enrollments where course_id = $1 and stepik_user_id > $2
       order by stepik_user_id limit $3),
     batch_end as (select case when count(*) = $3 then max(stepik_user_id) end as last_id from batch),
     found as materialized (
       select e.stepik_user_id, e.last_viewed, case when u.id is null then 'no_account'
-          when least(c.access_until, own.access_until, closure.closed_at) <= now() or e.last_viewed is null then null
+          when least(c.access_until, own.access_until, closure.closed_at) <= now() or e.last_viewed is null
+            or c.state = 'paused' then null
           when e.last_viewed > now() - interval '14 days' and (coalesce(e.date_joined, e.first_seen_at) >= now() - interval '7 days'
             or exists (select from learning.v_lesson_state l where l.course_id = $1
               and l.stepik_user_id = e.stepik_user_id and l.passed and l.latest_passed_at > now() - interval '7 days' offset 0)) then null
           when (select count(*) from lessons) > (
             select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
-            where l.course_id = $1 and l.stepik_user_id = e.stepik_user_id and l.passed)
+            where l.course_id = $1 and l.stepik_user_id = e.stepik_user_id and (l.passed or l.in_review_since is not null))
             then case when e.last_viewed > now() - interval '14 days' then 'stuck' else 'away' end
         end as risk_type
       from batch e
