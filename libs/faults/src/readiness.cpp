@@ -6,12 +6,14 @@
 namespace coursegate::faults {
 
 BOOST_DESCRIBE_STRUCT(course_readiness, (),
-    (course_id, course_title, earned, ready, unchecked_videos, students_read_at, has_videos, player_status))
+    (course_id, course_title, earned, ready, unchecked_videos, students_read_at, has_videos, player_status,
+        is_paused))
 
 namespace {
 
 constexpr db::statement select_readiness{"faults.select_readiness", R"(
-    select course_id, course_title, earned, ready, unchecked_videos, students_read_at, has_videos, player_status
+    select course_id, course_title, earned, ready, unchecked_videos, students_read_at, has_videos, player_status,
+      is_paused
     from catalog.v_course_readiness where $1::bigint[] is null or course_id = any ($1) order by course_id)",
     db::keep_plan()};
 

@@ -391,3 +391,16 @@ TEST_CASE("Today leads to the students who cannot go on alone, and their lesson 
     s.g.sql("update fixture.v_lesson_decision set open = true, reason = 'granted_manually'");
     CHECK_FALSE(s.boris.get("/admin").contains("cannot finish"));
 }
+
+TEST_CASE("Today counts the earned videos of a paused or archived course")
+{
+    today_fixture s;
+    s.g.sql(
+        "insert into access.media (course_id, boom_media, status, earned_count) values (5, 'AAAAAAAA', 'ready', 7);"
+        "update catalog.courses set state = 'paused'");
+    CHECK(figure(s.boris.get("/admin").text, "Earned videos that are ready") == "7");
+    s.g.sql("update catalog.courses set archived_at = now()");
+    CHECK(figure(s.boris.get("/admin").text, "Earned videos that are ready") == "7");
+    CHECK_FALSE(s.boris.get("/admin/problems").contains("Playback is not confirmed"));
+    CHECK_FALSE(s.clara.get("/admin/problems").contains("Earned videos that are ready"));
+}

@@ -24,7 +24,8 @@ void update_health_metrics(
     for (const auto& course : courses) {
         earned += course.earned;
         ready += course.ready;
-        oldest_read = std::min(oldest_read, course.students_read_at.value_or(now));
+        if (!course.is_paused)
+            oldest_read = std::min(oldest_read, course.students_read_at.value_or(now));
     }
     metrics::get_gauge("coursegate_earned_videos", "Videos that students have earned, once for each student")
         .set(static_cast<double>(earned));

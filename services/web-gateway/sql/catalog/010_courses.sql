@@ -139,19 +139,21 @@ create or replace view courses_needing_tokens as
     select course_id from courses left join learning.v_course_health using (course_id)
     where state = 'connected' and last_good_sweep_at is null;
 
--- The result of the main job in each running course. A video counts once for each student who has earned it.
+-- The result of the main job in each running course, and in each paused or archived one with earned videos. A video counts
+-- once for each student who has earned it.
 create or replace view v_course_readiness as
     select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, v.earned,
            greatest(v.ready - (select coalesce(sum(buyers), 0) from access.v_audit_findings f
                where f.course_id = c.course_id and f.kind = 'buyers_missing'), 0) as ready, v.unchecked_videos,
            (select last_good_sweep_at from learning.v_course_health h where h.course_id = c.course_id) as students_read_at,
            exists (select from lesson_media m where m.course_id = c.course_id) as has_videos,
-           coalesce((select status from player_statuses p where p.course_id = c.course_id), 'unconfirmed') as player_status
+           coalesce((select status from player_statuses p where p.course_id = c.course_id), 'unconfirmed') as player_status,
+           state <> 'connected' as is_paused
     from courses c cross join lateral (
         select coalesce(sum(earned_count), 0) as earned, coalesce(sum(ready_count), 0) as ready,
                count(*) filter (where status = 'not_checked' or is_count_stale) as unchecked_videos
         from access.v_video_statuses s where s.course_id = c.course_id) v
-    where state = 'connected' and coalesce(access_until > now(), true);
+    where (state = 'connected' or v.earned > 0) and coalesce(access_until > now(), true);
 
 -- The failed attempts that amount to a problem: those of the last five students on one video, or in one course. An attempt
 -- has failed after a minute. A video that Boomstream has reported as broken has a problem of its own.

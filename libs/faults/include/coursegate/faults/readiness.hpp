@@ -23,13 +23,18 @@ struct course_readiness
     std::optional<base::time_point> students_read_at{}; // the end of the last complete sweep
     bool has_videos = false;
     faults::player_status player_status{};
+    bool is_paused = false; // or archived: its students are not read
 
-    bool needs_preview() const { return has_videos && player_status == faults::player_status::unconfirmed; }
-    bool is_checked() const { return students_read_at && unchecked_videos == 0; }
+    bool needs_preview() const
+    {
+        return !is_paused && has_videos && player_status == faults::player_status::unconfirmed;
+    }
+    bool is_checked() const { return (is_paused || students_read_at) && unchecked_videos == 0; }
     std::vector<texts::phrase> sentences() const;
 };
 
-// Of these courses, or of all. A paused or ended course is left out. The cost does not depend on the number of students.
+// Of these courses, or of all. An ended course is left out, and so is a paused one without earned videos. The cost does
+// not depend on the number of students.
 std::vector<course_readiness> load_readiness(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& course_ids = {});
 
