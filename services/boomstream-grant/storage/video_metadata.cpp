@@ -176,6 +176,11 @@ constexpr db::statement update_video_counts{"access.update_video_counts", R"(
             and g.lesson_id = due.lesson_id
             and g.state = 'confirmed'
             and g.entitled_by is distinct from 'canary'
+            -- A closed course keeps its grants confirmed, so that they can come back.
+            and not exists (
+              select from accounts.v_course_closures k
+              where (k.user_id, k.course_id) = (g.user_id, g.course_id)
+            )
         ),
         waiting_count = coalesce(u.n, 0) + coalesce(w.n, 0)
     from due
