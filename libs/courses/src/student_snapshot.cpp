@@ -71,7 +71,8 @@ void apply_verdict(access_trail& t, const student_course& c, const verdict& deci
 bool is_blocked(const access_trail& t)
 {
     const auto why = t.current_verdict.why;
-    return why == reason::module_not_open || (why == reason::previous_not_open && t.is_previous_blocked) ||
+    return why == reason::module_not_open || why == reason::cannot_be_passed ||
+           (why == reason::previous_not_open && t.is_previous_blocked) ||
            (why == reason::not_passed && next_task_of(t).state != task_state::unsolved);
 }
 

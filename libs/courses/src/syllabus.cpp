@@ -35,8 +35,8 @@ constexpr db::statement select_rules{"catalog.select_rules",
 
 constexpr db::statement select_steps{"student.select_steps", R"(
     select lesson_id, step_id, position, gradable, coalesce(is_reviewed, false) as is_reviewed,
-      coalesce(max_submissions, 0) as max_submissions
-    from learning.v_steps where course_id = $1 and is_enabled is not false order by position)"};
+      coalesce(max_submissions, 0) as max_submissions, coalesce(is_enabled, true) as is_enabled
+    from learning.v_steps where course_id = $1 order by position)"};
 
 constexpr db::statement select_cover{
     "learning.select_cover", "select cover_id from learning.v_covers where course_id = $1"};
@@ -138,10 +138,16 @@ std::shared_ptr<const syllabus> read_syllabus(
         if (const auto location = out->index_by_lesson.find(m.lesson_id);
             location != out->index_by_lesson.end())
             out->lessons[location->second].media.push_back(m);
+    std::vector<std::size_t> with_hidden_tasks;
     for (const auto& r : tx.exec(select_steps, c.id)) {
         const auto location = out->index_by_lesson.find(db::get<std::int64_t>(r, "lesson_id"));
         if (location == out->index_by_lesson.end())
             continue;
+        if (!db::get<bool>(r, "is_enabled")) {
+            if (db::get<bool>(r, "gradable"))
+                with_hidden_tasks.push_back(location->second);
+            continue;
+        }
         const trail_progress::missing_step task{.step_id = db::get<std::int64_t>(r, "step_id"),
             .position = db::get<int>(r, "position"),
             .is_reviewed = db::get<bool>(r, "is_reviewed"),
@@ -151,6 +157,9 @@ std::shared_ptr<const syllabus> read_syllabus(
         if (db::get<bool>(r, "gradable") && (!first || (first->is_reviewed && !task.is_reviewed)))
             first = task; // as next_task_of() would choose
     }
+    // A student who sees none of a lesson's tasks must not be told to solve them. Its rule stays the same.
+    for (const auto index : with_hidden_tasks)
+        out->terms[index].has_tasks = out->lessons[index].first_task.has_value();
     const auto cover = tx.exec(select_cover, c.id);
     out->cover =
         cover.empty() ? first_poster_as_cover(*out) : "/covers/" + db::get<std::string>(cover[0], "cover_id");
