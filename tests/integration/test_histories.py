@@ -125,6 +125,18 @@ LONG_HISTORIES = {
         reach_date
         """,
     ),
+    "dates-and-new-accounts": (
+        "A",
+        """
+        solve ann A1 all
+        set_date A1 lesson later
+        decide bob A1 open
+        solve bob A1 all
+        link_to_new_account bob
+        fail boomstream errors
+        link_to_new_account ann
+        """,
+    ),
     "closing": (
         "A",
         """

@@ -211,7 +211,8 @@ student_status student_status_of(const trail_student& who, const student_course&
             }
             there.confirmed = there.confirmed || g.state == grant_state::confirmed;
         }
-        // Only boomstream-grant knows that a waiting grant continues an earlier one, which a pause does not hold up.
+        // Only boomstream-grant knows that a waiting grant continues an earlier one, which no pause or date holds up.
+        there.has_moved = l.stays_open && waits;
         if (l.stays_open && waits && !is_requested && c.course.state == course_state::paused)
             there.granted = true;
         if (l.decision)

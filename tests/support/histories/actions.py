@@ -579,9 +579,8 @@ def link_to_new_account(school, student):
         if is_held_back and (allows := school.meets_rule(student, lesson)):
             is_read = lesson.rule == "on_enrollment" or lesson.rule == "on_pass" and old.passed == YES
             new.stays_unlocked = old.stays_unlocked and old.manual is None and allows == YES and is_read
-            # Until Boomstream confirms the new code, the page still names the date.
-            new.stays_unlocked &= lesson.course.is_paused or not school.causes(student, lesson)
-            new.may_stay_unlocked = new.may_predate_rule = old.may_stay_unlocked
+            may_move = lesson.course.is_paused or old.manual is None  # a manual grant stays where it is
+            new.may_stay_unlocked = new.may_predate_rule = old.may_stay_unlocked and may_move
         elif lesson.rule == "with_previous" and school.is_ahead(lesson.module.begins_at):
             new.may_stay_unlocked = new.may_predate_rule = old.may_stay_unlocked
 

@@ -32,10 +32,13 @@ constexpr db::statement copy_former_stepik_links{"accounts.copy_former_stepik_li
 constexpr db::statement insert_merged_grant{"accounts.insert_merged_grant",
     "insert into accounts.merged_grants select $1, $2, $3::bigint, $4::bigint where not accounts.has_manual_decision($5, $3, $4)"};
 
-// $1: the new account; $2: the former one, whose own moved lessons may not be unlocked yet.
+// $1: the new account; $2: the former one, whose own moved lessons may not be unlocked yet; $3: it is a merge.
+// Otherwise manual grants and purchases stay where they are, so they must not lift a date for the new account.
 constexpr db::statement insert_moved_lessons{"accounts.insert_moved_lessons", R"(
     insert into accounts.moved_lessons select $1::uuid, course_id, lesson_id from access.v_grants
       where user_id = $2 and state in ('requested', 'confirmed') and revoked_by is null
+        and ($3::boolean or entitled_by is null and not accounts.has_manual_decision($2, course_id, lesson_id)
+          or course_id in (select course_id from catalog.courses where state = 'paused'))
     union select $1, course_id, lesson_id from accounts.moved_lessons where user_id = $2 on conflict do nothing)"};
 
 void notify_of_moved_videos(db::transaction& tx, const base::uuid& user_id)
@@ -59,7 +62,7 @@ void reset_former_accounts(db::transaction& tx, const base::uuid& user_id)
         const auto former = db::get<base::uuid>(link, "user_id");
         if (former == user_id)
             continue;
-        tx.exec(insert_moved_lessons, user_id, former);
+        tx.exec(insert_moved_lessons, user_id, former, false);
         const auto courses =
             tx.exec(select_lessons_of_stepik_id, former, db::get<std::int64_t>(link, "stepik_user_id"));
         for (const auto& course : courses) {
@@ -76,7 +79,7 @@ void reset_former_accounts(db::transaction& tx, const base::uuid& user_id)
 void carry_over_lessons(db::transaction& tx, const actor& by, const merge_plan& plan)
 {
     tx.exec(copy_former_stepik_links, plan.target.id, plan.source.id);
-    tx.exec(insert_moved_lessons, plan.target.id, plan.source.id);
+    tx.exec(insert_moved_lessons, plan.target.id, plan.source.id, true);
     for (const auto& [course_id, lesson_id] : plan.to_unlock) {
         const auto request_id = request_grant(tx, by, plan.target.id, course_id, lesson_id);
         tx.exec(insert_merged_grant, plan.target.id, request_id, course_id, lesson_id, plan.source.id);
