@@ -614,6 +614,25 @@ channels:
             - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
             - properties:
                 data: {$ref: '../../proto-schemas/events/lesson_passed.v1.schema.json'}
+  lesson_sent_for_review.v1:
+    description: >-
+      Every task of a lesson that the student has not solved now waits for its review on Stepik. This is not a pass.
+    x-published-by: [stepik-sync]
+    x-read-by:
+      - {service: boomstream-grant, queue: boomstream-grant.passes}
+      - {service: web-gateway, queue: web-gateway.event-log}
+    bindings:
+      amqp: {$ref: '#/components/channelBindings/events'}
+    subscribe:
+      operationId: receive_lesson_sent_for_review
+      message:
+        name: lesson_sent_for_review
+        schemaFormat: application/schema+json;version=draft-07
+        payload:
+          allOf:
+            - $ref: '../../proto-schemas/events/envelope.v1.schema.json'
+            - properties:
+                data: {$ref: '../../proto-schemas/events/lesson_sent_for_review.v1.schema.json'}
   sync_completed.v1:
     description: >-
       A requested sync finished, successfully or not.
