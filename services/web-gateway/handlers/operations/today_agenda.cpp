@@ -7,6 +7,7 @@
 #include "handlers/operations/problem_alert.hpp"
 #include "handlers/operations/problem_messages.hpp"
 #include "handlers/operations/problem_students.hpp"
+#include "storage/catalog/courses.hpp"
 #include "storage/operations/agenda_items.hpp"
 #include "storage/operations/blocked_videos.hpp"
 #include "storage/operations/expiry_calendar.hpp"
@@ -219,13 +220,14 @@ struct agenda_writer
 } // namespace
 
 agenda read_agenda(db::transaction& tx, const visitor& who, const page_translator& tr,
-    const std::vector<base::time_point>& days)
+    const std::vector<course>& courses, const std::vector<base::time_point>& days)
 {
     agenda out;
     const agenda_writer writer{who, tr, out.lines};
     const auto may = rights_of(who, right::students);
-    for (const auto& c : list_visible_courses(tx, may))
-        out.courses.push_back(c.id);
+    for (const auto& c : courses)
+        if (may.can_view(c.id))
+            out.courses.push_back(c.id);
     out.today = load_daily_activity(tx, out.courses, days);
     const auto stuck = find_stuck_students(tx, out.courses, max_stuck_listed);
     out.headline = out.courses.empty() ? tr.text(say("Today")) : headline_of(tr, out.today, stuck.people);
@@ -262,8 +264,8 @@ async::task<http::response> today_route(gateway& g, api_call& c)
         response_language(c.request, requested_language, c.who.language.empty() ? "en" : c.who.language);
     const page_translator tr(g.pages, seen_by);
     const auto days = recent_day_starts(tr.now(), 1, seen_by);
-    const auto found =
-        co_await g.db.snapshot([&](db::transaction& tx) { return read_agenda(tx, c.who, tr, days); });
+    const auto found = co_await g.db.snapshot(
+        [&](db::transaction& tx) { return read_agenda(tx, c.who, tr, list_courses(tx), days); });
     nlohmann::json out{{"headline", found.headline}, {"lines", nlohmann::json::array()}};
     for (const auto& line : found.lines)
         out["lines"].push_back(agenda_line_json(line));

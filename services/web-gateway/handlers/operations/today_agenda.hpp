@@ -3,6 +3,7 @@
 #pragma once
 
 #include "handlers/middleware/api_auth.hpp"
+#include "storage/catalog/courses.hpp"
 #include "storage/operations/daily_activity.hpp"
 
 #include "coursegate/site/alert.hpp"
@@ -42,9 +43,10 @@ struct agenda
     daily_activity today;              // in these courses
 };
 
-// `days` as for load_daily_activity(): the last of them is the reader's today.
+// `courses` has at least those whose students the reader sees. `days` is as for load_daily_activity(): the last of them
+// is the reader's today.
 agenda read_agenda(db::transaction& tx, const visitor& who, const site::page_translator& tr,
-    const std::vector<base::time_point>& days);
+    const std::vector<course>& courses, const std::vector<base::time_point>& days);
 
 // {kind, sentence, facts, cause, advice, is_news, actions: [{label, page}]}
 nlohmann::json agenda_line_json(const agenda_line& line);

@@ -62,7 +62,7 @@ today_view load_today_view(db::transaction& tx, const visitor& who, const page_t
     if (!out.steps.empty())
         out.sync_health = health_of_courses(tx);
     out.readiness = faults::load_readiness(tx, courses);
-    out.agenda = read_agenda(tx, who, tr, days);
+    out.agenda = read_agenda(tx, who, tr, out.courses, days);
     out.enrolled = count_enrolled(tx, out.agenda.courses);
     out.latency =
         load_unlock_latency(tx, {out.agenda.courses}, {days.end() - 2, days.end()}, max_unlocks_measured);
