@@ -4,6 +4,7 @@
 #include "smtp_reply.hpp"
 
 #include "coursegate/base/url.hpp"
+#include "coursegate/mail/smtp_url.hpp"
 
 #include <curl/curl.h>
 
@@ -98,6 +99,7 @@ std::string_view to_string(failure_cause c)
 // email has the same Message-ID, so most mail programs show it only once.
 result send(const settings& s, const email_message& l)
 {
+    const auto server = parse_smtp_url(s.url.expose(), s.site_url);
     auto header_lines = format_headers(l, s.from);
     init_curl_once();
     session_trace trace; // outlives the handle, whose cleanup sends QUIT
@@ -114,9 +116,13 @@ result send(const settings& s, const email_message& l)
         if (curl_easy_setopt(curl.get(), what, value) != CURLE_OK)
             throw std::runtime_error("libcurl does not support a required SMTP option");
     };
-    set(CURLOPT_URL, s.url.expose().c_str());
+    set(CURLOPT_URL, server.url.c_str());
+    if (!server.login.empty()) {
+        set(CURLOPT_USERNAME, server.login.c_str());
+        set(CURLOPT_PASSWORD, server.password.expose().c_str());
+    }
     set(CURLOPT_PROTOCOLS_STR, "smtp,smtps");
-    const bool is_local = base::has_loopback_host(s.url.expose()); // such mail needs no encryption
+    const bool is_local = base::has_loopback_host(server.url); // such mail needs no encryption
     set(CURLOPT_USE_SSL, static_cast<long>(is_local ? CURLUSESSL_TRY : CURLUSESSL_ALL));
     if (is_local) {
         set(CURLOPT_SSL_VERIFYPEER, 0L);

@@ -1,5 +1,7 @@
 // Tests against a scripted SMTP server on a loopback socket.
+#include "coursegate/base/encoding.hpp"
 #include "coursegate/mail/mail.hpp"
+#include "coursegate/mail/smtp_url.hpp"
 #include "coursegate/testkit/mail_server.hpp"
 
 #include <catch2/catch.hpp>
@@ -113,4 +115,56 @@ TEST_CASE("an unreachable server is a temporary failure, and the reason has no e
     CHECK(done.code == 0);
     for (const auto* hidden : {"secret", "anna", "First"})
         CHECK(done.why.find(hidden) == std::string::npos);
+}
+
+TEST_CASE("the server gets the login and the password as the provider gives them")
+{
+    const auto [written, login, password] = GENERATE(table<std::string, std::string, std::string>({
+        {"school@gmail.com:abcd efgh ijkl mnop", "school@gmail.com", "abcd efgh ijkl mnop"},
+        {"school@yandex.ru:p@ss:w#rd?", "school@yandex.ru", "p@ss:w#rd?"},
+        {"school@mail.ru:100%пароль", "school@mail.ru", "100%пароль"},
+        {"AKIAEXAMPLE:BM+a/b%41=", "AKIAEXAMPLE", "BM+a/b%41="},
+        {"school%40example.org:a%2Fb+c%25", "school@example.org", "a/b+c%"},
+    }));
+    CAPTURE(written);
+    const auto plain = base::to_base64(std::string(1, '\0') + login + '\0' + password);
+    const mail_server::replies sign_in{
+        {"EHLO", "250-here\r\n250 AUTH PLAIN"}, {"AUTH", "334 "}, {plain, "235 welcome"}};
+    const mail_server server({sign_in});
+    const auto done =
+        mail::send(settings_for("smtp://" + written + "@" + server.url().substr(7)), sample_email());
+    CHECK(done.outcome == mail::outcome::accepted);
+    CHECK(server.commands().at(2) == plain);
+}
+
+TEST_CASE("EHLO names the site's host, unless the URL has a path")
+{
+    const auto [site, path, name] = GENERATE(table<std::string, std::string, std::string>({
+        {"https://watch.example.org:8443", "", "watch.example.org"},
+        {"http://192.0.2.7", "/", "[192.0.2.7]"},
+        {"http://[::1]:8080", "", "[IPv6:::1]"},
+        {"https://watch.example.org", "/mail.example.org", "mail.example.org"},
+    }));
+    const mail_server server;
+    auto settings = settings_for(server.url().substr(0, server.url().rfind('/')) + path);
+    settings.site_url = site;
+    mail::send(settings, sample_email());
+    CHECK(server.commands().at(0) == "EHLO " + name);
+}
+
+TEST_CASE("a URL that cannot work is refused with its remedy, and without its password")
+{
+    const auto [url, remedy] = GENERATE(table<std::string, std::string>({
+        {"smtp.example.org", "smtps://"},
+        {"smtps://school@example.org:hush", "login:password@host"},
+        {"smtps://school:@smtp.example.org", "login:password@host"},
+        {"smtps://school:hush", "server's name"},
+        {"smtps://school:hush@", "server's name"},
+        {"smtp://school:hush@smtp example.org", "server's name"},
+        {"smtp://school:hush@smtp.example.org:587?tls=1", "server's name"},
+        {"smtp://school:hush@smtp.example.org:465", "smtps:// with port 465"},
+        {"smtps://school:hush@smtp.example.org:587", "smtp:// with port 587"},
+    }));
+    CAPTURE(url);
+    CHECK_THROWS_WITH(mail::parse_smtp_url(url, ""), Catch::Contains(remedy) && !Catch::Contains("hush"));
 }

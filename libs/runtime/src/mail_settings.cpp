@@ -1,6 +1,8 @@
 #include "coursegate/runtime/mail_settings.hpp"
 
-#include "coursegate/base/url.hpp"
+#include "coursegate/mail/smtp_url.hpp"
+
+#include <stdexcept>
 
 namespace coursegate::runtime {
 
@@ -22,9 +24,12 @@ std::optional<mail::settings> read_mail_settings(
             env.add_error("SMTP_URL is missing: required when MAIL_FROM is set");
         return std::nullopt;
     }
-    const auto url = base::split_url(out.url.expose());
-    if ((url.scheme != "smtp" && url.scheme != "smtps") || url.host.empty())
-        env.add_error("SMTP_URL: must be smtp:// or smtps:// followed by a host");
+    try {
+        mail::parse_smtp_url(out.url.expose(), site);
+    }
+    catch (const std::invalid_argument& error) {
+        env.add_error(std::string("SMTP_URL: ") + error.what());
+    }
     if (out.from.find('@') == std::string::npos || out.from.find_first_of(" \r\n") != std::string::npos)
         env.add_error("MAIL_FROM: a valid sender email address is required");
     if (site.empty())

@@ -17,8 +17,7 @@ inline constexpr int default_daily_budget = 300;
 
 struct settings
 {
-    // "smtps://user:password@host", "smtp://host:587" (STARTTLS is required, except for a server on
-    // loopback). The path, if any, is the name that we send in EHLO.
+    // As parse_smtp_url() accepts it. With smtp://, STARTTLS is required, except for a server on loopback.
     base::secret url;
     std::string from;                           // an address: "coursegate@example.org"
     std::string ca_file;                        // empty: the system's certificates

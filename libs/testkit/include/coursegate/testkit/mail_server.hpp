@@ -48,6 +48,13 @@ public:
         return emails_;
     }
 
+    // Every line that was no part of an email, in order of arrival.
+    std::vector<std::string> commands() const
+    {
+        const std::lock_guard lock(mutex_);
+        return commands_;
+    }
+
 private:
     using tcp = boost::asio::ip::tcp;
 
@@ -90,6 +97,10 @@ private:
                 const auto line = read.substr(0, size - 2);
                 read.erase(0, size);
                 command = in_text ? "text" : line.substr(0, line.find(' '));
+                if (!in_text) {
+                    const std::lock_guard lock(mutex_);
+                    commands_.push_back(line);
+                }
                 if (!in_text || line == ".")
                     break;
                 email += line + "\n";
@@ -107,6 +118,7 @@ private:
     std::atomic<bool> stopping_{false};
     mutable std::mutex mutex_;
     std::vector<std::string> emails_;
+    std::vector<std::string> commands_;
     boost::asio::io_context context_;
     tcp::acceptor acceptor_;
     unsigned short port_;
