@@ -8,6 +8,8 @@
 #include "handlers/students/screens.hpp"
 #include "handlers/students/verification_code.hpp"
 
+#include "coursegate/base/text.hpp"
+
 #include <algorithm>
 #include <array>
 #include <string_view>
@@ -94,16 +96,16 @@ update_handler find_route(
     return found == added.end() ? nullptr : found->handle;
 }
 
-// "/start@our_bot lesson_5": in a group a command may be meant for another bot.
+// "/start@our_bot lesson_5": in a group a command may be meant for another bot. Phones capitalize commands.
 update_handler handler_for_command(const bot_context& ctx, update_context& t)
 {
     std::string_view text = t.update.text;
     const auto end = std::min(text.find_first_of(" \n"), text.size());
-    auto name = text.substr(1, end - 1);
+    auto name = base::to_lower(text.substr(1, end - 1));
     if (const auto at = name.find('@'); at != name.npos) {
-        if (name.substr(at + 1) != t.bot.username)
+        if (name.substr(at + 1) != base::to_lower(t.bot.username))
             return nullptr;
-        name = name.substr(0, at);
+        name.resize(at);
     }
     const auto first = text.find_first_not_of(" \n", end);
     t.argument = first == text.npos ? std::string() : std::string(text.substr(first));

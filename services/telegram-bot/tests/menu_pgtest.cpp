@@ -427,6 +427,15 @@ TEST_CASE("any text from an unlinked user gets the offer to link an account", "[
     }
 }
 
+TEST_CASE("a command works in capital letters", "[telegram]")
+{
+    student_fixture s;
+    auto t = s.make_update(anna);
+    t.update.kind = update_kind::message;
+    t.update.text = "/Lang";
+    CHECK(handler_for(*s.ctx, t) == choose_language);
+}
+
 TEST_CASE("photos or a voice message get one help reply", "[telegram]")
 {
     student_fixture s;
