@@ -75,7 +75,8 @@ TEST_CASE("each row is a student or says which column is wrong")
     CHECK(row_error_text(t.rows[4]) == "boom_code invalid_value");
     CHECK(t.rows[4].error->detail.in_english().starts_with("The code has 8 digits"));
     CHECK(row_error_text(t.rows[5]) == "stepik_user_id invalid_value");
-    CHECK(row_error_text(t.rows[6]) == "locale invalid_value");
+    CHECK_FALSE(t.rows[6].error);
+    CHECK(t.rows[6].warning.value().column == "locale");
     CHECK(row_error_text(t.rows[7]) == "email duplicate_in_file");
     CHECK(row_error_text(t.rows[8]) == "stepik_user_id duplicate_in_file");
     CHECK(row_error_text(t.rows[9]).empty()); // two people may have the same code, and nobody is told
@@ -99,8 +100,12 @@ TEST_CASE("columns of forms, platforms and spreadsheets are recognized, as are e
             "a@example.org Анна/Белл 0 -"},
         {"ФИО\tЭл. почта\tСсылка на профиль Stepik\nБелл Анна Ивановна\ta@example.org\thttps://stepik.org/users/900/profile",
             "a@example.org Анна Ивановна/Белл 900 -"},
-        {"user_id,last_name,first_name,Куда писать?\n900,Белл,Анна,a@example.org\n",
+        {"user_id,last_name,first_name,date_joined_utc,Куда писать?\n900,Белл,Анна,2020-04-01,a@example.org\n",
             "a@example.org Анна/Белл 900 -"},
+        // another platform's ID
+        {"user_id,last_name,first_name,email\n900,Белл,Анна,a@example.org\n", "a@example.org Анна/Белл 0 -"},
+        {"user_id,login_id,email\n01163,anna1,a@example.org\n", "a@example.org / 0 -"},
+        {"user_id,Stepik ID,email\n01163,900,a@example.org\n", "a@example.org / 900 -"},
         {"Список группы 7\n\nИмя;Электронная почта\nАнна;a@example.org\n", "a@example.org Анна/ 0 -"},
         {"a@example.org\nb@example.org\n", "a@example.org / 0 -"},
         {"1;Анна;Белл;a@example.org;x1\n2;Борис;;b@example.org;\n", "a@example.org Анна/Белл 0 -"},
@@ -206,7 +211,8 @@ TEST_CASE("a placeholder for an empty value does not reject the row")
     CHECK(t.rows[0].values.locale == "ru");
     CHECK(t.rows[1].values.last_name == "Null");
     CHECK(t.rows[1].values.locale == "uk");
-    CHECK(row_error_text(t.rows[1]) == "phone invalid_value");
+    CHECK_FALSE(t.rows[1].error);
+    CHECK(t.rows[1].warning.value().column == "phone");
 }
 
 TEST_CASE("an unrelated column with a familiar heading is ignored")
@@ -254,7 +260,7 @@ TEST_CASE("phone numbers default to the importer's country")
     CHECK_FALSE(t.rows[2].values.phone);
     CHECK(t.rows[3].values.phone == "380671234567");
     CHECK_FALSE(t.rows[4].values.phone);
-    CHECK(row_error_text(parse_student_table(table).rows[3]) == "phone invalid_value");
+    CHECK(parse_student_table(table).rows[3].warning.value().column == "phone");
 }
 
 TEST_CASE("a table without emails is rejected")

@@ -422,6 +422,24 @@ TEST_CASE(
               again.substr(again.rfind('/') + 1) + "'") == "known refused");
 }
 
+TEST_CASE("another platform's export keeps its rows, and gives nobody a Stepik ID")
+{
+    imports_fixture o;
+    const auto path = o.preview("user_id,login_id,Почта,Телефон\n"
+                                "01163,nina1,nina@example.org,+7 495 123-45-67 доб. 12\n");
+    const auto page = o.author.get(path);
+    INFO(page.text);
+    CHECK(page.contains("<code>Почта</code> → Email<br><code>Телефон</code> → Phone</p>"));
+    CHECK(page.contains("rename the column"));
+    CHECK(page.contains("Phone number skipped: it was not recognized."));
+    REQUIRE(o.start_import(path).status == 303);
+    o.process_all();
+    CHECK(
+        o.g.count_rows(
+            "accounts.users where email = 'nina@example.org' and phone is null and stepik_user_id is null") ==
+        1);
+}
+
 TEST_CASE("a second import fills empty fields of the author's accounts and overwrites nothing")
 {
     imports_fixture o;

@@ -18,8 +18,7 @@ struct column_aliases
     std::string_view names; // separated by |
 };
 
-// Our own headings in three languages, those of Google's forms and sheets, GetCourse and Stepik's gradebook, and
-// common wordings.
+// Our own headings in three languages, those of Google's forms and sheets and of GetCourse, and common wordings.
 constexpr std::array<column_aliases, 9> all_aliases{{
     {student_column::email,
         "email|e-mail|e-mail 1 - value|mail|email address|e-mail address|почта|эл. почта|эл почта|электронная почта|"
@@ -35,7 +34,7 @@ constexpr std::array<column_aliases, 9> all_aliases{{
         "піб|п.і.б.|п. і. б.|прізвище ім'я по батькові|прізвище, ім'я, по батькові|прізвище та ім'я|прізвище і ім'я|"
         "прізвище ім'я|прізвище, ім'я|last name, first name"},
     {student_column::stepik_user_id,
-        "stepik_user_id|stepik user id|stepik id|stepik_id|stepik|user_id|id stepik|id на stepik|id в stepik|"
+        "stepik_user_id|stepik user id|stepik id|stepik_id|stepik|id stepik|id на stepik|id в stepik|"
         "id на степике|степик|степик id|ссылка на stepik|профиль stepik|профиль на stepik|ссылка на профиль stepik|"
         "ссылка на профиль на stepik|stepik profile|профіль stepik|профіль на stepik|посилання на профіль stepik|"
         "number on stepik|stepik number|номер на stepik|номер в stepik|номер у stepik|номер stepik|номер на степике"},
@@ -84,6 +83,15 @@ student_column student_column_for_heading(std::string_view heading)
     static const auto known = build_alias_index();
     const auto found = known.find(normalize_heading(heading));
     return found == known.end() ? student_column::none : found->second;
+}
+
+bool is_stepik_gradebook(const std::vector<std::string>& headings)
+{
+    const auto is_of_gradebook = [](const std::string& heading) {
+        return heading == "date_joined_utc" || (!heading.empty() && heading[0] >= '0' && heading[0] <= '9');
+    };
+    return headings.size() > 3 && headings[0] == "user_id" && headings[1] == "last_name" &&
+           headings[2] == "first_name" && std::ranges::any_of(headings, is_of_gradebook);
 }
 
 int email_heading_score(std::string_view heading)

@@ -1,7 +1,9 @@
 // Recognized column headings in student import files.
 #pragma once
 
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace coursegate::web_gateway {
 
@@ -20,6 +22,10 @@ enum class student_column
 };
 
 student_column student_column_for_heading(std::string_view heading);
+
+// Whether these are the headings of a gradebook that Stepik has exported; its tasks' headings begin with a number. Only
+// there is `user_id` a Stepik ID. Other platforms have that heading, too, and a wrong ID gives an account to a stranger.
+bool is_stepik_gradebook(const std::vector<std::string>& headings);
 
 // A score for the heading of a column of emails. The column with the highest score is the students': parents, managers
 // and partners have emails, too.

@@ -158,7 +158,9 @@ void map_header_columns(layout& l, const input::table_row& heading)
 {
     std::set<student_column> taken{student_column::none};
     for (const auto& name : heading.cells) {
-        const auto column = student_column_for_heading(name);
+        const auto column = l.columns.empty() && is_stepik_gradebook(heading.cells)
+                                ? student_column::stepik_user_id
+                                : student_column_for_heading(name);
         l.columns.push_back(taken.insert(column).second ? column : student_column::none);
     }
 }
@@ -337,6 +339,14 @@ void parse_cell(
     }
 }
 
+row_error skipped_cell_warning(student_column column, bool is_second)
+{
+    const auto text = is_second ? say("Phone number and language skipped: neither was recognized.")
+                      : column == student_column::phone ? say("Phone number skipped: it was not recognized.")
+                                                        : say("Language skipped: it was not recognized.");
+    return {std::string(column_field_name(column)), std::string(slug::invalid_value), {std::string(text)}};
+}
+
 // Reads every readable cell, so that the author recognises the row. The first error becomes the row's error.
 student_row parse_row(const input::table_row& row, const layout& l, const std::vector<std::string>& countries)
 {
@@ -347,7 +357,9 @@ student_row parse_row(const input::table_row& row, const layout& l, const std::v
             parse_cell(out, column, cell, countries);
         }
         catch (const request_error& error) {
-            if (!out.error)
+            if (column == student_column::phone || column == student_column::locale)
+                out.warning = skipped_cell_warning(column, out.warning.has_value());
+            else if (!out.error)
                 out.error = row_error{error.field(), error.slug(), error.user_message()};
         }
     };
@@ -401,6 +413,13 @@ student_table parse_student_table(std::string_view bytes, const std::vector<std:
     out.separator = table.separator;
     auto l = detect_layout(table);
     out.unused = std::move(l.unused);
+    for (const auto& [index, column] : l.used) {
+        const auto heading = l.first_row == 0 ? std::string() : table.rows[l.first_row - 1].cell(index);
+        out.used_headings.push_back(heading.empty() || input::has_invalid_bytes(heading)
+                                        ? std::to_string(index + 1)
+                                        : truncate_heading(heading));
+        out.used_fields.emplace_back(column_field_name(column));
+    }
     const auto first = table.rows.begin() + static_cast<std::ptrdiff_t>(l.first_row);
     // A column may have no name. But if only some rows have more cells than there are names, a separator is
     // inside a cell, and the rest of that row is in the wrong columns.

@@ -29,21 +29,24 @@ struct student_row
     std::string email; // as written, at most 254 characters of it
     new_user values;   // as far as it could be read
     std::optional<row_error> error{};
-    bool is_phone_taken = false; // by an earlier row; `values` then has no phone
+    std::optional<row_error> warning{}; // a phone number or a language was left out
+    bool is_phone_taken = false;        // by an earlier row; `values` then has no phone
 };
 
 struct student_table
 {
     std::vector<student_row> rows;
-    std::vector<std::string> unused; // unrecognised columns: the first 20, long names truncated
+    std::vector<std::string> unused;        // unrecognised columns: the first 20, long names truncated
+    std::vector<std::string> used_headings; // of the recognised columns; the number of one without a heading
+    std::vector<std::string> used_fields;   // what each of them became
     std::string encoding;
     char separator = 0; // 0: there is one column
 };
 
 // Columns are recognised by their names (import_columns.hpp), and the email column also by its content, so a table
-// needs no heading. A row has an error if it has no email, can't be read, or repeats the email or Stepik ID of an
-// earlier row. Rows with nothing in any recognised column are skipped. `countries`: the default countries for phone
-// numbers without a country code. Throws input::table_error.
+// needs no heading. A row has an error if it has no email, has an unreadable name, Stepik ID or code, or repeats the
+// email or Stepik ID of an earlier row. Rows with nothing in any recognised column are skipped. `countries`: the default
+// countries for phone numbers without a country code. Throws input::table_error.
 student_table parse_student_table(std::string_view bytes, const std::vector<std::string>& countries = {});
 
 } // namespace coursegate::web_gateway

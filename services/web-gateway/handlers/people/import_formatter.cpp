@@ -129,11 +129,12 @@ nlohmann::json import_formatter::rows_json(const std::vector<import_row>& list) 
 {
     auto out = nlohmann::json::array();
     for (const auto& r : list) {
+        auto reason = r.outcome == import_outcome::fills ? format_filled_fields(r) : std::string();
+        if (r.error)
+            reason += (reason.empty() ? "" : ". ") + format_row_error(*r.error);
         out.push_back({{"line", r.line}, {"email", r.email},
             {"student", r.first_name + (r.last_name.empty() ? "" : " ") + r.last_name},
-            {"reason", r.error                              ? format_row_error(*r.error)
-                       : r.outcome == import_outcome::fills ? format_filled_fields(r)
-                                                            : format_stepik_status(r.link_status)}});
+            {"reason", reason.empty() ? format_stepik_status(r.link_status) : reason}});
         if (r.user_id)
             out.back()["student_path"] = student_page_path(*r.user_id);
     }

@@ -125,6 +125,22 @@ nlohmann::json invitation_status_json(const import_formatter& formatter, const i
     return out;
 }
 
+void add_import_columns(nlohmann::json& data, const gateway& g, const visitor& who, const import_view& i)
+{
+    data["used"] = nlohmann::json::array();
+    for (std::size_t c = 0; c < i.used_headings.size(); ++c)
+        data["used"].push_back({{"column", i.used_headings[c]},
+            {"field", site::field_label(g.pages, who.language, i.used_fields.at(c))}});
+    data["any_used"] = !i.used_headings.empty();
+    data["unused"] = nlohmann::json::array();
+    for (const auto& column : i.unused_columns)
+        data["unused"].push_back({{"column", column}});
+    data["any_unused"] = !i.unused_columns.empty();
+    data["ignores_user_id"] = i.state == import_state::previewed &&
+                              std::ranges::count(i.unused_columns, "user_id") > 0 &&
+                              std::ranges::count(i.used_fields, "stepik_user_id") == 0;
+}
+
 // ---- The same for the API ----
 
 // The person that the import belongs to.
@@ -304,10 +320,7 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
     data["linked"] = formatter.text(say("Linked: {linked} of {people}."),
         {{"linked", formatter.number(i.linked)}, {"people", formatter.number(i.people)}});
     data["any_linked"] = i.linked > 0;
-    data["unused"] = nlohmann::json::array();
-    for (const auto& column : i.unused_columns)
-        data["unused"].push_back({{"column", column}});
-    data["any_unused"] = !i.unused_columns.empty();
+    add_import_columns(data, g, who, i);
     data["read_as"] = formatter.text(say("Encoding: {encoding}. Delimiter: {separator}."),
         {{"encoding", i.encoding}, {"separator", formatter.delimiter_name(i.separator)}});
     const auto group = [&](const char* name, const std::vector<import_row>& rows) {

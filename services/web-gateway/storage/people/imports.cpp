@@ -23,8 +23,8 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(import_view, (),
-    (import_id, file_name, unused_columns, encoding, separator, state, created_at, total, waiting, created,
-        known, fills, filled, refused, people, linked))
+    (import_id, file_name, unused_columns, used_headings, used_fields, encoding, separator, state, created_at,
+        total, waiting, created, known, fills, filled, refused, people, linked))
 BOOST_DESCRIBE_STRUCT(new_user, (), (email, first_name, last_name, stepik_user_id, phone, locale))
 BOOST_DESCRIBE_STRUCT(import_row, (),
     (line, email, first_name, last_name, outcome, fills, link_status, user_id, access_effect, identities))
@@ -34,8 +34,8 @@ namespace {
 using texts::say;
 
 constexpr db::statement insert_import{"accounts.insert_import",
-    "insert into accounts.imports (import_id, user_id, file_name, unused_columns, encoding, separator, course_id)"
-    " values ($1, $2, $3, $4, $5, $6, $7)"};
+    "insert into accounts.imports (import_id, user_id, file_name, unused_columns, encoding, separator, course_id,"
+    " used_headings, used_fields) values ($1, $2, $3, $4, $5, $6, $7, $8, $9)"};
 
 // Arrays of equal length, one row per index; 0 and empty stand for NULL.
 constexpr db::statement insert_rows{"accounts.insert_rows", R"(
@@ -244,12 +244,17 @@ row_plan plan_import_row(const existing_accounts& others, const student_row& r)
         return {import_outcome::refused, *r.error};
     if (const auto known = others.accounts.find(base::to_lower(r.values.email));
         known != others.accounts.end())
-        return plan_existing_row(others, known->second, r.values);
+    {
+        auto out = plan_existing_row(others, known->second, r.values);
+        if (out.outcome != import_outcome::refused)
+            out.error = r.warning.value_or(row_error{});
+        return out;
+    }
     if (auto clash = stepik_id_conflict(others, r.values.stepik_user_id))
         return {import_outcome::refused, std::move(*clash)};
     if (r.is_phone_taken)
         return {import_outcome::new_, duplicate_phone_warning()};
-    return {import_outcome::new_};
+    return {import_outcome::new_, r.warning.value_or(row_error{})};
 }
 
 // A student of the legacy system may have signed in with Stepik under another address. Rejecting the row would leave
@@ -437,7 +442,7 @@ void save_import_preview(db::transaction& tx, const base::keyring& keys, const a
     }
     const auto separator = i.table.separator == 0 ? std::string() : std::string(1, i.table.separator);
     tx.exec(insert_import, i.import_id, i.user_id, i.file_name, i.table.unused, i.table.encoding, separator,
-        i.course_id);
+        i.course_id, i.table.used_headings, i.table.used_fields);
     tx.exec(insert_rows, i.import_id, lines, emails, first_names, last_names, stepik_ids,
         db::bytea_array_param(boxes), locales, outcomes, columns, reasons, phones, text, fills);
     if (!i.legacy_rows.empty())

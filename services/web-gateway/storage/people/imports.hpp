@@ -107,6 +107,8 @@ struct import_view
     base::uuid import_id{};
     std::string file_name;
     std::vector<std::string> unused_columns;
+    std::vector<std::string> used_headings; // as in `student_table`
+    std::vector<std::string> used_fields;
     std::string encoding;  // in which the table was read
     std::string separator; // "," ";" or a tab; empty: one column
     import_state state = import_state::previewed;
