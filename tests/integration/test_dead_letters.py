@@ -101,6 +101,7 @@ def test_redrive_applies_each_message_once():
             wait(3)
             world.kill_and_restart("web-gateway")
             redrive.result(600)
+            eventually(60, "the next redrive can reach the gateway", lambda: count_dead_letters(world) >= 0)
         world.ctl("dead-letters", "redrive", QUEUE, "--yes", "--reason", "the rest", check=False)
         eventually(120, "all are handled", lambda: count_audit_rows(world) == 2 * COUNT)
         eventually(60, "none is left", lambda: count_dead_letters(world) == 0)
