@@ -61,7 +61,8 @@ language sql stable as $$
         or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses)
             and g.entitled_by is null and g.cause is distinct from 'manual')
         or exists (select from accounts.lesson_views w where w.user_id = u.id and w.course_id = any (courses))
-        or ((u.created_by = creator or u.guest_course_ids && courses) and accounts.creator_has_access(u))) $$;
+        -- A null would not skip the function, whose time would reveal a hidden account.
+        or ((u.created_by = creator or u.guest_course_ids && courses) is true and accounts.creator_has_access(u))) $$;
 
 -- Those of `people` who are in the scope. Any daemon may call it, to link names (libs/site's contact_links.hpp).
 create or replace function contacts_among(people uuid[], everybody boolean, courses bigint[], creator text)

@@ -47,12 +47,18 @@ constexpr db::statement select_user{
 constexpr db::statement select_user_for_change{"accounts.select_user_for_change",
     "select *, deleted_at is null as has_code from accounts.users where id = $1 for update"};
 
-// The caller's own account counts as visible. A hidden account takes the same path as a missing one.
+// The caller's own account counts as visible. If nobody has the address, the oldest account's visibility is checked
+// instead, so that a missing account takes as long as a hidden one.
 constexpr db::statement select_user_by_email{"accounts.select_user_by_email", R"(
-    select *, deleted_at is null as has_code from accounts.users u
-    where lower(email) = lower($4) and id is distinct from $5 and ($1 or 'user/' || id = $3
-      or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = u.id))
-    order by has_duplicate_email, email_verified_at is null, id limit 1)"};
+    with checked as materialized (
+      select id, $1 or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = c.id offset 0)
+        as is_visible
+      from unnest(coalesce((select array_agg(id) from accounts.users where lower(email) = lower($4)),
+        array(select id from accounts.users order by id limit 1))) c (id))
+    select u.*, deleted_at is null as has_code
+    from checked c cross join lateral (select * from accounts.users where id = c.id offset 0) u
+    where (is_visible or 'user/' || c.id = $3) and lower(email) = lower($4) and u.id is distinct from $5
+    order by has_duplicate_email, email_verified_at is null, u.id limit 1)"};
 
 constexpr db::statement select_scope{"accounts.select_scope",
     "select not accounts.is_only_author($1) as everybody, coalesce(accounts.author_course_scope($1), '{}') as courses"};
