@@ -7,10 +7,14 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <iterator>
+#include <set>
 #include <utility>
 
 namespace coursegate::courses {
 namespace {
+
+using facts_by_student = std::map<base::uuid, std::optional<student_facts>>;
 
 // A row for each course of each student, or one without a course. Kept lean: every column, table and function of it is
 // paid for with each page. Shared data is read once, not for each student.
@@ -101,16 +105,22 @@ constexpr db::statement select_students{"student.select_students", R"(
     where u.user_id = any (array(select unnest($1::uuid[]))) order by u.user_id, s.course_id)",
     db::keep_plan()};
 
-// A statement of its own, so that lesson pages do not pay for the modules' views.
-const std::string students_at_home_sql = R"(
-    select s.*,
-      (select json_strip_nulls(json_agg(i)) from accounts.v_home_items i where i.user_id = s.user_id
-        and coalesce(i.course_id, 0) <> all (array(select course_id from accounts.v_unwanted_courses w where w.user_id = s.user_id))
-      ) as home_items
-    from ()" + std::string(select_students.sql) +
-                                         ") s order by user_id, course_id";
+// A statement of its own, so that lesson pages do not pay for the modules' views. The subquery is not in the select
+// list, which PostgreSQL copies for each EXECUTE.
+const std::string students_at_home_sql =
+    "select s.*, home.* from (" + std::string(select_students.sql) + R"() s
+    cross join lateral (select array(select slice from accounts.v_home_item_users where user_id = s.user_id) as item_slices) home
+    order by user_id, course_id)";
 const db::statement select_students_at_home{
     "student.select_students_at_home", students_at_home_sql, db::keep_plan()};
+
+// Starting a plan costs more than running it, so each slice has its own, without the other slices' tables.
+constexpr db::statement select_home_items{"student.select_home_items", R"(
+    select user_id, items from unnest($2::uuid[]) s (user_id) cross join lateral (
+      select coalesce(json_strip_nulls(json_agg(i)), '[]') as items from accounts.v_home_items i
+      where slice = $1 and i.user_id = s.user_id and coalesce(i.course_id, 0) <> all (
+        array(select course_id from accounts.v_unwanted_courses w where w.user_id = s.user_id))) home)",
+    db::keep_plan({1})};
 
 // message_to_student: what the student may read about the last request that unlocked or closed the lesson manually.
 constexpr db::statement select_manual{"student.select_manual", R"(
@@ -357,13 +367,21 @@ bool waits_for_provider(const student_lesson& l)
     });
 }
 
-void read_home_items(const pqxx::row& r, student_facts& out)
+// `rows` are those of select_students_at_home.
+void read_home_items(db::transaction& tx, const pqxx::result& rows, facts_by_student& students)
 {
-    if (const auto items = db::get_optional<std::string>(r, "home_items"))
-        out.home_items = parse_library_items(*items);
+    std::map<std::string, std::set<base::uuid>> users_by_slice;
+    for (const auto& r : rows)
+        if (const auto id = db::get<base::uuid>(r, "user_id"); students.at(id))
+            for (const auto& slice : db::get<std::vector<std::string>>(r, "item_slices"))
+                users_by_slice[slice].insert(id);
+    for (const auto& [slice, users] : users_by_slice)
+        for (const auto& r : tx.exec(select_home_items, slice, std::vector(users.begin(), users.end())))
+            std::ranges::move(parse_library_items(db::get<std::string>(r, "items")),
+                std::back_inserter(students.at(db::get<base::uuid>(r, "user_id"))->home_items));
 }
 
-// Returns false when `at_once` is set and this row is not enough.
+// Returns false when `at_once` is set and the student must be read from one snapshot.
 bool add_row(
     db::transaction& tx, const pqxx::row& r, const base::uuid& user_id, bool at_once, student_facts& out)
 {
@@ -389,7 +407,7 @@ bool add_row(
     const bool waits = std::any_of(c.lessons.begin(), c.lessons.end(), waits_for_provider);
     const bool lacks_devices = db::get<bool>(r, "lacks_devices");
     const bool teaches = c.enrollment && c.enrollment->is_teacher;
-    if ((last_check || has_manual_decisions || waits || lacks_devices || teaches) && at_once)
+    if (last_check && at_once)
         return false;
     if (teaches)
         c.may_open_own = db::get<bool>(tx.exec(select_may_open, user_id, c.course.id)[0], "may");
@@ -401,8 +419,8 @@ bool add_row(
     }
     if (last_check)
         c.last_check = {*last_check, find_sync_request(tx, *last_check).value_or(sync_state())};
-    // With `at_once`, a lesson unlocked manually is known only by its grants.
-    if (!at_once)
+    // Otherwise a lesson that was unlocked manually is known only by its grants.
+    if (!at_once || has_manual_decisions || waits || lacks_devices || teaches)
         read_manual_decisions(tx, user_id, c);
     if (waits)
         for (const auto& health : tx.exec(select_provider, c.course.id)) {
@@ -411,6 +429,22 @@ bool add_row(
             p.is_paused = db::get<bool>(health, "is_paused");
         }
     return true;
+}
+
+facts_by_student read_students(
+    db::transaction& tx, const std::vector<base::uuid>& user_ids, bool at_once, bool with_home_items)
+{
+    facts_by_student out;
+    const auto rows = tx.exec(with_home_items ? select_students_at_home : select_students, user_ids);
+    for (const auto& r : rows) {
+        const auto id = db::get<base::uuid>(r, "user_id");
+        auto& facts = out.try_emplace(id, student_facts()).first->second;
+        if (facts && !add_row(tx, r, id, at_once, *facts))
+            facts.reset();
+    }
+    if (with_home_items)
+        read_home_items(tx, rows, out);
+    return out;
 }
 
 } // namespace
@@ -448,31 +482,14 @@ void mark_device_limit_reached(db::transaction& tx, const base::uuid& user_id, s
 std::optional<student_facts> load_student_facts(
     db::transaction& tx, const base::uuid& user_id, bool at_once, bool with_home_items)
 {
-    student_facts out;
-    for (const auto& r :
-        tx.exec(with_home_items ? select_students_at_home : select_students, std::vector{user_id}))
-    {
-        if (!add_row(tx, r, user_id, at_once, out))
-            return std::nullopt;
-        if (with_home_items)
-            read_home_items(r, out);
-    }
-    return out;
+    auto found = read_students(tx, {user_id}, at_once, with_home_items);
+    return found.empty() ? student_facts() : std::move(found.begin()->second);
 }
 
 std::map<base::uuid, std::optional<student_facts>> load_facts_for_students(
     db::transaction& tx, const std::vector<base::uuid>& user_ids, bool with_home_items)
 {
-    std::map<base::uuid, std::optional<student_facts>> out;
-    for (const auto& r : tx.exec(with_home_items ? select_students_at_home : select_students, user_ids)) {
-        const auto id = db::get<base::uuid>(r, "user_id");
-        auto& facts = out.try_emplace(id, student_facts()).first->second;
-        if (facts && !add_row(tx, r, id, true, *facts))
-            facts.reset();
-        if (facts && with_home_items)
-            read_home_items(r, *facts);
-    }
-    return out;
+    return read_students(tx, user_ids, true, with_home_items);
 }
 
 } // namespace coursegate::courses

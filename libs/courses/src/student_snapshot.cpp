@@ -78,8 +78,8 @@ bool is_blocked(const access_trail& t)
            (why == reason::not_passed && next_task_of(t).state != task_state::unsolved);
 }
 
-// They share one snapshot: otherwise a finished check could be shown with results from before it.
-async::task<student_snapshot> load_with_several_statements(
+// Otherwise a finished check could be shown with results from before it.
+async::task<student_snapshot> load_from_one_snapshot(
     db::pool& db, const base::uuid& user_id, bool with_home_items)
 {
     co_return co_await db.snapshot(
@@ -105,7 +105,7 @@ async::task<student_snapshot> load_student_snapshot(
         [&](db::transaction& tx) { return load_student_facts(tx, user_id, true, with_home_items); });
     if (seen)
         co_return make_snapshot(user_id, std::move(*seen));
-    co_return co_await load_with_several_statements(db, user_id, with_home_items);
+    co_return co_await load_from_one_snapshot(db, user_id, with_home_items);
 }
 
 struct snapshot_loader::pending_load
@@ -142,7 +142,7 @@ async::task<student_snapshot> snapshot_loader::load(const base::uuid& user_id)
     co_await batcher_.add(mine);
     if (mine->seen)
         co_return make_snapshot(user_id, std::move(*mine->seen));
-    co_return co_await load_with_several_statements(db_, user_id, with_home_items_);
+    co_return co_await load_from_one_snapshot(db_, user_id, with_home_items_);
 }
 
 std::string_view style_of(display_state l)

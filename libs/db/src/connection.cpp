@@ -386,7 +386,8 @@ void connection::run_autocommit(
         close();
     pqxx::nontransaction work(ensure_open());
     try {
-        transaction::access::run_transaction_callback(work, *this, &attached_, body, then, true);
+        transaction::access::run_transaction_callback(
+            work, *this, &attached_, body, then, mode == commit_mode::autocommit);
     }
     catch (const pqxx::broken_connection& e) {
         if (mode == commit_mode::autocommit)

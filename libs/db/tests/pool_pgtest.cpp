@@ -419,6 +419,11 @@ TEST_CASE("autocommit commits one statement and rejects a second")
     };
     CHECK_THROWS_AS(alone(two), std::logic_error);
     CHECK(f.item_count() == 2); // the first had committed
+    const auto two_reads = [](db::transaction& tx) {
+        constexpr db::statement select_items{"test.select_items", "select from items"};
+        return tx.exec(select_items).size() + tx.exec(select_items).size();
+    };
+    CHECK(testkit::run(f.loop, [&] { return pool.read_once(two_reads); }) == 4);
     CHECK(pool.check().ok);
     stop(f.loop, pool);
 }

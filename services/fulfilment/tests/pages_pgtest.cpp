@@ -141,7 +141,8 @@ TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback
 
     const auto taken = o.lease_tasks_as(o.wanda).at(0);
     CHECK(taken.lesson_id == 501);
-    const auto* on_home = "select coalesce(min(title || ' ' || path), '') from fulfilment.v_home_items";
+    const auto* on_home = "select coalesce(min(title || ' ' || path), '') from fulfilment.v_home_items"
+                          " where user_id in (table fulfilment.v_home_item_users)";
     CHECK(o.query_value(on_home).empty());
     o.send_report(o.wanda, taken, report_kind::done, "Use for.");
     CHECK(o.query_value(on_home) == "Loops /homework?task=" + first);

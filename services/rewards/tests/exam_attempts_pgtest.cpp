@@ -283,7 +283,9 @@ TEST_CASE("the home page offers an exam only while it can be taken", "[library]"
 {
     attempt_fixture h;
     const auto offers = [&] {
-        return h.query_number("select count(*) from accounts.v_home_items where path = '" + h.page + "'");
+        return h.query_number("select count(*) from accounts.v_home_items"
+                              " where user_id in (table rewards.v_home_item_users) and path = '" +
+                              h.page + "'");
     };
     CHECK(offers() == 1);
     const auto first = h.begin_attempt(h.anna);

@@ -69,6 +69,7 @@ TEST_CASE("Home begins with what is next, and Library lists what the person has"
     s.sql("update access.grants set confirmed_at = now() - interval '2 days' where lesson_id = 501");
     s.ctx->app_pages = {"/exams/{id}"};
     s.sql(R"(
+    create or replace view accounts.v_home_item_users as select 'rewards'::text as slice, id as user_id from accounts.users;
     create or replace view accounts.v_home_items as select 'rewards'::text as slice, id as user_id, 'exam'::text as kind,
       5::bigint as course_id, 'Final <1>'::text as title, '/exams/7'::text as path, null::timestamptz as since,
       null::timestamptz as until, null::text as time_zone, false as is_at_venue from accounts.users)");

@@ -134,6 +134,7 @@ def test_season_ticket_admits_to_the_stream_of_a_full_hall(school):
     pay(school, re.search(r"/purchases/([0-9a-f-]{36})", page)[1])
     world.gateway("PUT", f"/v1/season-passes/{season}", {**terms, "is_enabled": False})
     assert request_token(subscriber, show)["verdict"] == "allowed"
+    assert f"/live/{show['show_id']}" in subscriber.get("/dashboard")
     # The season would admit to the shows of other tests, too.
     world.sql(
         "update billing.orders set begins_at = now() - interval '2 days', ends_at = now() - interval '1 day' where user_id = %s",

@@ -5,3 +5,5 @@ create or replace view v_home_items as
     from v_subscriptions where state = 'past_due'
     union all select user_id, 'reserved_seat', null, title, '/purchases/' || order_id, null, expires_at, null, false, false
     from orders where state = 'open' and holds_seats and expires_at > now() and subscription_id is null;
+
+create or replace view v_home_item_users as select user_id from orders;

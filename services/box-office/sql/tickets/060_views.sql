@@ -54,6 +54,12 @@ create or replace view v_home_items as
         ('tickets', '/tickets', o.has_ticket)) i (kind, path, applies)
     where i.applies and (s.state = 'announced' or i.kind = 'tickets');
 
+create or replace view v_home_item_users as
+    select holder_id as user_id from tickets where state = 'valid'
+    -- Finding a course's students or a season's buyers would cost as much as reading their items.
+    union all select user_id from accounts.v_students where exists (select from recent_shows
+        where audience = 'course' or exists (select from ticket_types where season is not null));
+
 create or replace view v_library_items as
     select b.user_id, 'season_pass' as kind, k.course_id, k.title, '/events' as path, min(b.since) as since,
         max(b.until) as until, null::text as time_zone, false as is_at_venue

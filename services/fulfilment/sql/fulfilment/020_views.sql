@@ -56,6 +56,9 @@ create or replace view v_home_items as
     where t.state = 'done' and t.ended_at > now() - interval '3 days' and not exists (
         select from tasks n where n.user_id = t.user_id and n.number > t.number and n.created_at > t.ended_at);
 
+create or replace view v_home_item_users as
+    select user_id from tasks where state = 'done' and ended_at > now() - interval '3 days';
+
 create or replace view v_library_items as
     select b.user_id, 'homework_package' as kind, p.course_id, p.title, '/homework?package=' || p.package_id as path,
         min(b.since) as since, nullif(max(coalesce(b.until, 'infinity')), 'infinity') as until,

@@ -48,6 +48,8 @@ create or replace view v_home_items as
         and s.used < e.attempt_count + coalesce(g.attempt_count, 0) + (select coalesce(sum(b.quantity - b.returned), 0)
             from accounts.v_bought_goods b where b.user_id = c.user_id and b.item_id = e.exam_id);
 
+create or replace view v_home_item_users as select user_id from certificates where state = 'earned';
+
 create or replace view v_library_items as
     select *, null::timestamptz as until, null::text as time_zone, null::boolean as is_at_venue from (
         select * from achievements

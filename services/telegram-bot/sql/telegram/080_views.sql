@@ -32,3 +32,5 @@ create or replace view v_home_items as
         null::text as time_zone, false as is_at_venue
     from channel_entitlements h join channels c using (channel_id)
     where coalesce(h.until > now(), true);
+
+create or replace view v_home_item_users as select user_id from channel_entitlements;

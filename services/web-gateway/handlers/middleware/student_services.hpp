@@ -26,7 +26,7 @@ struct student_services
     {}
 
     courses::snapshot_loader course_reads; // batches students' reads of their courses
-    courses::snapshot_loader home_reads;   // the same with the modules' items, which cost 70% more
+    courses::snapshot_loader home_reads;   // the same with the modules' items
     live_pages live;                       // the open pages
     heartbeat_batcher heartbeats;          // batches the reports of video players
     session_lookups sessions;              // batches the look-ups of all sessions, including those of staff

@@ -66,13 +66,12 @@ struct student_facts
     std::vector<library_item> home_items{};
 };
 
-// Returns nullopt when `at_once` is set and one statement is not enough: a course's syllabus is not cached, a
-// person closed a lesson, a check was requested recently, a grant waits for Boomstream or has no devices
-// left, or the student teaches.
+// Set `at_once` if the statements do not share a snapshot. Then it returns nullopt where they must: a course's
+// syllabus is not cached, or a check was requested recently.
 std::optional<student_facts> load_student_facts(
     db::transaction& tx, const base::uuid& user_id, bool at_once, bool with_home_items = false);
 
-// Reads many students with one statement. The value is nullopt for a student who needs more statements.
+// The same for many students, with `at_once`. Most of them need only the first statement.
 std::map<base::uuid, std::optional<student_facts>> load_facts_for_students(
     db::transaction& tx, const std::vector<base::uuid>& user_ids, bool with_home_items);
 

@@ -27,7 +27,7 @@ struct student_snapshot
 
 student_snapshot read_student_snapshot(
     db::transaction& tx, const base::uuid& user_id, bool with_home_items = false);
-// The same, read-only and from one snapshot; usually with one statement.
+// The same, read-only; usually with one statement.
 async::task<student_snapshot> load_student_snapshot(
     db::pool& db, const base::uuid& user_id, bool with_home_items = false);
 

@@ -25,7 +25,7 @@ namespace coursegate::db {
 
 class transaction;
 
-// How a body runs: between BEGIN and COMMIT; as one autocommitted statement; as one read-only statement; or
+// How a body runs: between BEGIN and COMMIT; as one autocommitted statement; as reads outside a transaction; or
 // as several statements that read one snapshot.
 enum class commit_mode
 {
@@ -118,7 +118,8 @@ public:
         return run_body<std::invoke_result_t<F&, transaction&>>(std::move(body), commit_mode::autocommit);
     }
 
-    // Runs one read-only statement: one round trip like autocommit(), with retries like transact().
+    // Runs a read in one round trip like autocommit(), with retries like transact(). The body must not write. It may
+    // add further reads, each of which sees the latest commits.
     template <class F>
     auto read_once(F body) -> async::task<std::invoke_result_t<F&, transaction&>>
     {
