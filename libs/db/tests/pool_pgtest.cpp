@@ -327,6 +327,7 @@ TEST_CASE("a connection lost during COMMIT is in doubt and never retried")
     db::pool pool(f.loop.get_executor(), f.options);
     std::atomic<int> runs{0};
     std::thread cutter;
+    bool was_committing = false;
     try {
         transact(f.loop, pool, [&](db::transaction& tx) {
             ++runs;
@@ -334,9 +335,9 @@ TEST_CASE("a connection lost during COMMIT is in doubt and never retried")
             cutter = std::thread([&] {
                 // The backend is inside the trigger, so COMMIT has arrived.
                 constexpr db::statement committing{"test.committing", R"(
-    select exists (select from pg_stat_activity where application_name = 'pool_pgtest' and query = 'COMMIT'
+    select exists (select from pg_stat_activity where application_name = 'pool_pgtest' and query = 'commit'
         and wait_event = 'advisory') as yes)"};
-                testkit::eventually(10s, [&] {
+                was_committing = testkit::eventually(10s, [&] {
                     return f.empty.owner().transact([&](db::transaction& other) {
                         return db::get<bool>(other.exec(committing)[0], "yes");
                     });
@@ -350,6 +351,7 @@ TEST_CASE("a connection lost during COMMIT is in doubt and never retried")
         CHECK(std::string(e.what()).find("COMMIT") != std::string::npos);
     }
     cutter.join();
+    CHECK(was_committing);
     CHECK(runs == 1);
     CHECK_FALSE(pool.check().ok);
     stop(f.loop, pool);

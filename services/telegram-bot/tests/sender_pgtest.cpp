@@ -231,14 +231,22 @@ TEST_CASE("a message delayed in the evening is not sent during quiet hours")
     late.priority = other.priority = message_priority::notification;
     add_to_send_queue(p, {late, other});
     p.sql("update telegram.messages set quiet_from = now() - interval '1 minute',"
-          " quiet_until = now() + interval '8 seconds' where key = 'late'");
-    drain_send_queue(p);
+          " quiet_until = now() + interval '8 hours' where key = 'late'");
+    instance_options sender;
+    sender.polls = false;
+    p.add_instance(sender);
+    const auto count = [&](const std::string& condition) {
+        return p.query_number("select count(*) from telegram.messages where " + condition);
+    };
+    p.run_scenario([&]() -> async::task<void> {
+        co_await p.wait_until([&] { return count("done_at is not null") > 0; });
+        CHECK(count("key = 'late' and state = 'waiting' and not_before = quiet_until") == 1);
+        p.sql("update telegram.messages set quiet_until = quiet_until - interval '8 hours',"
+              " not_before = not_before - interval '8 hours' where key = 'late'");
+        co_await p.wait_until([&] { return count("done_at is null") == 0; });
+    });
     CHECK(p.received_texts(ann) == text_list{"late"});
-    // By the database's clock alone, which may be set forward meanwhile.
-    CHECK(p.query_value(
-              "select late.done_at >= late.quiet_until and other.done_at < late.quiet_until - interval '5 s'"
-              " from telegram.messages late, telegram.messages other"
-              " where late.key = 'late' and other.key = 'other'") == "t");
+    CHECK(p.received_texts(bob) == text_list{"other"});
 }
 
 TEST_CASE("only the last of several edits is applied, and a deleted message is sent again")
