@@ -1,4 +1,3 @@
-set(test_modules all)
 coursegate_service(coursegate-ctl LIBS coursegate_runtime coursegate_slices coursegate_faults coursegate_input coursegate_http coursegate_amqp coursegate_db
   coursegate_courses coursegate_probe coursegate_log nlohmann_json::nlohmann_json fmt::fmt OpenSSL::Crypto)
 # Boost.Process works with std::filesystem: no extra library to link

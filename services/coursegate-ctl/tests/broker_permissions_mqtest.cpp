@@ -104,7 +104,8 @@ std::string error_message_of(F attempt)
 
 } // namespace
 
-TEST_CASE("a daemon's login allows its own work and no access to other daemons' resources", "[slow]")
+TEST_CASE(
+    "a daemon's login allows its own work and no access to other daemons' resources", "[slow][with-all]")
 {
     if (std::getenv("TEST_RABBITMQCTL") == nullptr) {
         WARN("left out: TEST_RABBITMQCTL is not set");
@@ -198,7 +199,8 @@ TEST_CASE("a daemon's login allows its own work and no access to other daemons' 
 }
 
 // RabbitMQ 4.2 stores a topic permission under its exchange, so only there can this test fail.
-TEST_CASE("topic permissions may precede their exchanges, and survive another declaration")
+TEST_CASE(
+    "topic permissions may precede their exchanges, and survive another declaration", "[slow][with-all]")
 {
     if (std::getenv("TEST_RABBITMQCTL") == nullptr) {
         WARN("left out: TEST_RABBITMQCTL is not set");

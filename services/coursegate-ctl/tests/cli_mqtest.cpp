@@ -13,6 +13,7 @@
 #include "coursegate/testkit/process.hpp"
 #include "coursegate/testkit/run.hpp"
 
+#include <boost/algorithm/string/join.hpp>
 #include <boost/asio/io_context.hpp>
 #include <catch2/catch.hpp>
 #include <nlohmann/json.hpp>
@@ -59,8 +60,8 @@ struct terminal
         o.program = testkit::built_program_path("coursegate-ctl");
         o.arguments = std::move(argv);
         o.environment = settings;
-        o.environment.insert(
-            {{"AMQP_URL", broker.url()}, {"AMQP_PREFIX", broker.prefix()}, {"MODULES", "all"}});
+        o.environment.insert({{"AMQP_URL", broker.url()}, {"AMQP_PREFIX", broker.prefix()},
+            {"MODULES", boost::join(slices::enabled_modules(), ",")}});
         if (!owner_url.empty())
             o.environment["MIGRATE_DATABASE_URL"] = owner_url;
         testkit::process program(std::move(o));
@@ -126,7 +127,7 @@ struct running_site
             {"AMQP_URL_WEB_GATEWAY", t.broker.url()}, {"AMQP_PREFIX", t.broker.prefix()},
             {"DATABASE_URL_WEB_GATEWAY", database.url_as("web-gateway")},
             {"SECRET_KEY", base::to_base64(std::string(32, 'k'))}, {"ADMIN_API_TOKEN", token}, {"PORT", port},
-            {"ADMIN_PORT_WEB_GATEWAY", "0"}, {"MODULES", "all"}};
+            {"ADMIN_PORT_WEB_GATEWAY", "0"}, {"MODULES", boost::join(slices::enabled_modules(), ",")}};
         gateway.emplace(std::move(o));
         REQUIRE(gateway->wait_for_output("\"message\":\"ready\"", 120s));
         settings = {{"GATEWAY_URL", "http://127.0.0.1:" + port}, {"GATEWAY_TOKEN", token}};
@@ -177,7 +178,7 @@ struct idle_workers
 
 } // namespace
 
-TEST_CASE("migrate brings an empty system up, and a second run finds nothing to do")
+TEST_CASE("migrate brings an empty system up, and a second run finds nothing to do", "[with-guest-list]")
 {
     testkit::database database(false);
     terminal t(amqp::topology{});
@@ -197,7 +198,7 @@ TEST_CASE("migrate brings an empty system up, and a second run finds nothing to 
     amqp::delete_topology(t.broker.settings(), slices::full_topology());
 }
 
-TEST_CASE("migrate and upgrade refuse a database that another version has migrated")
+TEST_CASE("migrate and upgrade refuse a database that another version has migrated", "[with-all]")
 {
     testkit::database database;
     terminal t(slices::full_topology());
@@ -215,7 +216,7 @@ TEST_CASE("migrate and upgrade refuse a database that another version has migrat
     CHECK(database.query_number("select count(*) from pg_namespace where nspname = 'guests'") == 0);
 }
 
-TEST_CASE("migrate leaves the views, privileges and queues of a newer version alone")
+TEST_CASE("migrate leaves the views, privileges and queues of a newer version alone", "[with-all]")
 {
     testkit::database database;
     terminal t(amqp::topology{});
@@ -233,7 +234,7 @@ TEST_CASE("migrate leaves the views, privileges and queues of a newer version al
     CHECK_FALSE(t.inspect().queue_depth(t.queue_name("boomstream-grant.passes")).has_value());
 }
 
-TEST_CASE("status reports problems by exit code and output")
+TEST_CASE("status reports problems by exit code and output", "[with-guest-list]")
 {
     testkit::database database;
     terminal t(slices::full_topology());
@@ -262,7 +263,7 @@ TEST_CASE("status reports problems by exit code and output")
     CHECK(well.contains("ok      broker"));
     CHECK(s["courses"].empty());
     CHECK(s["queues"].size() == slices::full_topology().queues.size());
-    CHECK(s["outboxes"].size() == slices::all().size());
+    CHECK(s["outboxes"].size() == slices::enabled_slices().size());
 
     // nobody listens to this one, and nobody was meant to
     t.publish_unrouted("a", R"({"dataschema": "urn:coursegate:event:course_closed:v1"})");
@@ -308,7 +309,8 @@ TEST_CASE("keep-queues restores deleted broker objects")
     testkit::process_options o;
     o.program = testkit::built_program_path("coursegate-ctl");
     o.arguments = {"keep-queues"};
-    o.environment = {{"AMQP_URL", t.broker.url()}, {"AMQP_PREFIX", t.broker.prefix()}, {"MODULES", "all"}};
+    o.environment = {{"AMQP_URL", t.broker.url()}, {"AMQP_PREFIX", t.broker.prefix()},
+        {"MODULES", boost::join(slices::enabled_modules(), ",")}};
     testkit::process keeper(std::move(o));
     amqp::topology_guard inspector(t.broker.settings(), slices::full_topology());
     amqp::delete_topology(t.broker.settings(), single_queue_topology(work)); // the shared exchanges, too
@@ -480,7 +482,7 @@ TEST_CASE("importing from the legacy system twice creates no duplicates")
     CHECK(state() == "6, 2");
 }
 
-TEST_CASE("SECRET_KEY is rotated step by step when the daemons are restarted manually")
+TEST_CASE("SECRET_KEY is rotated step by step when the daemons are restarted manually", "[with-guest-list]")
 {
     testkit::database database;
     terminal t(amqp::topology{});

@@ -50,7 +50,8 @@ std::vector<db::migration> earlier_migrations()
 
 } // namespace
 
-TEST_CASE("a dump from an earlier version is restored byte for byte, and migrates to this version", "[slow]")
+TEST_CASE("a dump from an earlier version is restored byte for byte, and migrates to this version",
+    "[slow][with-all]")
 {
     const auto keys = make_keyring('k');
     testkit::database old(false);
@@ -118,7 +119,7 @@ TEST_CASE("a dump has the database's modules whatever MODULES says, and loads on
     CHECK(database.query_number("select count(*) from monitor.outages") == 0);
 }
 
-TEST_CASE("a dump that was written with an edited migration is rejected")
+TEST_CASE("a dump that was written with an edited migration is rejected", "[with-guest-list]")
 {
     testkit::database database;
     database.sql("update guests.schema_migrations set sha256 = 'other' where name = '0000_messaging.sql'");
