@@ -65,14 +65,11 @@ constexpr db::statement select_offer{"billing.select_offer", R"(
       not exists (select from billing.unowned_contents($2, contents, p.until, w.progress_gated_course_ids)) as is_owned,
       (select bool_and(billing.is_part_blocked($2, part)) is true from jsonb_array_elements(contents) part)
         or billing.has_closed_course($2, contents) as is_blocked
-    from billing.products p, billing.product_unlock_mode($1) w, billing.product_goods($1) g, lateral (
-      select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('course_id', course_id, 'module_id', module_id,
-        'lesson_id', lesson_id, 'item_id', item_id)) order by course_id, module_id, lesson_id, item_id), '[]') as contents
-      from billing.product_contents where product_id = $1) listed
+    from billing.products p, billing.product_unlock_mode($1) w, billing.product_goods($1) g, billing.current_contents($1) contents
     where product_id = $1)"};
 
 // A use counts as free if the order that holds it would be replaced by the new order (expire_older), or if the
-// buyer may take it over (end_stale_hold).
+// buyer may take it over (end_stale_hold). `offset 0` keeps the planner from reading all orders of a popular code.
 constexpr db::statement select_usable_code{"billing.select_usable_code", R"(
     select c.code_id, coalesce(c.percent, 0) as percent, c.amount, c.currency,
       c.is_enabled and coalesce(c.until > now(), true) as counts, coalesce(c.product_id = $1, true) as is_for_it,
@@ -85,7 +82,8 @@ constexpr db::statement select_usable_code{"billing.select_usable_code", R"(
       select count(*) filter (where is_replaced) as replaced, count(*) filter (where not is_replaced) as kept
       from (select o.state = 'open' and o.product_id = $1 and o.user_id = $2
               and not exists (select from billing.ledger l where l.order_id = o.order_id) as is_replaced
-            from billing.orders_of_person($2) o where o.code_id = c.code_id and o.reserves_promo_code) held) uses
+            from (select * from billing.orders_of_person($2) offset 0) o
+            where o.code_id = c.code_id and o.reserves_promo_code) held) uses
     where p.product_id = $1 and c.code = $3)"};
 
 constexpr db::statement select_is_full{"billing.select_is_full",
