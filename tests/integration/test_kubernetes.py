@@ -169,7 +169,7 @@ def test_doctor_passes_once_its_advice_is_followed(school):
     school.kubectl("delete", "deploy/boomstream-grant", "--cascade=foreground")
     assert call(school.gateway_url, "GET", "/healthz?deep=1")[1]["failing"] == ["boomstream-grant"]
     (finding,) = json.loads(school.ctl("doctor", "--json", check=False).stdout)["findings"]
-    school.shell(finding["mend"])
+    school.shell(finding["fix"])
     wait_for_rollout(school)
     assert "skipped backup" in school.ctl("doctor").stdout
     assert call(school.gateway_url, "GET", "/healthz?deep=1")[0] == 200

@@ -177,7 +177,7 @@ def test_disabling_beside_running_daemons_leaves_nothing_behind(operator):
     eventually(60, "keep-queues follows the migration", lambda: "MODULES differs" in world.log("keep-queues"))
     port = str(world.admin_ports["stepik-sync"])
     doctor = json.loads(world.ctl("doctor", "--json", check=False, env={"ADMIN_PORT_STEPIK_SYNC": port}).stdout)
-    assert [one["what"] for one in doctor["findings"] if one["runbook"].endswith("#modulesdiffer")] == [
+    assert [one["message"] for one in doctor["findings"] if one["runbook"].endswith("#modulesdiffer")] == [
         "MODULES lists billing,fulfilment, but the database has no module",
         "stepik-sync was started with different modules",
     ]

@@ -419,7 +419,7 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
     ), f"status reports {status['problems']}"
     for name, kind in KINDS.items():
         sentence = kind["says"][0].replace("{n}", "1").rstrip(".")
-        pages = [f["runbook"].split("#")[1] for f in doctor["findings"] if sentence in f["what"]]
+        pages = [f["runbook"].split("#")[1] for f in doctor["findings"] if sentence in f["message"]]
         assert pages == ([kind["runbook"]] if name in of_operators else []), f"{name}: doctor leads to {pages}"
     eventually(60, "the metric is 1 for each kind", lambda: fault_metrics(world) == dict.fromkeys(KINDS, 1))
     assert {"stepik", "boomstream"} < set(call(world.gateway_url, "GET", "/healthz?deep=1")[1]["failing"])

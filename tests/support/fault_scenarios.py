@@ -152,7 +152,7 @@ class System:
         output = json.loads(self.world.ctl("doctor", "--json", check=False, env=self.settings).stdout)
         out = {}
         for found in output["findings"]:
-            out.setdefault(found["runbook"].split("#")[1], []).append(found["what"])
+            out.setdefault(found["runbook"].split("#")[1], []).append(found["message"])
         return {page: "; ".join(what) for page, what in out.items()}
 
     # ---- fault injection

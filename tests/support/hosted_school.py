@@ -58,7 +58,7 @@ class HostedSchool(World):
     def findings(self, **env):
         """What `doctor` finds and advises, except about this machine."""
         found = json.loads(self.ctl("doctor", "--json", check=False, env=env).stdout)["findings"]
-        return [f"{one['part']}: {one['what']}; {one['mend']}" for one in found if one["part"] != "machine"]
+        return [f"{one['part']}: {one['message']}; {one['fix']}" for one in found if one["part"] != "machine"]
 
     def run_daemons(self, daemons=slices.CORE, copy=""):
         """Starts them and keep-queues, and returns the site's URL. A named `copy` has ports of its own."""

@@ -107,9 +107,9 @@ class FaultDrill:
             text=True,
         )
         self.findings = {
-            f["runbook"].split("#")[1]: f["what"]
+            f["runbook"].split("#")[1]: f["message"]
             for f in json.loads(asked.stdout)["findings"]
-            if one.about in f["what"]
+            if one.about in f["message"]
         }
         return one.page.lower() in self.findings
 

@@ -516,7 +516,7 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& argv)
         nlohmann::json out{{"ok", x.found.empty()}, {"parts", x.parts}, {"probes", x.probes},
             {"notes", x.notes}, {"findings", nlohmann::json::array()}};
         for (const auto& f : x.found)
-            out["findings"].push_back({{"part", f.part}, {"what", f.what}, {"mend", f.fix},
+            out["findings"].push_back({{"part", f.part}, {"message", f.what}, {"fix", f.fix},
                 {"runbook", runbook_path() + "#" + f.page}});
         fmt::print("{}\n", out.dump(2));
     }
