@@ -187,7 +187,39 @@ LONG_HISTORIES = {
     "rival-keeps-group": ("B", "solve eve A1 all\nrival_grants eve A1 own\ndecide eve A1 close"),
     "rival-holds-up": ("A", "solve ann A1 all\nrival_grants ann A2 hers\nsolve ann A2 all"),
     "player": ("A", "solve ann A1 all\nbreak_player\ninvite_everybody A2\nrepair_player"),
+    "idle-student": (
+        "B",
+        """
+        delete_buyers B
+        answer_wrongly ann B1 left
+        send_for_review eve A1
+        send_for_review ann A1
+        switch_plan A forbidden
+        solve eve B3 all
+        copy_course A
+        unlock_and_kill bob B2 stepik-sync
+        kill boomstream-grant
+        set_date B1 lesson past
+        break_player
+        archive B
+        repair_player
+        wait_a_day
+        distort_submissions delayed
+        set_date C2 module past
+        set_date C2 lesson past
+        merge_into_new_account bob
+        restore B
+        set_date B3 lesson past
+        solve bob A3 all
+        fail boomstream errors
+        answer_wrongly ann A3 solved
+        send_for_review bob A1
+        accept_review eve A1
+        """,
+    ),
 }
+# The others poll at production's intervals.
+SWEEP_SECONDS = {"idle-student": "120"}
 
 
 @pytest.mark.parametrize(
@@ -195,7 +227,8 @@ LONG_HISTORIES = {
 )
 def test_a_fixed_history(name):
     single, actions = (HISTORIES | LONG_HISTORIES)[name]
-    with history(f"history-{name}", single) as running:
+    settings = {"stepik_sync": {"STEPIK_SWEEP_SECONDS": SWEEP_SECONDS.get(name, "0")}}
+    with history(f"history-{name}", single, settings) as running:
         running.replay(actions)
 
 
@@ -247,9 +280,9 @@ def test_copied_links_do_not_follow_moved_videos():
 @pytest.mark.parametrize("number", range(20))
 def test_a_new_history(number):
     seed = int(os.environ.get("TEST_SEED") or random.randrange(10**6)) + number
-    print("seed", seed)
     # Half of them poll at production's intervals, and the others at a fixed one, as an operator may set it.
     settings = {"stepik_sync": {"STEPIK_SWEEP_SECONDS": "120" if seed // 2 % 2 else "0"}}
+    print("seed", seed, settings)
     with history(f"history-{number}", "AB"[seed % 2], settings) as running:
         running.draw(seed, steps=50)
 

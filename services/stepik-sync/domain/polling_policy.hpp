@@ -31,7 +31,7 @@ int sweep_interval(std::optional<int> setting, double idle_for);
 
 // Where no sweep reads them, how many times less often an inactive student is read when calls are short: 1 in the first hour,
 // 5 after a day, 13 after a week, and at most 100. It is a tenth of that for a student whose pass no submission will
-// announce. With a fixed sweep interval, it counts those intervals, and spare calls stay unused.
+// announce. With a fixed sweep interval, it stretches that interval, but not beyond idle_sweep_seconds.
 double inactive_backoff(double idle_for, bool has_solved_last_task = false);
 
 // A student who is active, or who has one of our pages open.

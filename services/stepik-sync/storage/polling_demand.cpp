@@ -69,7 +69,7 @@ constexpr db::statement select_page_demand{"learning.select_page_demand", R"(
 
 // The students who may be polled next: those who are active or have a page open, and then the inactive ones.
 // $1 courses, $2 their fixed sweep intervals or 0, $3 rows of each kind, $4 active_seconds,
-// $5 min_poll_seconds, $6 min_round_seconds
+// $5 min_poll_seconds, $6 min_round_seconds, $7 idle_sweep_seconds
 constexpr db::statement select_student_demand{"learning.select_student_demand", R"(
     with readable as not materialized (
       select course_id, stepik_user_id, poll_backoff, is_awaited, has_solved_last_task,
@@ -130,7 +130,7 @@ constexpr db::statement select_student_demand{"learning.select_student_demand", 
           and stepik_user_id not in (select unnest(active.ids))
           and read_ago >= case fixed_seconds
             when 0 then $6::int
-            else greatest(fixed_seconds * poll_backoff, $5::int)
+            else greatest(least(fixed_seconds * poll_backoff, greatest(fixed_seconds, $7::int)), $5::int)
           end
         order by read_ago / poll_backoff desc
         limit $3::int) i) s
@@ -165,7 +165,7 @@ struct demand_reader
             fixed_intervals.push_back(course.has_fixed_interval ? course.sweep_interval_seconds : 0);
         }
         for (const auto& row : tx.exec(select_student_demand, ids, fixed_intervals, rows_per_kind,
-                 active_seconds, min_poll_seconds, min_round_seconds))
+                 active_seconds, min_poll_seconds, min_round_seconds, idle_sweep_seconds))
         {
             const auto student = db::read<watched_student>(row);
             const planned_call call{db::get<std::int64_t>(row, "course_id"), student.stepik_user_id};
