@@ -75,18 +75,6 @@ TEST_CASE("a small free course spends spare calls on students who have long been
     CHECK(course.take_pass_events().size() == 1);
 }
 
-TEST_CASE(
-    "with a fixed interval, a student who has long been idle is read within five minutes", "[discovery]")
-{
-    idle_course course(2);
-    course.sql("update catalog.courses set sweep_interval_seconds = 120");
-    course.stub.pass_lesson(ann, 10);
-    course.poll_after("3 minutes");
-    CHECK(course.take_pass_events().empty());
-    course.poll_after("2 minutes");
-    CHECK(course.take_pass_events().size() == 1);
-}
-
 TEST_CASE_METHOD(idle_course, "a new submission has its student read, and nobody else", "[discovery]")
 {
     stub.pass_lesson(ann, 10);

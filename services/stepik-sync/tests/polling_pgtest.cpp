@@ -155,8 +155,8 @@ TEST_CASE_METHOD(polling_world, "a small course's sweep does not queue behind a 
     CHECK(sent() == "small3 large7 large8 large9 ");
 }
 
-TEST_CASE_METHOD(
-    polling_world, "with a fixed interval, connected students are read less and less often", "[polling]")
+TEST_CASE_METHOD(polling_world,
+    "with a fixed interval, idle students are read less often, but every five minutes", "[polling]")
 {
     connect_course("secret", "connected", 90);
     sql("update courses set progress_source = 'student_tokens'");
@@ -167,7 +167,7 @@ TEST_CASE_METHOD(
     const auto readings = run_on_loop([&]() { return one->sweeps.run_schedule_tick(); }).student_polls;
     REQUIRE(readings.size() == 1);
     database.owner().transact([&](db::transaction& tx) { record_poll(tx, readings[0], false); });
-    backdate_students("14 minutes"); // ten intervals of 90 s are 15 minutes
+    backdate_students("4 minutes"); // ten intervals of 90 s would be 15 minutes
     CHECK(planned_students().empty());
     backdate_students("2 minutes");
     CHECK(planned_students() == student_ids{ann});
