@@ -178,7 +178,7 @@ struct idle_workers
 
 } // namespace
 
-TEST_CASE("migrate brings an empty system up, and a second run finds nothing to do", "[with-guest-list]")
+TEST_CASE("migrate brings an empty system up, and a second run finds nothing to do", "[with-all]")
 {
     testkit::database database(false);
     terminal t(amqp::topology{});
@@ -234,7 +234,7 @@ TEST_CASE("migrate leaves the views, privileges and queues of a newer version al
     CHECK_FALSE(t.inspect().queue_depth(t.queue_name("boomstream-grant.passes")).has_value());
 }
 
-TEST_CASE("status reports problems by exit code and output", "[with-guest-list]")
+TEST_CASE("status reports problems by exit code and output", "[with-all]")
 {
     testkit::database database;
     terminal t(slices::full_topology());
@@ -263,7 +263,7 @@ TEST_CASE("status reports problems by exit code and output", "[with-guest-list]"
     CHECK(well.contains("ok      broker"));
     CHECK(s["courses"].empty());
     CHECK(s["queues"].size() == slices::full_topology().queues.size());
-    CHECK(s["outboxes"].size() == slices::enabled_slices().size());
+    CHECK(s["outboxes"].size() == slices::all().size());
 
     // nobody listens to this one, and nobody was meant to
     t.publish_unrouted("a", R"({"dataschema": "urn:coursegate:event:course_closed:v1"})");
@@ -303,7 +303,7 @@ TEST_CASE("status reports problems by exit code and output", "[with-guest-list]"
         "events is missing. Fix: coursegate-ctl migrate (docs/operations/runbook.md#unroutedevents)"));
 }
 
-TEST_CASE("keep-queues restores deleted broker objects")
+TEST_CASE("keep-queues restores deleted broker objects", "[with-all]")
 {
     terminal t(slices::full_topology());
     testkit::process_options o;
