@@ -153,3 +153,25 @@ TEST_CASE_METHOD(two_courses, "a group code does not follow its course to anothe
     });
     CHECK(query_number("select count(distinct hash_hmac) from access.buyers") == (is_same_project ? 1 : 2));
 }
+
+TEST_CASE_METHOD(two_courses, "a delayed call is a problem of each course that shares its buyer", "[sharing]")
+{
+    sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'a test')");
+    run_scenario([&]() -> async::task<void> {
+        co_await record_and_deliver_pass(101, 11);
+        co_await wait_for_grant_state(anna, 11, "pending");
+        co_await grant_second_lesson();
+        co_await wait_for_grant_state(anna, 21, "pending");
+    });
+    const auto courses_with = [&](const std::string& kind) {
+        return query_number(
+            "select count(distinct course_id) from access.v_problems where kind = '" + kind + "'");
+    };
+    sql("insert into access.seen_subscriptions values (4711, 'SHARED', '');"
+        "update access.buyers set created_at = now() - interval '4 minutes', due_at = now() - interval '4 minutes'");
+    CHECK(courses_with("calls_late") == 1); // the second grant lacks the buyer's scope
+    sql("update access.grants set scopes = array(select scope from access.buyers)");
+    CHECK(courses_with("calls_late") == 2);
+    sql("update access.buyers set unsent_count = 3");
+    CHECK(courses_with("grants_failing") == 2);
+}

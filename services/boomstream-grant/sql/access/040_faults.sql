@@ -4,7 +4,7 @@
 -- backfill queue may wait behind a long queue, so one or two errors there are not yet a problem.
 -- The limit of the author's plan is one at once, because no retry gets past it.
 create or replace view failing_calls as
-    select kind, course_id, user_id, since, reason
+    select kind, course_id, user_id, since, reason, subscription_code, scope
     from (
       select case
         when state = 'closing' or state = 'live' and ends_at < end_date then 'revocations_failing'
@@ -13,7 +13,7 @@ create or replace view failing_calls as
       end as kind,
         course_id, user_id,
         coalesce(failing_since, requested_at, created_at) as since,
-        reason,
+        reason, subscription_code, scope,
         priority = 'fresh'
           or due_at is null
           or sum(failures + unsent_count) over (partition by course_id) >= 3 as counts
@@ -49,7 +49,8 @@ create or replace view failing_calls as
 create or replace view late_calls as
     select 'calls_late' as kind, course_id, user_id,
       greatest(due_at, created_at) as since,
-      null::text as reason
+      null::text as reason,
+      subscription_code, scope
     from buyers
     where due_at < now() - interval '3 minutes'
       and created_at < now() - interval '3 minutes'
@@ -63,13 +64,32 @@ create or replace view late_calls as
         )
       );
 
-create or replace view v_delayed_students as
-    select kind, course_id, user_id
+-- A call is made with one course's key, but it delays every course that shares its buyer.
+create or replace view delayed_calls as
+    select c.kind, delayed.course_id, c.user_id, c.since, c.reason
     from (
       table failing_calls
       union all
       table late_calls
     ) c
+    cross join lateral (
+      select c.course_id
+      union all
+      select s.course_id
+      from seen_subscriptions s
+      where s.subscription_code = c.subscription_code
+        and s.course_id <> c.course_id
+        and exists (
+          select from grants g
+          where (g.user_id, g.course_id, g.subscription_code) = (c.user_id, s.course_id, s.subscription_code)
+            and c.scope = any (g.scopes)
+            and g.state <> 'revoked'
+        )
+    ) delayed;
+
+create or replace view v_delayed_students as
+    select kind, course_id, user_id
+    from delayed_calls
     union all
     select 'boomstream', course_id, user_id
     from v_waiting_buyers
@@ -95,11 +115,7 @@ create or replace view v_problems as
     select kind, course_id, null, min(since), count(*), count(distinct user_id),
       mode() within group (order by reason),
       null
-    from (
-      table failing_calls
-      union all
-      table late_calls
-    ) c
+    from delayed_calls
     where course_id not in (
       select course_id
       from provider_health
