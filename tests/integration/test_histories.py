@@ -196,6 +196,21 @@ LONG_HISTORIES = {
         decide bob C1 open
         """,
     ),
+    "rule-changes-during-a-move": (
+        "B",
+        """
+        solve eve A1 all
+        solve eve B1 all
+        solve eve B2 all
+        set_date A1 lesson later
+        archive B
+        fail boomstream errors
+        link_to_new_account eve
+        set_rule A1 manual keep
+        set_rule B1 manual lock
+        set_rule B2 manual keep
+        """,
+    ),
     "idle-student": (
         "B",
         """

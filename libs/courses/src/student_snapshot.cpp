@@ -222,7 +222,7 @@ student_status student_status_of(const trail_student& who, const student_course&
         }
         // Only boomstream-grant knows that a waiting grant continues an earlier one, which no pause or date holds up.
         there.has_moved = l.stays_open && waits;
-        if (l.stays_open && waits && !is_requested && c.course.state == course_state::paused)
+        if (there.has_moved && !is_requested)
             there.granted = true;
         if (l.decision)
             there.manual = l.decision->reason == to_string(reason::granted_manually);

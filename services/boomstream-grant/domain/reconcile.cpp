@@ -36,14 +36,14 @@ const desired_grant* find_desired(const lesson_decision& decision, const std::st
     return found == decision.desired.end() ? nullptr : &*found;
 }
 
-// A grant whose revoke was undone counts as unlocked: it is unlocked, or is being reopened.
-void add_existing_access(existing_access& access, const grant& stored, bool is_revoke_undone)
+// A grant that continues earlier access counts as unlocked even before its call is sent.
+void add_existing_access(existing_access& access, const grant& stored, bool continues_access)
 {
     access.confirmed = access.confirmed || stored.state == grant_state::confirmed;
     access.since = std::min(access.since, stored.queued_at);
     if (stored.entitled_by == rules_source)
         access.has_lapsed = access.is_reset = true;
-    else if (is_revoke_undone || is_sent(stored.state))
+    else if (continues_access || is_sent(stored.state))
         (stored.entitled_by.empty() ? access.is_granted : access.is_entitlement_only) = true;
     if (is_sent(stored.state))
         access.grants.emplace(stored.subscription, stored.covers);
@@ -147,7 +147,10 @@ void planner::review_stored_grant(const grant& stored, planned_grant& planned, a
     }
     if (is_closed)
         restore_grant(planned);
-    add_existing_access(history.access_to(stored.lesson_id, stored), stored, undone && !undone->grant);
+    const bool is_revoke_undone = undone && !undone->grant;
+    const bool has_moved =
+        stored.entitled_by.empty() && progress_in(stored.course_id).moved_lessons.contains(stored.lesson_id);
+    add_existing_access(history.access_to(stored.lesson_id, stored), stored, is_revoke_undone || has_moved);
 }
 
 void planner::add_manual_decisions(std::int64_t course_id, access_history& history) const

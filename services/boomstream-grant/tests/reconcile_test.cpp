@@ -118,6 +118,18 @@ TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
     CHECK(w.run_reconcile().prioritized.empty());
 }
 
+TEST_CASE("a stricter rule withdraws a waiting grant, unless its lesson has moved from another account")
+{
+    one_lesson w(courses::rule_kind::manual, call_priority::fresh);
+    w.course.state = GENERATE(courses::course_state::connected, courses::course_state::paused);
+    w.given_grant(grant_state::pending, call_priority::fresh);
+    CHECK(w.run_reconcile().withdrawn.size() == 1);
+    w.anna.done[7].moved_lessons = {11};
+    CHECK(w.run_reconcile().withdrawn.empty());
+    w.anna.grants[0].entitled_by = rules_source;
+    CHECK(w.run_reconcile().withdrawn.size() == 1);
+}
+
 TEST_CASE("a buyer that waits in a paused course moves to a running course that needs it too")
 {
     one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
