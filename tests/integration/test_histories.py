@@ -211,6 +211,15 @@ LONG_HISTORIES = {
         set_rule B2 manual keep
         """,
     ),
+    "reset-after-a-move": (
+        "A",
+        """
+        solve ann A1 all
+        link_to_new_account ann
+        set_date A1 lesson later
+        decide ann A1 reset
+        """,
+    ),
     "idle-student": (
         "B",
         """

@@ -40,6 +40,11 @@ constexpr db::statement undo_requests{"accounts.undo_requests", R"(
     where batch_id = $1 and undone_at is null and requested_at > now() - interval '1 hour'
     returning request_id, kind, course_id, user_id, lesson_id)"};
 
+// A moved lesson is exempt from dates and pauses, which would outlast a reset.
+constexpr db::statement delete_moved_lessons{"accounts.delete_moved_lessons", R"(
+    delete from accounts.moved_lessons m using unnest($2::uuid[], $3::bigint[]) as t (user_id, lesson_id)
+    where (m.user_id, m.course_id, m.lesson_id) = (t.user_id, $1, t.lesson_id))"};
+
 // One audit row per student, which appears in that student's timeline.
 void write_audit_rows(db::transaction& tx, const actor& by, const std::string& what,
     const base::uuid& batch_id, std::int64_t course_id, const std::vector<user_lesson>& lessons)
@@ -154,6 +159,7 @@ void reset_to_rules(
     }
     tx.exec(insert_batch, e.kind, course_id, e.actor, nullptr, requests, people, lessons, by.why.value_or(""),
         nullptr);
+    tx.exec(delete_moved_lessons, course_id, people, lessons);
     write_audit_rows(tx, by, "grant.reset", base::new_uuid(), course_id, what);
     outbox::add_envelopes(tx, envelopes);
 }
