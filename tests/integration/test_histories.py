@@ -220,6 +220,16 @@ LONG_HISTORIES = {
         decide ann A1 reset
         """,
     ),
+    "move-without-a-video": (
+        "B",
+        """
+        set_rule A2 on_enrollment keep
+        move_video A2 A3
+        link_to_new_account eve
+        set_date A3 module later
+        attach_video A2 ready
+        """,
+    ),
     "idle-student": (
         "B",
         """

@@ -583,6 +583,9 @@ def link_to_new_account(school, student):
             new.may_stay_unlocked = new.may_predate_rule = old.may_stay_unlocked and may_move
         elif lesson.rule == "with_previous" and school.is_ahead(lesson.module.begins_at):
             new.may_stay_unlocked = new.may_predate_rule = old.may_stay_unlocked
+        elif school.is_barred(student, lesson) and old.manual is None and school.meets_rule(student, lesson):
+            # It moves although it cannot play now, so a later date or pause does not hold it back.
+            new.may_stay_unlocked = new.may_predate_rule = old.may_stay_unlocked
 
 
 def merge(school, source_id, student):
