@@ -191,6 +191,11 @@ const later = {
       0: inTurn(cast('upload_video'), openCourse), 1: (page) => page.locator('[name=video-1]').fill('NEWVIDEO'), 2: shows('Videos saved.'),
     },
     'Move a video': { 0: inTurn(cast('add_lesson'), openCourse, soonShows('A new lesson')), 1: openRowMenu('Move video'), 3: shows('Videos saved.') },
+    'Unlock modules on dates': {
+      0: openCourse, Lessons: inTurn(link('Lessons'), (page) => page.locator('summary', { hasText: 'Course actions' }).click()),
+      2: (page) => page.locator('#not_before').fill(inMinutes(-60 * 24 * 60)), // they are past, so the next sections can unlock lessons
+      3: shows('Dates saved.'),
+    },
     'Take back a rule': {
       0: inTurn(cast('unlock_too_much'), openCourse), 1: openRowMenu('Everyone enrolled'), Unlocks: (page) => page.getByLabel('Unlocks').selectOption('on_pass'),
       3: (page) => page.getByLabel('Also lock what only the former rule unlocked').check(), 4: shows('Rule saved.'),

@@ -7,6 +7,7 @@ import { assertFullscreen, assertPlays, onDevice, until } from './engines.mjs';
 const [engine, links, sandbox, images] = process.argv.slice(2);
 const site = (await signInLink(links, 'author')).origin;
 const COURSE = 300001;
+const SOLD_COURSE = 247644;
 await mkdir(images, { recursive: true });
 
 async function signIn(page, name) {
@@ -61,11 +62,16 @@ async function passAndWatch(page) {
 
 async function buyAndWatch(page) {
   await signIn(page, 'student');
+  await page.goto(`${site}/dashboard?course=${SOLD_COURSE}`);
+  const locked = await page.waitUntil((course) => document.querySelector(`[data-lesson^="${course}-"]:not([data-state=open])`)?.dataset.lesson.split('-')[1], SOLD_COURSE);
   await page.goto(`${site}/shop`);
   await page.click('main a', 'Python from Scratch');
   await page.click('button.main[name=payment_method]');
   await page.click('#pay');
-  await page.waitFor('h1', 'Payment');
+  await page.click('main a', 'Go to videos'); // she has begun the course, so its first video is not offered again
+  await page.waitFor('[data-lesson]');
+  await page.goto(`${site}/lessons/${locked}`);
+  await page.click('form.player button');
   await assertPlays(page.frame('iframe.player'));
   await page.screenshot(`${images}/demo-${engine}-bought.png`);
 
