@@ -187,6 +187,7 @@ LONG_HISTORIES = {
     "rival-keeps-group": ("B", "solve eve A1 all\nrival_grants eve A1 own\ndecide eve A1 close"),
     "rival-holds-up": ("A", "solve ann A1 all\nrival_grants ann A2 hers\nsolve ann A2 all"),
     "player": ("A", "solve ann A1 all\nbreak_player\ninvite_everybody A2\nrepair_player"),
+    "player-and-replacement": ("B", "break_player\ninvite_everybody B1\nattach_video B1 by_form"),
     "shared-buyer-fails": (
         "A",
         """

@@ -186,3 +186,14 @@ TEST_CASE("the author's word turns off the alarm and the silent repair for a pro
     c.set_key(6, "third-key");
     CHECK(c.statuses() == "5 reporting, 7 reporting");
 }
+
+TEST_CASE("a link that was made before a replacement reports on the video that it plays")
+{
+    watching_class c;
+    const auto link = c.request_link(501);
+    c.g.sql("update accounts.play_links set boom_media = 'REPLACED'");
+    CHECK_THAT(c.open_in(link, "iframe").header("Location"), Catch::Contains("AAAAAAAA"));
+    CHECK(c.g.query_value("select boom_media from accounts.playback_attempts") == "AAAAAAAA");
+    c.report(link, 1);
+    CHECK(c.g.count_rows("accounts.playback_attempts") == 0);
+}

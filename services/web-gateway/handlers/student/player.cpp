@@ -66,7 +66,8 @@ struct playback_result
     std::optional<base::secret> url{}; // where the video is
 };
 
-// The lesson may have been closed in the minute since the link was made.
+// In the minute since the link was made, the lesson may have been locked, or its video replaced. The player's reports and
+// repairs go by the link's video.
 playback_result redeem_play_link(db::transaction& tx, const gateway& g, const visitor& who,
     const std::string& id_hash, std::optional<bool> in_window)
 {
@@ -90,8 +91,10 @@ playback_result redeem_play_link(db::transaction& tx, const gateway& g, const vi
         const auto code = codes.find(part->part);
         if (code == codes.end())
             continue;
-        out.url =
-            base::secret(g.urls.player_url(courses::playing_video(here->t, *part), code->second.expose()));
+        const auto& video = courses::playing_video(here->t, *part);
+        if (video != out.known->boom_media)
+            set_video_of_link(tx, *out.known, video);
+        out.url = base::secret(g.urls.player_url(video, code->second.expose()));
         record_video_view(tx, *out.known);
         (out.known->opens_window ? withdraw_playback_attempt : record_playback_attempt)(tx, *out.known);
     }

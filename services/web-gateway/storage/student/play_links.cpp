@@ -36,6 +36,9 @@ constexpr db::statement mark_play_link_used{"accounts.mark_play_link_used", R"(
 constexpr db::statement select_play_link{"accounts.select_play_link", R"(
     select *, used_at is not null as is_used from accounts.play_links where session_id = $1 and id_hash = $2)"};
 
+constexpr db::statement update_video_of_link{
+    "accounts.update_video_of_link", "update accounts.play_links set boom_media = $2 where link_id = $1"};
+
 constexpr db::statement update_lookup_request{"accounts.update_lookup_request",
     "update accounts.play_links set diagnosis_request_id = $2 where link_id = $1"};
 
@@ -87,6 +90,12 @@ std::optional<play_link> find_play_link(
     db::transaction& tx, const base::uuid& session_id, const std::string& id_hash)
 {
     return db::read_first<play_link>(tx.exec(select_play_link, session_id, db::bytea_param(id_hash)));
+}
+
+void set_video_of_link(db::transaction& tx, play_link& link, const std::string& boom_media)
+{
+    link.boom_media = boom_media;
+    tx.exec(update_video_of_link, link.link_id, boom_media);
 }
 
 void record_lookup_request(db::transaction& tx, const base::uuid& link_id, const base::uuid& request_id)

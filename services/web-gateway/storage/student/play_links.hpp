@@ -43,6 +43,9 @@ std::optional<play_link> consume_play_link(db::transaction& tx, const base::uuid
 std::optional<play_link> find_play_link(
     db::transaction& tx, const base::uuid& session_id, const std::string& id_hash);
 
+// The link plays another video than it was made for.
+void set_video_of_link(db::transaction& tx, play_link& link, const std::string& boom_media);
+
 // The student has asked for help with this link's player.
 void record_lookup_request(db::transaction& tx, const base::uuid& link_id, const base::uuid& request_id);
 
