@@ -188,6 +188,10 @@ LONG_HISTORIES = {
     "rival-holds-up": ("A", "solve ann A1 all\nrival_grants ann A2 hers\nsolve ann A2 all"),
     "player": ("A", "solve ann A1 all\nbreak_player\ninvite_everybody A2\nrepair_player"),
     "player-and-replacement": ("B", "break_player\ninvite_everybody B1\nattach_video B1 by_form"),
+    "merge-before-a-date": (
+        "A",
+        "solve bob A1 all\nset_date A1 module later\nbreak_video A1 delete\nmerge_into_new_account bob",
+    ),
     "shared-buyer-fails": (
         "A",
         """

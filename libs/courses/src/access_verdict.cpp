@@ -321,7 +321,8 @@ std::vector<verdict> evaluate_access(const course& c, const std::vector<unlock_c
             v.why = reason::stays_open; // boomstream-grant sends a paused course's calls only for this reason
         }
         const bool is_early = lessons[i].not_before > now || lessons[i].begins_at > now;
-        if (there.has_moved && is_early && v.allowed_by && !v.entitlement && !there.manual)
+        if (there.has_moved && is_early && v.allowed_by && v.allowed_by != reason::granted_manually &&
+            !v.entitlement)
             v.why = reason::stays_open; // so that pages do not name the date while the grant waits
         v.open = v.allowed_by && (!v.missing || there.confirmed);
         if (v.allowed_by &&
