@@ -192,6 +192,7 @@ LONG_HISTORIES = {
         "A",
         "solve bob A1 all\nset_date A1 module later\nbreak_video A1 delete\nmerge_into_new_account bob",
     ),
+    "restored-buyer-waits": ("A", "solve ann A1 all\nclose_course ann A\nfail boomstream quota\nreopen_course ann A"),
     "shared-buyer-fails": (
         "A",
         """

@@ -29,6 +29,13 @@ constexpr explanation_texts no_devices{
         "only on devices you have already used."),
     say("Watch on one of those devices, or ask the course author to allow more.")};
 
+explanation_texts texts_without_boomstream()
+{
+    return {
+        say("The video for “{lesson}” is waiting for a connection to Boomstream. The author can see this problem."),
+        say("The video will unlock automatically when the connection is restored.")};
+}
+
 explanation_texts texts_for_unavailable_video(const access_trail& t)
 {
     const auto status = std::ranges::find_if(t.media, [&](const media_part& part) {
@@ -154,9 +161,12 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
             return {say("The video for “{lesson}” is queued and will unlock soon."),
                 say("Your videos unlock one at a time, in course order. Open a lesson to unlock its video "
                     "first.")};
-        if (t.progress && t.progress->in_review) // the texts below would speak of a pass
+        if (!t.progress || !t.progress->passed) { // the texts below speak of a pass
+            if (t.provider && !t.provider->ok)
+                return texts_without_boomstream();
             return {say("The video for “{lesson}” is queued and will unlock soon."),
                 say("Your video will unlock automatically.")};
+        }
         if (t.provider && t.provider->is_paused)
             return {say("You passed “{lesson}”. New videos are delayed today due to Boomstream maintenance."),
                 say("Your video will unlock automatically.")};
@@ -178,9 +188,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
         return texts_for_unavailable_video(t);
     case stage::being_decided:
         if (t.provider && !t.provider->ok)
-            return {
-                say("The video for “{lesson}” is waiting for a connection to Boomstream. The author can see this problem."),
-                say("The video will unlock automatically when the connection is restored.")};
+            return texts_without_boomstream();
         return {say("All set. The video for “{lesson}” is about to unlock."),
             say("Reload the page in a minute.")};
     }

@@ -31,7 +31,7 @@ const trail_grant* grant_of_video(const access_trail& t, const media_part& part,
     return former;
 }
 
-// The video was added to an unlocked lesson, and its own code is still being created.
+// The lesson is unlocked, but the video's code is still being created: the video is new, or its buyer is being restored.
 bool awaits_code(const access_trail& t, const media_part& part)
 {
     return playing_grant(t, part) == nullptr && std::ranges::any_of(t.grants, [&](const trail_grant& g) {
@@ -58,7 +58,7 @@ std::optional<stage> stage_of_grants(const access_trail& t)
         return stage::pending;
     if (t.current_verdict.open && !t.current_verdict.missing &&
         std::ranges::any_of(t.media, [&](const media_part& part) { return awaits_code(t, part); }))
-        return stage::being_decided;
+        return stage::pending;
     return std::nullopt;
 }
 

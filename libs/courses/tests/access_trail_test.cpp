@@ -412,7 +412,7 @@ TEST_CASE("a lesson is at exactly one stage")
                 g.has_group_code = false;
                 g.videos = {"REPLACED"};
             },
-            stage::being_decided},
+            stage::pending},
         {"the former group plays the video while the move has failed",
             [](access_trail& t) {
                 add_grant(t, grant_state::confirmed, "FORMER").videos = {t.media[0].boom_media};
@@ -608,11 +608,14 @@ TEST_CASE("the student sees the unlock date and the prerequisite lesson")
     CHECK(waiting.link == "https://stepik.org/lesson/6");
 }
 
-TEST_CASE("a pending grant explains that Boomstream is not responding")
+TEST_CASE("a pending grant explains that Boomstream is not responding, and claims no pass that is missing")
 {
     auto t = make_trail();
     add_grant(t, grant_state::pending);
+    CHECK_THAT(explain("en", t, stage::pending).sentence, Catch::StartsWith("The video for"));
     t.provider->ok = false;
+    CHECK_THAT(explain("en", t, stage::pending).sentence, Catch::Contains("waiting for a connection"));
+    t.progress->passed = true;
     CHECK(
         explain("en", t, stage::pending).sentence.find("Boomstream is not responding") != std::string::npos);
 }
