@@ -193,6 +193,17 @@ LONG_HISTORIES = {
         "solve bob A1 all\nset_date A1 module later\nbreak_video A1 delete\nmerge_into_new_account bob",
     ),
     "restored-buyer-waits": ("A", "solve ann A1 all\nclose_course ann A\nfail boomstream quota\nreopen_course ann A"),
+    "video-moves-during-an-outage": (
+        "A",
+        """
+        set_rule A2 on_enrollment keep
+        close_course eve A
+        fail boomstream quota
+        reopen_course eve A
+        merge_into_new_account ann
+        move_video A2 A3
+        """,
+    ),
     "shared-buyer-fails": (
         "A",
         """

@@ -130,6 +130,27 @@ TEST_CASE("a stricter rule withdraws a waiting grant, unless its lesson has move
     CHECK(w.run_reconcile().withdrawn.size() == 1);
 }
 
+TEST_CASE("a video moves to another lesson with the student who waits for its code")
+{
+    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
+    w.pass_lesson();
+    w.given_grant(GENERATE(grant_state::pending, grant_state::failed), call_priority::fresh);
+    w.anna.grants[0].covers.videos = {"MEDIA011"};
+    w.course.media.clear();
+    w.course.add_lesson(12, 1, 2);
+    w.course.add_part(12, "MEDIA011", "SUB11");
+    w.course.media[12][0].former_lesson_ids = {11};
+    const auto moved = w.run_reconcile();
+    REQUIRE(moved.grants.size() == 1);
+    CHECK(moved.grants[0].lesson_id == 12);
+
+    w.anna.grants[0].lesson_id = 12;
+    CHECK(w.run_reconcile().withdrawn.size() == 1); // as if a former rule had queued it
+    for (const auto& decision : moved.decisions)
+        w.anna.decisions[{decision.course_id, decision.lesson_id}] = decision.verdict;
+    CHECK(w.run_reconcile().withdrawn.empty());
+}
+
 TEST_CASE("a buyer that waits in a paused course moves to a running course that needs it too")
 {
     one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
