@@ -204,6 +204,7 @@ LONG_HISTORIES = {
         move_video A2 A3
         """,
     ),
+    "copy-during-an-outage": ("B", "set_rule A2 on_enrollment keep\nfail boomstream errors\ncopy_course A"),
     "shared-buyer-fails": (
         "A",
         """

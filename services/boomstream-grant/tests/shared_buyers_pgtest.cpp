@@ -170,6 +170,8 @@ TEST_CASE_METHOD(two_courses, "a delayed call is a problem of each course that s
     sql("insert into access.seen_subscriptions values (4711, 'SHARED', '');"
         "update access.buyers set created_at = now() - interval '4 minutes', due_at = now() - interval '4 minutes'");
     CHECK(courses_with("calls_late") == 1); // the second grant lacks the buyer's scope
+    sql("update access.grants set queued_at = now() - interval '4 minutes'; delete from access.provider_health");
+    CHECK(courses_with("calls_late") == 2); // and cannot get it while Boomstream is silent
     sql("update access.grants set scopes = array(select scope from access.buyers)");
     CHECK(courses_with("calls_late") == 2);
     sql("update access.buyers set unsent_count = 3");

@@ -62,6 +62,17 @@ create or replace view late_calls as
           select from provider_health
           where last_ok_at > now() - interval '3 minutes'
         )
+      )
+    union all
+    -- These have no buyer of their own. They wait for the call that shows their key a shared subscription.
+    select 'calls_late', course_id, user_id, queued_at, null, subscription_code, null
+    from grants
+    where state = 'pending'
+      and scopes = '{}'
+      and queued_at < now() - interval '3 minutes'
+      and not exists (
+        select from provider_health
+        where last_ok_at > now() - interval '3 minutes'
       );
 
 -- A call is made with one course's key, but it delays every course that shares its buyer.
