@@ -110,9 +110,15 @@ export class View {
   waitFor(selector, text = '') { return until(`${selector} with "${text}"`, () => this.evaluate(markTarget, selector, text)); }
   async screenshot(path) { await writeFile(path, await this.driver.screenshot()); }
 
-  async click(selector, text = '') {
+  async click(selector, text = '', retries = 3) {
     await this.waitFor(selector, text);
-    await this.driver.click(this.frames, '[data-test-target]');
+    try {
+      await this.driver.click(this.frames, '[data-test-target]');
+    } catch (error) {
+      const wasReplaced = /No element found|detached from document|NoSuchElement|StaleElement/.test(error); // by a live update
+      if (!wasReplaced || retries === 0) throw error;
+      await this.click(selector, text, retries - 1);
+    }
   }
 
   async type(selector, text) {
