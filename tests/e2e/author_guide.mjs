@@ -202,7 +202,7 @@ const later = {
     },
     'Change the keys': { 0: openCourse, 'Client secret': 'sandbox-secret', 'Project API key': see, 3: shows('API keys verified and saved.') },
     'Start a new cohort': {
-      0: cast('copy_on_stepik'), 'Stepik course ID': String(asked.copy),
+      0: cast('copy_on_stepik'), 'Stepik course ID': String(asked.copy), 'First unlock date of the copy': inMinutes(60 * 24 * 7).slice(0, 10),
       'Copy settings from': (page) => page.getByLabel('Copy settings from').selectOption(String(asked.course)),
       2: (page) => page.getByLabel('copy it anyway').check(), // the guide to selling has made the course require a purchase
       3: inTurn(soonShows(/^[1-9]\d* of \d+ videos/), link('Team'), shows('Clara Curator')),
