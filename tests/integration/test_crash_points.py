@@ -3,7 +3,7 @@ import os
 import random
 
 import pytest
-from support.crash_points import run_crash_points
+from support.crash_points import STRIDE, run_crash_points
 
 pytestmark = pytest.mark.modules()
 
@@ -24,4 +24,4 @@ def test_a_sample_of_crash_points():
 @pytest.mark.parametrize("when", ["before", "after"])
 @pytest.mark.parametrize("daemon", ["boomstream-grant", "stepik-sync", "web-gateway"])
 def test_every_crash_point(daemon, when):
-    assert run_crash_points(when, (daemon, 1, 1)) > 0
+    assert run_crash_points(when, (daemon, 1, STRIDE)) > 0

@@ -1,12 +1,11 @@
 """Every crash point from a student's last pass to the certificate: rewards dies before and after each socket call.
 Each student ends with one certificate in one version, one event and one notification. CRASH_STRIDE=10 takes every
 tenth."""
-import os
 
 import pytest
 
 from support.certificates import Graduation, expect
-from support.crash_points import CrashRun, run_crash_points
+from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.school import School
 from support.world import eventually
 
@@ -57,5 +56,4 @@ class CertificateCrashRun(CrashRun):
 
 @pytest.mark.parametrize("when", ["before", "after"])
 def test_certificate_is_issued_once(when):
-    stride = int(os.environ.get("CRASH_STRIDE", "1"))
-    assert run_crash_points(when, ("rewards", 1, stride), run=CertificateCrashRun) > 0
+    assert run_crash_points(when, ("rewards", 1, STRIDE), run=CertificateCrashRun) > 0

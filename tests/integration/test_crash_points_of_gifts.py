@@ -3,11 +3,10 @@ approval, the intent, the call, the response, the transaction. Where nothing was
 again. CRASH_STRIDE=10 takes every tenth."""
 import contextlib
 import http.client
-import os
 
 import pytest
 
-from support.crash_points import CrashRun, run_crash_points
+from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.gifts import SETTINGS, GiftScenario
 from support.world import Failed
 
@@ -51,5 +50,4 @@ class GiftCrashRun(CrashRun):
     "when", [pytest.param(when, marks=pytest.mark.long(f"crash-gifts-{when}")) for when in ("before", "after")]
 )
 def test_gift_is_paid_once(when):
-    stride = int(os.environ.get("CRASH_STRIDE", "1"))
-    assert run_crash_points(when, ("telegram-bot", 1, stride), ("rewards", 1, stride), run=GiftCrashRun) > 0
+    assert run_crash_points(when, ("telegram-bot", 1, STRIDE), ("rewards", 1, STRIDE), run=GiftCrashRun) > 0

@@ -1,13 +1,12 @@
 """Every crash point of a post's life, before and after each socket call of publisher and of telegram-bot: a post
 goes out, and the price in the post before it changes. Each post appears in the channel once, with the new price.
 CRASH_STRIDE=10 takes every tenth."""
-import os
 
 import pytest
 
 from support.box_office import seller
 from support.channels import connect_channel, posts_in, set_limits, new_telegram_user
-from support.crash_points import CrashRun, run_crash_points
+from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.scheduled_posts import count_missed_and_duplicated, schedule_posts, put_product
 from support.publisher import posting_school
 from support.world import eventually
@@ -77,5 +76,4 @@ class PostCrashRun(CrashRun):
     "when", [pytest.param(when, marks=pytest.mark.long(f"crash-posts-{when}")) for when in ("before", "after")]
 )
 def test_post_is_published_once_and_edited(when):
-    stride = int(os.environ.get("CRASH_STRIDE", "1"))
-    assert run_crash_points(when, ("telegram-bot", 1, stride), ("publisher", 1, stride), run=PostCrashRun) > 0
+    assert run_crash_points(when, ("telegram-bot", 1, STRIDE), ("publisher", 1, STRIDE), run=PostCrashRun) > 0

@@ -1,12 +1,11 @@
 """Every crash point of a purchase and its refund, before and after each socket call of billing: the buyer's form,
 the provider, its webhook, the seller's refund, half here and half at the provider; at YooKassa, and at Stripe.
 CRASH_STRIDE=10 takes every tenth."""
-import os
 import threading
 
 import pytest
 
-from support.crash_points import CrashRun, run_crash_points
+from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.purchases import PurchaseScenario
 from support.world import free_port
 
@@ -66,5 +65,4 @@ class StripeCrashRun(PurchaseCrashRun):
     ],
 )
 def test_order_is_paid_and_refunded_once(run, when):
-    stride = int(os.environ.get("CRASH_STRIDE", "1"))
-    assert run_crash_points(when, ("billing", 1, stride), run=run) > 0
+    assert run_crash_points(when, ("billing", 1, STRIDE), run=run) > 0

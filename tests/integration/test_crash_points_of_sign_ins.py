@@ -6,13 +6,12 @@ import contextlib
 import email
 import email.policy
 import http.client
-import os
 import re
 
 import pytest
 from aiosmtpd.controller import Controller
 
-from support.crash_points import CrashRun, run_crash_points
+from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.world import Failed, eventually, free_port, wait
 from visitor import Visitor
 
@@ -92,5 +91,4 @@ class SignInCrashRun(CrashRun):
 
 @pytest.mark.parametrize("when", ["before", "after"])
 def test_sign_in_creates_one_account_and_one_session(when):
-    stride = int(os.environ.get("CRASH_STRIDE", "1"))
-    assert run_crash_points(when, ("web-gateway", 1, stride), run=SignInCrashRun) > 0
+    assert run_crash_points(when, ("web-gateway", 1, STRIDE), run=SignInCrashRun) > 0

@@ -1,10 +1,9 @@
 """Every crash point of a student's move from a group, of an address trial, and of a free lesson's buyer:
 boomstream-grant dies before and after each socket call. CRASH_STRIDE=10 takes every tenth."""
-import os
 
 import pytest
 
-from support.crash_points import CrashRun, run_crash_points
+from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.subscriptions import (
     assert_moved_once,
     change_to_single,
@@ -112,5 +111,4 @@ class TrialAndVisitorsCrashRun(SubscriptionCrashRun):
 @pytest.mark.parametrize("when", ["before", "after"])
 @pytest.mark.parametrize("run", [GroupMoveCrashRun, TrialAndVisitorsCrashRun])
 def test_no_buyer_is_lost_doubled_or_left_behind(run, when):
-    stride = int(os.environ.get("CRASH_STRIDE", "1"))
-    assert run_crash_points(when, ("boomstream-grant", 1, stride), run=run) > 0
+    assert run_crash_points(when, ("boomstream-grant", 1, STRIDE), run=run) > 0

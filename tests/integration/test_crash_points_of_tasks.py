@@ -1,13 +1,12 @@
 """Every crash point of a unit: the buyer uses it, a worker leases the task and reports the result; fulfilment dies
 before and after each socket call. CRASH_STRIDE=10 takes every tenth."""
-import os
 import threading
 import time
 import uuid
 
 import pytest
 
-from support.crash_points import CrashRun, run_crash_points
+from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.fulfilment_tasks import TaskScenario
 
 pytestmark = [pytest.mark.long("crash-tasks"), pytest.mark.timeout(20 * 60)]
@@ -55,5 +54,4 @@ class TaskCrashRun(CrashRun):
 
 @pytest.mark.parametrize("when", ["before", "after"])
 def test_task_is_completed_once(when):
-    stride = int(os.environ.get("CRASH_STRIDE", "1"))
-    assert run_crash_points(when, ("fulfilment", 1, stride), run=TaskCrashRun) > 0
+    assert run_crash_points(when, ("fulfilment", 1, STRIDE), run=TaskCrashRun) > 0

@@ -2,13 +2,12 @@
 buys two tickets, transfers one, the friend returns it, and it is refunded. Each order ends with one valid ticket,
 one transfer, one refund and one notification of each. CRASH_STRIDE=10 takes every tenth."""
 import contextlib
-import os
 import threading
 
 import pytest
 
 from support.box_office import add_person, add_show, order, pay
-from support.crash_points import CrashRun, run_crash_points
+from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.purchases import CONNECTION_ERRORS
 from support.school import School
 from support.tickets import assert_tickets_match_orders, return_ticket, create_transfer_link, find_notifications
@@ -123,5 +122,4 @@ class TicketCrashRun(CrashRun):
     "when", [pytest.param(when, marks=pytest.mark.long(f"crash-tickets-{when}")) for when in ("before", "after")]
 )
 def test_ticket_is_issued_transferred_and_refunded_once(when):
-    stride = int(os.environ.get("CRASH_STRIDE", "1"))
-    assert run_crash_points(when, ("box-office", 1, stride), ("billing", 1, stride), run=TicketCrashRun) > 0
+    assert run_crash_points(when, ("box-office", 1, STRIDE), ("billing", 1, STRIDE), run=TicketCrashRun) > 0

@@ -6,7 +6,7 @@ import random
 
 import pytest
 
-from support.crash_points import CrashRun, run_crash_points
+from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.fault_injection import start_passing_lessons, inject_faults, random_kills, wait_for_injected_faults
 from support.free_courses import connect_stepik, reconnect_students, start_free_course
 from support.world import DAEMONS, eventually
@@ -77,5 +77,4 @@ class TokenRefreshCrashRun(CrashRun):
 @pytest.mark.long("crash-student-tokens")
 @pytest.mark.parametrize("when", ["before", "after"])
 def test_a_crash_during_a_refresh_or_a_reading_loses_no_pass(when):
-    stride = int(os.environ.get("CRASH_STRIDE", "1"))
-    assert run_crash_points(when, ("stepik-sync", 1, stride), run=TokenRefreshCrashRun) > 0
+    assert run_crash_points(when, ("stepik-sync", 1, STRIDE), run=TokenRefreshCrashRun) > 0

@@ -7,11 +7,14 @@ web-gateway, a purchase and its refund for billing (integration/test_crash_point
 process finishes the remaining work, and is then killed at the next point."""
 import concurrent.futures
 import itertools
+import os
 import signal
 import time
 
 from support.programs import program
 from support.world import Failed, World, eventually, wait
+
+STRIDE = int(os.environ.get("CRASH_STRIDE", "1"))  # 10 makes the long tests take every tenth point
 
 
 def crash_library():
