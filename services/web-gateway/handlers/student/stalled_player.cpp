@@ -10,6 +10,8 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/courses/access_explanation.hpp"
+#include "coursegate/site/pages.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -85,21 +87,22 @@ std::optional<courses::access_explanation> explain_known_cause(
             return explain_access(tr, trail, stage::video_unavailable, format_day);
     }
     if (found.is_unconfirmed)
-        return explanation_of(tr, say("Boomstream has not confirmed your access yet. We keep trying."),
-            say("Try again in a few minutes."));
+        return explanation_of(tr, texts::say("Boomstream has not confirmed your access yet. We keep trying."),
+            texts::say("Try again in a few minutes."));
     if (found.fails_for_others)
-        return explanation_of(tr, say("Other students could not start the player either."),
-            say("No action is needed. The author can see this problem."));
+        return explanation_of(tr, texts::say("Other students could not start the player either."),
+            texts::say("No action is needed. The author can see this problem."));
     return std::nullopt;
 }
 
 // The browser is named only when a repair has not helped.
 courses::access_explanation suggest_remedy(const texts::localizer& tr, const stall_diagnosis& found)
 {
-    return explanation_of(tr, say("You have access to this video."),
+    return explanation_of(tr, texts::say("You have access to this video."),
         found.has_stalled_before
-            ? say("Open it in a new window. If that does not help, try another browser or disable your ad blocker.")
-            : say("We have renewed it with Boomstream, so please try again."));
+            ? texts::say(
+                  "Open it in a new window. If that does not help, try another browser or disable your ad blocker.")
+            : texts::say("We have renewed it with Boomstream, so please try again."));
 }
 
 async::task<http::response> respond_to_stall(gateway& g, http::request& request)
