@@ -47,6 +47,7 @@ PARAMETERS = {
     "/admin/sales/orders/": "{order}",
     "/admin/sales/products/": "{product}",
     "/admin/students/": "{student}",
+    "/admin/students/{id}/courses/": "{course}",
     "/admin/students/{id}/view-as/": "{course}",
     "/admin/courses/{course_id}/lessons/": "{lesson}",
     "/admin/students/{id}/view-as/{course_id}/": "{lesson}",
