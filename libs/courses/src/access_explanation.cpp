@@ -29,12 +29,9 @@ constexpr explanation_texts no_devices{
         "only on devices you have already used."),
     say("Watch on one of those devices, or ask the course author to allow more.")};
 
-explanation_texts texts_without_boomstream()
-{
-    return {
-        say("The video for “{lesson}” is waiting for a connection to Boomstream. The author can see this problem."),
-        say("The video will unlock automatically when the connection is restored.")};
-}
+constexpr explanation_texts no_connection{
+    say("The video for “{lesson}” is waiting for a connection to Boomstream. The author can see this problem."),
+    say("The video will unlock automatically when the connection is restored.")};
 
 explanation_texts texts_for_unavailable_video(const access_trail& t)
 {
@@ -163,7 +160,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
                     "first.")};
         if (!t.progress || !t.progress->passed) { // the texts below speak of a pass
             if (t.provider && !t.provider->ok)
-                return texts_without_boomstream();
+                return no_connection;
             return {say("The video for “{lesson}” is queued and will unlock soon."),
                 say("Your video will unlock automatically.")};
         }
@@ -188,7 +185,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
         return texts_for_unavailable_video(t);
     case stage::being_decided:
         if (t.provider && !t.provider->ok)
-            return texts_without_boomstream();
+            return no_connection;
         return {say("All set. The video for “{lesson}” is about to unlock."),
             say("Reload the page in a minute.")};
     }
