@@ -248,6 +248,19 @@ LONG_HISTORIES = {
         attach_video A2 ready
         """,
     ),
+    "unlocking-in-an-archived-course": (
+        "A",
+        """
+        solve ann A1 all
+        solve bob A1 all
+        decide ann A1 close
+        archive A
+        decide ann A1 open
+        fail boomstream errors
+        decide bob A1 close
+        decide bob A1 open
+        """,
+    ),
     "idle-student": (
         "B",
         """

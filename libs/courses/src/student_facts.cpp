@@ -129,7 +129,8 @@ constexpr db::statement select_manual{"student.select_manual", R"(
           and r.kind = case d.reason when 'locked_manually' then 'revoke' when 'granted_manually' then 'grant' end
         order by r.requested_at desc, r.request_id desc limit 1) as message_to_student
     from access.v_lesson_decision d
-    where d.user_id = $1 and d.course_id = $2 and d.reason in ('locked_manually', 'granted_manually', 'stays_open'))"};
+    where d.user_id = $1 and d.course_id = $2 and case when d.reason in ('course_paused', 'access_ended') then d.has_manual_grant
+      else d.reason in ('locked_manually', 'granted_manually', 'stays_open') end)"};
 
 constexpr db::statement select_provider{"student.select_provider",
     "select ok, exists (select from accounts.v_boomstream_pause) as is_paused"

@@ -208,9 +208,11 @@ student_status student_status_of(const trail_student& who, const student_course&
         bool revoked = false;
         bool waits = false; // Boomstream has not been called yet
         bool is_requested = false;
+        // A manual grant waits for the end of the pause. Its lesson's grants remain from before an earlier lock.
+        const bool is_held_back = l.decision && l.decision->reason == to_string(reason::course_paused);
         for (const auto& g : l.grants) {
             there.lapsed = there.lapsed || g.has_lapsed;
-            if (g.has_lapsed)
+            if (g.has_lapsed || is_held_back)
                 continue;
             revoked = revoked || g.state == grant_state::revoked;
             waits = waits || g.state == grant_state::pending || g.state == grant_state::failed;
@@ -225,7 +227,7 @@ student_status student_status_of(const trail_student& who, const student_course&
         if (there.has_moved && !is_requested)
             there.granted = true;
         if (l.decision)
-            there.manual = l.decision->reason == to_string(reason::granted_manually);
+            there.manual = l.decision->reason != to_string(reason::locked_manually);
         else if (revoked && !is_requested && !waits)
             there.manual = false;
         out.lessons.push_back(there);
