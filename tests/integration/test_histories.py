@@ -248,6 +248,39 @@ LONG_HISTORIES = {
         attach_video A2 ready
         """,
     ),
+    "video-moves-after-a-merge-during-a-closure": (
+        "A",
+        """
+        solve ann A1 all
+        solve bob A1 all
+        close_course ann A
+        close_course bob A
+        merge_into_new_account ann
+        move_video A1 A3
+        merge_into_new_account bob
+        reopen_course ann A
+        reopen_course bob A
+        """,
+    ),
+    "video-moves-twice-during-an-outage": (
+        "A",
+        """
+        solve ann A1 all
+        solve bob A1 all
+        close_course bob A
+        fail boomstream quota
+        reopen_course bob A
+        merge_into_new_account ann
+        move_video A1 A3
+        close_course bob A
+        reopen_course bob A
+        move_video A3 A1
+        """,
+    ),
+    "reset-of-a-moved-video-during-a-closure": (
+        "A",
+        "solve ann A1 all\nclose_course ann A\nmove_video A1 A3\ndecide ann A3 reset\nreopen_course ann A",
+    ),
     "unlocking-in-an-archived-course": (
         "A",
         """

@@ -89,7 +89,8 @@ std::optional<std::size_t> find_entitlement(const student_status& who, const unl
     std::optional<std::size_t> out;
     for (std::size_t i = 0; i < who.entitlements.size(); ++i) {
         const auto& e = who.entitlements[i];
-        const bool has_moved_here = there.lent && std::ranges::count(l.former_lesson_ids, e.lesson_id) > 0;
+        const bool has_moved_here =
+            (there.lent || there.has_moved) && std::ranges::count(l.former_lesson_ids, e.lesson_id) > 0;
         const bool is_meant =
             e.lesson_id == 0 ? !l.is_removed || there.lent : e.lesson_id == l.lesson_id || has_moved_here;
         if (is_meant && e.follows_unlock_rules == follows_unlock_rules && e.is_active_at(now) &&

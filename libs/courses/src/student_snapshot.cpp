@@ -215,11 +215,14 @@ student_status student_status_of(const trail_student& who, const student_course&
             if (g.has_lapsed || is_held_back)
                 continue;
             revoked = revoked || g.state == grant_state::revoked;
-            waits = waits || g.state == grant_state::pending || g.state == grant_state::failed;
+            const bool awaits_call = g.state == grant_state::pending || g.state == grant_state::failed;
+            waits = waits || awaits_call;
             if (g.state == grant_state::requested || g.state == grant_state::confirmed) {
                 is_requested = true;
                 (g.is_lent ? there.lent : there.granted) = true;
             }
+            else if (g.is_lent && awaits_call) // a bought video may have moved to this lesson
+                there.lent = true;
             there.confirmed = there.confirmed || g.state == grant_state::confirmed;
         }
         // Only boomstream-grant knows that a waiting grant continues an earlier one, which no pause or date holds up.

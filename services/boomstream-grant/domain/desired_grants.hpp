@@ -54,6 +54,15 @@ struct course_settings : courses::course
         const auto found = types.find(subscription);
         return found == types.end() ? subscription_type::group : found->second;
     }
+
+    std::vector<std::string> videos_of(std::int64_t lesson_id) const
+    {
+        std::vector<std::string> out;
+        if (const auto parts = media.find(lesson_id); parts != media.end())
+            for (const auto& part : parts->second)
+                out.push_back(part.boom_media);
+        return out;
+    }
 };
 
 struct account

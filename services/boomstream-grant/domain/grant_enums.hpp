@@ -30,6 +30,11 @@ BOOST_DEFINE_ENUM_CLASS(call_priority, fresh, backfill)
 BOOST_DEFINE_ENUM_CLASS(
     cause, on_pass, on_review, always, on_enrollment, with_previous, after_days, manual, entitled, backfill)
 
+// On what terms a lesson continues access that the student had in another lesson or account: while an entitlement
+// lasts, or for good. The better terms come later.
+// Column: access.lesson_decisions.carry_over.
+BOOST_DEFINE_ENUM_CLASS(carry_over, none, entitled, earned)
+
 // A student at Boomstream: one row per (student, subscription, scope) that is not gone.
 // Column: access.buyers.state.
 enum class buyer_state

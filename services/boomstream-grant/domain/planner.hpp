@@ -73,21 +73,26 @@ struct planned_grant
     bool needs_buyer() const { return is_active() && awaits_request(state); }
 };
 
-// What a student's grants and requests in one course add to its rules. Both maps are by lesson.
+// What a student's grants and requests in one course add to its rules. The maps are by lesson.
 struct access_history
 {
     std::map<std::int64_t, existing_access> held;
     std::map<std::int64_t, manual_decision> manual;
+    std::map<std::int64_t, carry_over> carried; // these count in `held`, too
 
-    // The entry of `lesson_id`. A new one unlocks nothing, and dates from `stored`.
-    existing_access& access_to(std::int64_t lesson_id, const grant& stored)
+    // The entry of `lesson_id`. A new one unlocks nothing, and dates from `since`.
+    existing_access& access_to(std::int64_t lesson_id, base::time_point since)
     {
-        const existing_access nothing{.since = stored.queued_at, .is_granted = false};
+        const existing_access nothing{.since = since, .is_granted = false};
         return held.try_emplace(lesson_id, nothing).first->second;
     }
 };
 
 using lesson_key = std::pair<std::int64_t, std::int64_t>; // (course, lesson)
+
+// Whether `video` is the part's video, or one that it has replaced.
+bool is_version_of(const courses::media_part& part, const std::string& video);
+bool was_moved_from(const courses::media_part& part, std::int64_t lesson_id);
 
 // The student's buyers for one scope of one subscription, and the grants that name this scope.
 struct buyer_slot
@@ -123,7 +128,8 @@ private:
     void add_manual_decisions(std::int64_t course_id, access_history& history) const;
     const progress& progress_in(std::int64_t course_id) const;
     void recheck_when_access_changes(const progress& done);
-    void plan_lesson(std::int64_t course_id, const lesson_decision& decision, const access_history& history);
+    void plan_lesson(
+        const course_settings& course, const lesson_decision& decision, const access_history& history);
     // The lesson's last request if all of its requests were undone; otherwise null.
     const grant_request* undone_request(const lesson_key& key) const;
     void restore_grant(planned_grant& planned);
@@ -132,7 +138,8 @@ private:
     // becomes the grant's cause.
     void undo_manual_unlock(
         std::int64_t course_id, const grant_request& request, const lesson_decision& decision);
-    void record_decision(std::int64_t course_id, const lesson_decision& decision);
+    void record_decision(
+        const course_settings& course, const lesson_decision& decision, const access_history& history);
     std::vector<std::size_t> grants_of(std::int64_t course_id, std::int64_t lesson_id) const;
     void lock_lesson(std::int64_t course_id, const manual_decision& manual, const lesson_decision& decision);
     void revoke_lapsed_grants(std::int64_t course_id, const lesson_decision& decision);
@@ -161,8 +168,18 @@ private:
     // Gives the grant the videos that its lesson has in its subscription now, or suspends it in a closed course.
     void sync_grant_videos(planned_grant& planned);
 
+    // carry_over.cpp
+    void carry_over_access(const course_settings& course, access_history& history) const;
+    void follow_moved_video(
+        const course_settings& course, const courses::media_part& part, access_history& history) const;
+    // On what terms the lesson would be unlocked without a closure and an expiry.
+    carry_over terms_without_restrictions(
+        course_settings course, std::int64_t lesson_id, const access_history& history) const;
+    bool has_confirmed_grant(const lesson_key& key, carry_over at_least) const;
+    void remember_carry_over(const course_settings& course, const lesson_decision& decision,
+        const access_history& history, published_verdict& verdict) const;
+
     // video_changes.cpp
-    void inherit_moved_videos(const course_settings& course, access_history& history);
     bool has_video_in_lesson(const course_settings& course, const courses::media_part& part) const;
     void keep_outgoing_videos(const planned_grant& planned, coverage& next) const;
 

@@ -36,14 +36,14 @@ const desired_grant* find_desired(const lesson_decision& decision, const std::st
     return found == decision.desired.end() ? nullptr : &*found;
 }
 
-// A grant that continues earlier access counts as unlocked even before its call is sent.
-void add_existing_access(existing_access& access, const grant& stored, bool continues_access)
+// A grant whose revoke was undone counts as unlocked even before its call is sent.
+void add_existing_access(existing_access& access, const grant& stored, bool is_revoke_undone)
 {
     access.confirmed = access.confirmed || stored.state == grant_state::confirmed;
     access.since = std::min(access.since, stored.queued_at);
     if (stored.entitled_by == rules_source)
         access.has_lapsed = access.is_reset = true;
-    else if (continues_access || is_sent(stored.state))
+    else if (is_revoke_undone || is_sent(stored.state))
         (stored.entitled_by.empty() ? access.is_granted : access.is_entitlement_only) = true;
     if (is_sent(stored.state))
         access.grants.emplace(stored.subscription, stored.covers);
@@ -114,20 +114,20 @@ void planner::plan_course(const course_settings& course)
     for (std::size_t i = 0; i < student_.grants.size(); ++i)
         if (student_.grants[i].course_id == course.id)
             review_stored_grant(student_.grants[i], grants_[i], history);
-    inherit_moved_videos(course, history);
     add_manual_decisions(course.id, history);
+    carry_over_access(course, history);
 
     const auto& done = progress_in(course.id);
     recheck_when_access_changes(done);
     for (const auto& decision :
         decide_lesson_access(course, &student_.who, done, history.held, history.manual, now_))
-        plan_lesson(course.id, decision, history);
+        plan_lesson(course, decision, history);
 }
 
 void planner::review_stored_grant(const grant& stored, planned_grant& planned, access_history& history)
 {
     if (stored.has_lapsed()) {
-        auto& access = history.access_to(stored.lesson_id, stored);
+        auto& access = history.access_to(stored.lesson_id, stored.queued_at);
         access.has_lapsed = true;
         access.is_reset = access.is_reset || stored.entitled_by == rules_source;
         return;
@@ -147,10 +147,8 @@ void planner::review_stored_grant(const grant& stored, planned_grant& planned, a
     }
     if (is_closed)
         restore_grant(planned);
-    const bool is_revoke_undone = undone && !undone->grant;
-    const bool has_moved =
-        stored.entitled_by.empty() && progress_in(stored.course_id).moved_lessons.contains(stored.lesson_id);
-    add_existing_access(history.access_to(stored.lesson_id, stored), stored, is_revoke_undone || has_moved);
+    add_existing_access(
+        history.access_to(stored.lesson_id, stored.queued_at), stored, undone && !undone->grant);
 }
 
 void planner::add_manual_decisions(std::int64_t course_id, access_history& history) const
@@ -175,10 +173,11 @@ void planner::recheck_when_access_changes(const progress& done)
 }
 
 void planner::plan_lesson(
-    std::int64_t course_id, const lesson_decision& decision, const access_history& history)
+    const course_settings& course, const lesson_decision& decision, const access_history& history)
 {
+    const auto course_id = course.id;
     const lesson_key key{course_id, decision.lesson_id};
-    record_decision(course_id, decision);
+    record_decision(course, decision, history);
     schedule_recheck(decision.opens_at.value_or(now_));
     const auto manual = history.manual.find(decision.lesson_id);
     if (decision.why == reason::locked_manually)
@@ -243,13 +242,15 @@ void planner::undo_manual_unlock(
     }
 }
 
-void planner::record_decision(std::int64_t course_id, const lesson_decision& decision)
+void planner::record_decision(
+    const course_settings& course, const lesson_decision& decision, const access_history& history)
 {
     published_verdict now{decision.open, std::string(to_string(decision.why)), decision.detail};
-    const auto before = student_.decisions.find({course_id, decision.lesson_id});
+    remember_carry_over(course, decision, history, now);
+    const auto before = student_.decisions.find({course.id, decision.lesson_id});
     if (before != student_.decisions.end() && before->second == now)
         return;
-    plan_.decisions.push_back({course_id, decision.lesson_id, std::move(now)});
+    plan_.decisions.push_back({course.id, decision.lesson_id, std::move(now)});
 }
 
 std::vector<std::size_t> planner::grants_of(std::int64_t course_id, std::int64_t lesson_id) const
@@ -471,8 +472,10 @@ void planner::sync_grant_videos(planned_grant& planned)
     const auto& course = *courses_.at(planned.course_id);
     auto next = planned.covers;
     const bool is_closed = progress_in(planned.course_id).is_closed;
-    if (is_closed)
+    if (is_closed) {
+        next.videos = course.videos_of(planned.lesson_id);
         next.scopes.clear();
+    }
     else if (const auto* desired = find_desired(decision->second, planned.subscription)) {
         next.videos = desired->covers.videos;
         next.scopes = desired->covers.scopes;
@@ -480,11 +483,9 @@ void planner::sync_grant_videos(planned_grant& planned)
     }
     else {
         // The grant stays, but a video that has left its lesson may belong to a locked lesson by now.
-        const auto parts = course.media.find(planned.lesson_id);
-        std::erase_if(next.videos, [&](const std::string& video) {
-            return parts == course.media.end() ||
-                   std::ranges::count(parts->second, video, &courses::media_part::boom_media) == 0;
-        });
+        const auto current = course.videos_of(planned.lesson_id);
+        std::erase_if(
+            next.videos, [&](const std::string& video) { return std::ranges::count(current, video) == 0; });
         const auto type = course.subscription_type_of(planned.subscription);
         if (next.is_suspended()) {
             // If the lesson has moved to another subscription meanwhile, that grant replaces this one.

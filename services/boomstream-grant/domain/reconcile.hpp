@@ -76,12 +76,15 @@ struct grant_request
     bool pending = true;
 };
 
-// A row of access.v_lesson_decision.
+// A row of access.lesson_decisions.
 struct published_verdict
 {
     bool open = false;
     std::string why;
     std::string detail;
+    carry_over carried = carry_over::none; // none again once a grant is confirmed
+    std::vector<std::string>
+        awaited_videos{}; // of a lesson that is carried over, or that a former account had
     bool operator==(const published_verdict&) const = default;
 };
 

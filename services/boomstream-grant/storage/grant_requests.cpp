@@ -72,6 +72,13 @@ constexpr db::statement apply_resets{"access.apply_resets", R"(
             and x.requested_at >= r.requested_at
         )
       returning r.*
+    ),
+    forgotten as (
+      update lesson_decisions d
+      set carry_over = 'none',
+          awaited_videos = '{}'
+      from ended r
+      where r.kind = 'reset' and (d.user_id, d.course_id, d.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
     )
     update grants g
     set entitled_by = 'rules',

@@ -23,15 +23,19 @@ constexpr db::statement refuse_requests{"access.refuse_requests", R"(
     where user_id = any($1::uuid[]) and state = 'pending')"};
 
 // One element for each decision: $1 student, $2 course, $3 lesson, $4 it is unlocked, $5 reason, $6 the
-// reason in English
+// reason in English, $7 the terms on which it is carried over, $8 the awaited videos
 constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
-    insert into lesson_decisions (user_id, course_id, lesson_id, open, reason, detail)
-    select *
-    from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::boolean[], $5::text[], $6::text[])
+    insert into lesson_decisions (user_id, course_id, lesson_id, open, reason, detail, carry_over,
+      awaited_videos)
+    select user_id, course_id, lesson_id, open, reason, detail, carry_over, string_to_array(videos, ',')
+    from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::boolean[], $5::text[], $6::text[], $7::text[],
+      $8::text[]) as t (user_id, course_id, lesson_id, open, reason, detail, carry_over, videos)
     on conflict (user_id, course_id, lesson_id) do update
     set open = excluded.open,
         reason = excluded.reason,
         detail = excluded.detail,
+        carry_over = excluded.carry_over,
+        awaited_videos = excluded.awaited_videos,
         decided_at = excluded.decided_at)"};
 
 // The nil uuid stands for none. Returns only the confirmed grants, for their events. The SELECT around $1
@@ -383,7 +387,7 @@ struct decision_columns
     std::vector<base::uuid> users;
     std::vector<std::int64_t> courses, lessons;
     std::vector<bool> open;
-    std::vector<std::string> reasons, details;
+    std::vector<std::string> reasons, details, carried, awaited_videos;
 };
 
 struct closing_columns
@@ -436,6 +440,8 @@ public:
             decisions_.open.push_back(d.verdict.open);
             decisions_.reasons.push_back(d.verdict.why);
             decisions_.details.push_back(d.verdict.detail);
+            decisions_.carried.emplace_back(base::name_of(d.verdict.carried));
+            decisions_.awaited_videos.push_back(fmt::to_string(fmt::join(d.verdict.awaited_videos, ",")));
         }
         add_grants(learner, changes, add_buyers(learner, changes));
         append(retried_, changes.retried);
@@ -501,7 +507,8 @@ public:
         write_grants();
         if (!decisions_.users.empty())
             queue_statement(upsert_decisions, decisions_.users, decisions_.courses, decisions_.lessons,
-                decisions_.open, decisions_.reasons, decisions_.details);
+                decisions_.open, decisions_.reasons, decisions_.details, decisions_.carried,
+                decisions_.awaited_videos);
         if (!responses_.ids.empty())
             queue_statement(update_requests, responses_.ids, responses_.states, responses_.details);
         if (!statements_.empty()) {

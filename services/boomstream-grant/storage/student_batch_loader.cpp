@@ -166,7 +166,7 @@ constexpr db::statement select_requests{"access.select_requests", R"(
       ))"};
 
 constexpr db::statement select_decisions{"access.select_decisions", R"(
-    select user_id, course_id, lesson_id, open, reason, detail
+    select user_id, course_id, lesson_id, open, reason, detail, carry_over, awaited_videos
     from lesson_decisions
     where user_id = any (array(table named_students)))"};
 
@@ -459,8 +459,12 @@ private:
             if (auto* learner = student_of_row(row); learner != nullptr) {
                 const std::pair lesson{
                     get<std::int64_t>(row, "course_id"), get<std::int64_t>(row, "lesson_id")};
-                learner->decisions[lesson] = {
-                    get<bool>(row, "open"), get<std::string>(row, "reason"), get<std::string>(row, "detail")};
+                const auto carried = get<carry_over>(row, "carry_over");
+                learner->decisions[lesson] = {get<bool>(row, "open"), get<std::string>(row, "reason"),
+                    get<std::string>(row, "detail"), carried,
+                    get<std::vector<std::string>>(row, "awaited_videos")};
+                if (carried != carry_over::none) // it must end with its entitlement
+                    course_ids_.insert(lesson.first);
             }
     }
 

@@ -1,4 +1,4 @@
-// Priorities in a plan. random_history_test.cpp covers the rest of planning.
+// Priorities and carried-over access in a plan. random_history_test.cpp covers the rest of planning.
 #include "course_builder.hpp"
 #include "domain/reconcile.hpp"
 
@@ -47,6 +47,31 @@ struct one_lesson
     {
         const auto settings = course.settings();
         return reconcile(anna, {{7, &settings}}, now, base::new_uuid);
+    }
+
+    // Stores only the decisions of a plan, as if its grants had been withdrawn since.
+    void store_decisions()
+    {
+        for (const auto& decision : run_reconcile().decisions)
+            anna.decisions[{decision.course_id, decision.lesson_id}] = decision.verdict;
+    }
+
+    void move_video(std::int64_t from, std::int64_t to)
+    {
+        auto former_ids = course.media.at(from)[0].former_lesson_ids;
+        former_ids.push_back(from);
+        course.media.erase(from);
+        course.add_lesson(to, 1, 2);
+        course.add_part(to, "MEDIA011", "SUB11");
+        course.media[to][0].former_lesson_ids = former_ids;
+    }
+
+    std::vector<std::int64_t> lessons_granted() const
+    {
+        std::vector<std::int64_t> out;
+        for (const auto& added : run_reconcile().grants)
+            out.push_back(added.lesson_id);
+        return out;
     }
 
     void given_grant(grant_state state, call_priority priority)
@@ -120,14 +145,16 @@ TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
 
 TEST_CASE("a stricter rule withdraws a waiting grant, unless its lesson has moved from another account")
 {
-    one_lesson w(courses::rule_kind::manual, call_priority::fresh);
+    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
     w.course.state = GENERATE(courses::course_state::connected, courses::course_state::paused);
+    const bool has_moved = GENERATE(false, true);
+    if (has_moved)
+        w.anna.done[7].moved_lessons = {11};
+    w.pass_lesson();
+    w.store_decisions();
     w.given_grant(grant_state::pending, call_priority::fresh);
-    CHECK(w.run_reconcile().withdrawn.size() == 1);
-    w.anna.done[7].moved_lessons = {11};
-    CHECK(w.run_reconcile().withdrawn.empty());
-    w.anna.grants[0].entitled_by = rules_source;
-    CHECK(w.run_reconcile().withdrawn.size() == 1);
+    w.course.add_rule("lesson", 11, courses::rule_kind::manual);
+    CHECK(w.run_reconcile().withdrawn.empty() == has_moved);
 }
 
 TEST_CASE("a video moves to another lesson with the student who waits for its code")
@@ -136,19 +163,87 @@ TEST_CASE("a video moves to another lesson with the student who waits for its co
     w.pass_lesson();
     w.given_grant(GENERATE(grant_state::pending, grant_state::failed), call_priority::fresh);
     w.anna.grants[0].covers.videos = {"MEDIA011"};
-    w.course.media.clear();
-    w.course.add_lesson(12, 1, 2);
-    w.course.add_part(12, "MEDIA011", "SUB11");
-    w.course.media[12][0].former_lesson_ids = {11};
-    const auto moved = w.run_reconcile();
-    REQUIRE(moved.grants.size() == 1);
-    CHECK(moved.grants[0].lesson_id == 12);
+    w.move_video(11, 12);
+    CHECK(w.lessons_granted() == std::vector<std::int64_t>{12});
 
-    w.anna.grants[0].lesson_id = 12;
-    CHECK(w.run_reconcile().withdrawn.size() == 1); // as if a former rule had queued it
-    for (const auto& decision : moved.decisions)
-        w.anna.decisions[{decision.course_id, decision.lesson_id}] = decision.verdict;
-    CHECK(w.run_reconcile().withdrawn.empty());
+    w.store_decisions();
+    w.anna.grants.clear();
+    w.move_video(12, 13);
+    w.store_decisions();
+    w.course.add_part(12, "MEDIA012", "SUB11");
+    CHECK(w.lessons_granted() == std::vector<std::int64_t>{12, 13});
+}
+
+TEST_CASE("a video of a former account is followed while its student has no access")
+{
+    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
+    auto& done = w.anna.done[7];
+    const bool has_moved = GENERATE(false, true);
+    if (has_moved)
+        done.moved_lessons = {11};
+    w.pass_lesson();
+    SECTION("closed")
+    {
+        done.is_closed = true;
+    }
+    SECTION("expired for the student")
+    {
+        done.own_end = now - 1h;
+    }
+    SECTION("expired for everybody")
+    {
+        w.course.access_until = now - 1h;
+    }
+    w.store_decisions();
+    w.move_video(11, 12);
+    w.store_decisions();
+    CHECK(w.lessons_granted().empty());
+
+    done.is_closed = false;
+    done.own_end = w.course.access_until = std::nullopt;
+    CHECK(w.lessons_granted().size() == (has_moved ? 1 : 0));
+}
+
+TEST_CASE("a rule that holds only during a closure does not unlock the lesson of a former account")
+{
+    one_lesson w(courses::rule_kind::on_enrollment, call_priority::fresh);
+    w.anna.done[7].moved_lessons = {11};
+    w.anna.done[7].is_closed = true;
+    w.store_decisions();
+    w.course.add_rule("lesson", 11, courses::rule_kind::on_pass);
+    w.anna.done[7].is_closed = false;
+    CHECK(w.lessons_granted().empty());
+}
+
+TEST_CASE("the buyer of one lesson gets its moved video without a confirmed code, until the purchase ends")
+{
+    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
+    auto& purchase = w.anna.done[7].entitlements.emplace_back();
+    purchase.lesson_id = 11;
+    purchase.slice = "shop";
+    w.move_video(11, 12);
+    CHECK(w.lessons_granted().empty()); // bought after the move
+    SECTION("the code was waiting")
+    {
+        w.given_grant(grant_state::pending, call_priority::fresh);
+        w.anna.grants[0].covers.videos = {"MEDIA011"};
+        w.anna.grants[0].entitled_by = "shop";
+    }
+    SECTION("the account was merged after the move")
+    {
+        w.anna.done[7].moved_lessons = {12};
+    }
+    w.store_decisions();
+    w.anna.grants.clear();
+    const auto granted = w.run_reconcile().grants;
+    REQUIRE(granted.size() == 1);
+    CHECK(granted[0].lesson_id == 12);
+    CHECK(granted[0].entitled_by == "shop");
+
+    w.anna.done[7].entitlements.clear();
+    CHECK(w.lessons_granted().empty());
+    w.store_decisions();
+    CHECK(w.anna.decisions.at({7, 12}).carried == carry_over::none);
 }
 
 TEST_CASE("a buyer that waits in a paused course moves to a running course that needs it too")

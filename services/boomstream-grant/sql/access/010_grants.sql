@@ -28,7 +28,9 @@ create or replace view v_lesson_decision as
           and q.state <> 'refused'
         order by q.requested_at desc, q.request_id desc
         limit 1
-      ) is true as has_manual_grant
+      ) is true as has_manual_grant,
+      -- Access from another lesson or account that no confirmed grant records yet: none, entitled or earned.
+      case when d.reason = 'locked_manually' then 'none' else d.carry_over end as carry_over
     from lesson_decisions d
     left join lateral (
       select actor, reason

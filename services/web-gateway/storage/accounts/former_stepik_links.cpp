@@ -20,6 +20,7 @@ constexpr db::statement end_former_stepik_links{"accounts.end_former_stepik_link
 constexpr db::statement select_lessons_of_stepik_id{"accounts.select_lessons_of_stepik_id", R"(
     select course_id, array_agg(lesson_id order by lesson_id) as lesson_ids
     from (select course_id, lesson_id from access.v_grants where user_id = $1 and state <> 'revoked' and entitled_by is null
+      union select course_id, lesson_id from access.v_lesson_decision where user_id = $1 and carry_over = 'earned'
       union select course_id, lesson_id from accounts.merged_grants where user_id = $1) g
     where exists (select from learning.v_enrollments e where e.course_id = g.course_id and e.stepik_user_id = $2)
       and not accounts.has_manual_decision($1, course_id, lesson_id)
@@ -39,6 +40,8 @@ constexpr db::statement insert_moved_lessons{"accounts.insert_moved_lessons", R"
       where user_id = $2 and state in ('requested', 'confirmed') and revoked_by is null
         and ($3::boolean or entitled_by is null and not accounts.has_manual_decision($2, course_id, lesson_id)
           or course_id in (select course_id from catalog.courses where state = 'paused'))
+    union select $1, course_id, lesson_id from access.v_lesson_decision
+      where user_id = $2 and (carry_over = 'earned' or $3::boolean and carry_over = 'entitled')
     union select $1, course_id, lesson_id from accounts.moved_lessons where user_id = $2 on conflict do nothing)"};
 
 void notify_of_moved_videos(db::transaction& tx, const base::uuid& user_id)

@@ -40,12 +40,13 @@ constexpr db::statement select_credentials{"accounts.select_credentials", R"(
     from accounts.users u where id = $1)"};
 
 // Lessons that were bought, given or won are moved by the slice that owns the entitlement. A manual grant has no row in
-// v_grants while it waits, as in a paused course.
+// v_grants while it waits, as in a paused course, and neither has a video that has moved in a closed course.
 constexpr db::statement select_open{"accounts.select_open", R"(
     select course_id, lesson_id
     from (select course_id, lesson_id from access.v_grants
         where user_id = $2 and state <> 'revoked' and revoked_by is null and entitled_by is null
-      union select course_id, lesson_id from access.v_lesson_decision where user_id = $2 and has_manual_grant and not open) g
+      union select course_id, lesson_id from access.v_lesson_decision
+        where user_id = $2 and (has_manual_grant and not open or carry_over = 'earned')) g
     where not exists (select from accounts.requests r where (r.user_id, r.course_id, r.lesson_id) = ($2, g.course_id, g.lesson_id)
         and r.kind = 'reset' and not exists (select from access.v_requests done where done.request_id = r.request_id))
       and not exists (select from access.v_grants o where o.user_id = $1 and o.course_id = g.course_id

@@ -27,10 +27,10 @@ constexpr db::statement select_people_for_preview{"gains.select_people_for_previ
         and l.stepik_user_id = p.stepik_user_id and l.passed) as passed,
       (select array_agg(l.lesson_id) from learning.v_lesson_state l where l.course_id = $1
         and l.stepik_user_id = p.stepik_user_id and l.in_review_since is not null) as in_review,
-      (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
-        and g.entitled_by is null and (g.state in ('requested', 'confirmed') or g.state <> 'revoked'
-          and exists (select from accounts.moved_lessons m
-            where (m.user_id, m.course_id, m.lesson_id) = (p.id, $1, g.lesson_id)))) as held,
+      array(select g.lesson_id from access.v_grants g where g.course_id = $1 and g.user_id = p.id
+          and g.state in ('requested', 'confirmed') and g.entitled_by is null
+        union all select lesson_id from accounts.moved_lessons m join access.v_lesson_decision d using (user_id, course_id, lesson_id)
+        where user_id = p.id and course_id = $1 and d.carry_over = 'earned') as held,
       (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
         and g.state in ('requested', 'confirmed') and g.entitled_by is not null and not g.has_lapsed) as lent,
       (select array_agg(g.lesson_id) from access.v_grants g where g.course_id = $1 and g.user_id = p.id
