@@ -39,9 +39,9 @@ create or replace function accounts.finishing_students(course bigint) returns ta
     where (select count(*) - 1 from lessons) = (
         select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
         where l.course_id = course and l.stepik_user_id = far.stepik_user_id and l.passed)
-      and exists (select from lessons where coalesce(begins_at <= now(), true) and coalesce(closes_at > now(), true)
-        and lesson_id <> all (array(select l.lesson_id from learning.v_lesson_state l where l.course_id = course
-            and l.stepik_user_id = far.stepik_user_id and (l.passed or l.in_review_since is not null)))) $$;
+      and not array(select lesson_id from lessons where coalesce(begins_at <= now(), true) and coalesce(closes_at > now(), true))
+        <@ array(select l.lesson_id from learning.v_lesson_state l where l.course_id = course
+            and l.stepik_user_id = far.stepik_user_id and (l.passed or l.in_review_since is not null)) $$;
 
 -- The lesson that holds a student up: the first that is begun and not passed, or else the first that is not passed.
 -- Lessons that wait for a review or are not open on Stepik come last.
