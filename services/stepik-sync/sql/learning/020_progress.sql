@@ -47,10 +47,13 @@ create or replace view v_blocked_lessons as
       and l.gradable_steps > 0
       and l.removed_at is null
       and e.last_viewed > now() - interval '30 days'
+      -- This condition and the last follow from the others. They keep the join from hashing all progress.
+      and exists (select from stepik_lessons where closes_at <= now())
       and not exists (
         select from lesson_progress p
         where (p.course_id, p.stepik_user_id, p.lesson_id) = (l.course_id, e.stepik_user_id, l.lesson_id)
           and (p.passed or p.in_review_since is not null)
+          and p.lesson_id = any (array(select lesson_id from stepik_lessons where closes_at <= now()))
       );
 
 create or replace view v_sync_requests as
