@@ -353,6 +353,20 @@ def test_taking_a_rule_back_keeps_a_moved_video():
 
 
 @pytest.mark.long("histories")
+def test_a_video_follows_a_merge_and_a_move_while_boomstream_grant_is_down():
+    with history("history-down", "A") as running:
+        world = running.school.world
+        running.replay("solve ann A1 all\nsolve bob A1 all")
+        world.stop("boomstream-grant")
+        for line in "merge_into_new_account ann", "move_video A1 A3", "merge_into_new_account bob":
+            known = running.act(line).known
+        world.start("boomstream-grant", **world.started["boomstream-grant"][1])
+        running.check(known, Verdict(running.school))
+        # The former account must not bring the video back after staff have taken it away.
+        running.replay("decide ann A3 reset\nremove_video A2\nmove_video A3 A2")
+
+
+@pytest.mark.long("histories")
 def test_a_failing_page_does_not_end_the_use_of_tokens():
     with history("history-tokens", "A") as running:
         school = running.school

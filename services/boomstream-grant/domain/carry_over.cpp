@@ -52,9 +52,12 @@ void planner::follow_moved_video(
         if (stored.course_id == course.id && was_moved_from(part, stored.lesson_id) && is_in_force(stored) &&
             has_version_of(stored.covers.videos, part))
             carry(history, part.lesson_id, terms_of(stored.entitled_by), stored.queued_at);
+    const auto& former_videos = progress_in(course.id).former_videos;
     for (const auto former_id : part.former_lesson_ids) {
         const auto last = student_.decisions.find({course.id, former_id});
-        if (last != student_.decisions.end() && has_version_of(last->second.awaited_videos, part))
+        const auto brought = former_videos.find(former_id);
+        if ((last != student_.decisions.end() && has_version_of(last->second.awaited_videos, part)) ||
+            (brought != former_videos.end() && has_version_of(brought->second, part)))
             carry(history, part.lesson_id, terms_without_restrictions(course, former_id, history));
     }
 }

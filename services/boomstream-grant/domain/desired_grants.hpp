@@ -102,6 +102,8 @@ struct progress
     std::set<std::int64_t> moved_lessons{};    // unlocked in the account from which the student has come
     bool is_closed = false;                    // staff have closed the course for this student
     std::map<std::int64_t, base::time_point> in_review_since{}; // by lesson; see courses::lesson_status
+    // The videos of the moved lessons, until the first decision after the student has come.
+    std::map<std::int64_t, std::vector<std::string>> former_videos{};
 };
 
 // A lesson's existing grants, for the rule "what is open stays open". The rule does not cover a grant that has not

@@ -170,6 +170,17 @@ constexpr db::statement select_decisions{"access.select_decisions", R"(
     from lesson_decisions
     where user_id = any (array(table named_students)))"};
 
+// A later decision in the course has taken these videos over.
+constexpr db::statement select_former_videos{"access.select_former_videos", R"(
+    select user_id, course_id, lesson_id, videos
+    from accounts.v_moved_lessons m
+    where user_id = any (array(table named_students))
+      and not exists (
+        select from lesson_decisions d
+        where (d.user_id, d.course_id) = (m.user_id, m.course_id) and d.decided_at > m.moved_at
+        offset 0
+      ))"};
+
 constexpr db::statement insert_students{"access.insert_students", R"(
     insert into students (user_id, stepik_user_id, linked_at)
     select user_id, stepik_user_id, created_at
@@ -215,6 +226,7 @@ public:
         read_decisions(found[6]);
         read_requests(found[7]);
         read_restrictions(found[8]);
+        read_former_videos(found[9]);
         out_.settings = known.get(tx_, out_.courses, course_ids_);
         return std::move(out_);
     }
@@ -225,7 +237,8 @@ private:
     {
         const std::vector<db::query> reads{{lock_claimed_students, {}}, {select_courses, {}},
             {select_progress, {}}, {select_entitlements, {}}, {select_grants, {}}, {select_buyers, {}},
-            {select_decisions, {}}, {select_requests, {}}, {select_restrictions, {}}};
+            {select_decisions, {}}, {select_requests, {}}, {select_restrictions, {}},
+            {select_former_videos, {}}};
         std::vector<db::query> all{{claim_dirty, {priority_, limit}}};
         for (const auto& q : reads)
             all.push_back(q);
@@ -297,6 +310,14 @@ private:
             indexes_.emplace(learner.who.user_id, out_.students.size() - 1);
         }
         save_reconciled_students(tx_, moved);
+    }
+
+    void read_former_videos(const pqxx::result& rows)
+    {
+        for (const auto& row : rows)
+            if (auto* learner = student_of_row(row); learner != nullptr)
+                learner->done[get<std::int64_t>(row, "course_id")].former_videos.emplace(
+                    get<std::int64_t>(row, "lesson_id"), get<std::vector<std::string>>(row, "videos"));
     }
 
     void read_entitlements(const pqxx::result& rows)

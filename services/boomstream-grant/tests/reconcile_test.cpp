@@ -204,6 +204,18 @@ TEST_CASE("a video of a former account is followed while its student has no acce
     CHECK(w.lessons_granted().size() == (has_moved ? 1 : 0));
 }
 
+TEST_CASE("a video of a former account is followed if it has moved before the first decision")
+{
+    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
+    w.pass_lesson();
+    w.move_video(11, 12);
+    w.anna.done[7].moved_lessons = {11};
+    w.anna.done[7].former_videos[11] = {"MEDIA099"}; // the lesson was passed after the move
+    CHECK(w.lessons_granted().empty());
+    w.anna.done[7].former_videos[11] = {"MEDIA011"};
+    CHECK(w.lessons_granted() == std::vector<std::int64_t>{12});
+}
+
 TEST_CASE("a rule that holds only during a closure does not unlock the lesson of a former account")
 {
     one_lesson w(courses::rule_kind::on_enrollment, call_priority::fresh);

@@ -115,4 +115,4 @@ language sql stable as $$
         order by requested_at desc limit 1), false)
 $$;
 
-create or replace view v_moved_lessons as select user_id, course_id, lesson_id from moved_lessons;
+create or replace view v_moved_lessons as select user_id, course_id, lesson_id, videos, moved_at from moved_lessons;

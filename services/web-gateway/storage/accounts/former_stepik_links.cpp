@@ -36,13 +36,20 @@ constexpr db::statement insert_merged_grant{"accounts.insert_merged_grant",
 // $1: the new account; $2: the former one, whose own moved lessons may not be unlocked yet; $3: it is a merge.
 // Otherwise manual grants and purchases stay where they are, so they must not lift a date for the new account.
 constexpr db::statement insert_moved_lessons{"accounts.insert_moved_lessons", R"(
-    insert into accounts.moved_lessons select $1::uuid, course_id, lesson_id from access.v_grants
-      where user_id = $2 and state in ('requested', 'confirmed') and revoked_by is null
-        and ($3::boolean or entitled_by is null and not accounts.has_manual_decision($2, course_id, lesson_id)
-          or course_id in (select course_id from catalog.courses where state = 'paused'))
-    union select $1, course_id, lesson_id from access.v_lesson_decision
-      where user_id = $2 and (carry_over = 'earned' or $3::boolean and carry_over = 'entitled')
-    union select $1, course_id, lesson_id from accounts.moved_lessons where user_id = $2 on conflict do nothing)"};
+    with held as (select * from access.v_grants where user_id = $2 and state in ('requested', 'confirmed') and revoked_by is null),
+    lessons as (
+      select course_id, lesson_id from held
+        where $3::boolean or entitled_by is null and not accounts.has_manual_decision($2, course_id, lesson_id)
+          or course_id in (select course_id from catalog.courses where state = 'paused')
+      union select course_id, lesson_id from access.v_lesson_decision
+        where user_id = $2 and (carry_over = 'earned' or $3::boolean and carry_over = 'entitled')
+      union select course_id, lesson_id from accounts.moved_lessons where user_id = $2)
+    insert into accounts.moved_lessons (user_id, course_id, lesson_id, videos)
+    select $1::uuid, course_id, lesson_id, array(
+      select boom_media from catalog.lesson_media where (course_id, lesson_id) = (l.course_id, l.lesson_id)
+      union select unnest(videos) from held where (course_id, lesson_id) = (l.course_id, l.lesson_id))
+    from lessons l
+    on conflict (user_id, course_id, lesson_id) do update set videos = excluded.videos, moved_at = excluded.moved_at)"};
 
 void notify_of_moved_videos(db::transaction& tx, const base::uuid& user_id)
 {
