@@ -15,6 +15,7 @@ services:
       BACKUP_STEP_SECONDS: ${BACKUP_STEP_SECONDS-}
       COURSEGATE_SETTINGS: /production/.env
     volumes:
+      - /var/lib/postgresql # for the test restore; only images from version 18 on declare this volume
       - postgres:/var/lib/postgresql/data
       - postgres-socket:/var/run/postgresql
       - ./backups/config:/etc/pgbackrest
