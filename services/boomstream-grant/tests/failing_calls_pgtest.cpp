@@ -92,9 +92,15 @@ TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a p
     CHECK(fault_with("state = 'live', extend = true, failures = 3, end_date = '2200-01-01'") ==
           "revocations_failing");
     CHECK(fault_with("state = 'live', extend = true, failures = 3, end_date = now()") == "grants_failing");
+    const std::string first_attempt =
+        "state = 'requested', due_at = null, requested_at = now(), request_deadline = now() + interval '1 minute'";
+    CHECK(fault_with(first_attempt).empty());
 
     sql("update access.provider_health set last_ok_at = now() - interval '4 minutes'");
     CHECK(fault_with("priority = 'backfill'") == "calls_late");
+    CHECK(fault_with(first_attempt) == "grants_failing");
+    CHECK(fault_with("unsent_count = 1, requested_at = now()") == "grants_failing");
+    CHECK(fault_with(first_attempt + ", created_at = now()").empty());
     sql("update access.provider_health set ok = false");
     CHECK(fault_with("unsent_count = 3") == "boomstream");
 }

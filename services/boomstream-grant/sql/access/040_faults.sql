@@ -2,7 +2,8 @@
 
 -- Buyers whose call has been failing, or has had no readable outcome, for two minutes. A retry in the
 -- backfill queue may wait behind a long queue, so one or two errors there are not yet a problem.
--- The limit of the author's plan is one at once, because no retry gets past it.
+-- The limit of the author's plan is one at once, because no retry gets past it. So is a new buyer who has waited
+-- for three minutes while Boomstream was silent: else the first attempt of a late call would hide the problem.
 create or replace view failing_calls as
     select kind, course_id, user_id, since, reason, subscription_code, scope
     from (
@@ -16,9 +17,11 @@ create or replace view failing_calls as
         reason, subscription_code, scope,
         priority = 'fresh'
           or due_at is null
-          or sum(failures + unsent_count) over (partition by course_id) >= 3 as counts
+          or sum(failures + unsent_count) over (partition by course_id) >= 3 as counts,
+        failures + unsent_count > 0 or request_deadline < now() as has_failed,
+        state in ('pending', 'requested') and created_at < now() - interval '3 minutes' as has_waited
       from buyers b
-      where (failures + unsent_count > 0 or request_deadline < now())
+      where (failures + unsent_count > 0 or request_deadline is not null)
         and state <> 'gone'
         and (state <> 'live' or extend)
         and (state <> 'pending' or ends_at > now()) -- else access has ended, and no call will be made
@@ -41,7 +44,11 @@ create or replace view failing_calls as
             and g.next_attempt_at is null
         )
     ) unsuccessful
-    where kind = 'plan_limit' or counts and since < now() - interval '2 minutes';
+    where has_failed and (kind = 'plan_limit' or counts and since < now() - interval '2 minutes')
+      or has_waited and not exists (
+        select from provider_health
+        where last_ok_at > now() - interval '3 minutes'
+      );
 
 -- Calls that have been due for three minutes without an attempt, whatever holds them up. Backfill may take
 -- longer while Boomstream responds. 'epoch' marks a call that was moved to the front
