@@ -324,9 +324,21 @@ LONG_HISTORIES = {
         accept_review eve A1
         """,
     ),
+    "failing-page": ("A", "toggle_unlock_on_review A\narchive B\nfail stepik failing_page\nsolve ann A2 all"),
+    "late-call-fails": (
+        "B",
+        """
+        unlink eve
+        set_rule A2 on_enrollment keep
+        attach_video A1 processing
+        fail boomstream errors
+        kill boomstream-grant
+        connect eve
+        """,
+    ),
 }
 # The others poll at production's intervals.
-SWEEP_SECONDS = {"idle-student": "120"}
+SWEEP_SECONDS = {"idle-student": "120", "failing-page": "120"}
 
 
 @pytest.mark.parametrize(
@@ -415,9 +427,10 @@ def test_a_new_history(number):
         (["attach_video A1 outside_subscription", "decide bob A1 open"], 0),
         (["fail boomstream quota", "decide bob A1 open"], 0),
         (["fail stepik errors", "solve bob A1 all"], 300),
+        (["fail stepik failing_page", "solve bob A1 all"], 0),
         (["break_video A1 delete"], 86_400 - 300),
     ],
-    ids=["replacement", "quota", "stepik", "deleted-video"],
+    ids=["replacement", "quota", "stepik", "failing-page", "deleted-video"],
 )
 def test_a_cause_is_shown_within_five_real_minutes(request, actions, seconds_until_known):
     """With production's limits, and with timers that nobody wakes."""

@@ -23,6 +23,9 @@ PROVIDER_WORK = {
     "boomstream": """select from access.buyers where due_at < now() and ends_at > now() or request_deadline is not null
         union all select from access.media where next_fetch_at < now()""",
 }
+# A failing page is skipped after seven attempts. The clock must not pass their pauses while one is still running.
+PAGE_ATTEMPTS = """select from learning.sweep_pages p join learning.sweeps s using (sweep_id)
+    where s.finished_at is null and p.done_at is null and coalesce(p.retry_at < now(), true)"""
 
 
 def timestamp(date):
@@ -273,6 +276,8 @@ class School(Model):
         """Work that waits for the clock never ends, so running out of time is no failure. The verdict decides."""
         failing = {course.wrong_key for course in self.courses} | {name for name, fault in self.faults.items() if fault}
         work = " union all ".join([OWN_WORK, *(sql for name, sql in PROVIDER_WORK.items() if name not in failing)])
+        if self.faults["stepik"] == "failing_page":
+            work += f" union all {PAGE_ATTEMPTS}"
         began = busy_at = time.monotonic()
         calls = None
         while time.monotonic() < min(busy_at + 0.25, began + max_seconds):
