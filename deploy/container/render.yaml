@@ -8,7 +8,7 @@ services:
     region: frankfurt
     dockerfilePath: ./deploy/docker/Dockerfile
     dockerContext: .
-    autoDeployTrigger: "off" # a migration cannot be undone, and one that is not released may still change
+    autoDeployTrigger: "off" # a migration cannot be undone
     healthCheckPath: /healthz
     maxShutdownDelaySeconds: 120 # as under systemd: the daemons finish the work that they have begun
     envVars:
