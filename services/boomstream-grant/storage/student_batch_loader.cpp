@@ -4,6 +4,8 @@
 #include "coursegate/db/exec_by_key.hpp"
 #include "storage/seen_subscriptions.hpp"
 
+#include <nlohmann/json.hpp>
+
 #include <algorithm>
 #include <unordered_map>
 
@@ -53,8 +55,14 @@ constexpr db::statement lock_claimed_students{"access.lock_claimed_students", R"
       clock_timestamp() as at, u.email, u.stepik_user_id,
       coalesce(u.has_code, false) as has_code,
       u.boom_code_version,
-      array(
-        select array[course_id, lesson_id]
+      (
+        select json_agg(json_build_array(course_id, lesson_id,
+          -- A later decision in the course has taken the videos over.
+          case when exists (
+            select from lesson_decisions d
+            where (d.user_id, d.course_id) = (m.user_id, m.course_id) and d.decided_at > m.moved_at
+            offset 0
+          ) then '{}' else videos end))
         from accounts.v_moved_lessons m
         where m.user_id = s.user_id
       ) as moved_lessons
@@ -170,17 +178,6 @@ constexpr db::statement select_decisions{"access.select_decisions", R"(
     from lesson_decisions
     where user_id = any (array(table named_students)))"};
 
-// A later decision in the course has taken these videos over.
-constexpr db::statement select_former_videos{"access.select_former_videos", R"(
-    select user_id, course_id, lesson_id, videos
-    from accounts.v_moved_lessons m
-    where user_id = any (array(table named_students))
-      and not exists (
-        select from lesson_decisions d
-        where (d.user_id, d.course_id) = (m.user_id, m.course_id) and d.decided_at > m.moved_at
-        offset 0
-      ))"};
-
 constexpr db::statement insert_students{"access.insert_students", R"(
     insert into students (user_id, stepik_user_id, linked_at)
     select user_id, stepik_user_id, created_at
@@ -202,6 +199,17 @@ constexpr db::statement update_students{"access.update_students", R"(
 std::optional<base::time_point> optional_time(const pqxx::row& row, const char* column)
 {
     return get_optional<base::time_point>(row, column);
+}
+
+// The column holds [[course_id, lesson_id, [video, …]], …].
+void read_moved_lessons(const std::string& column, student& into)
+{
+    for (const auto& moved : nlohmann::json::parse(column)) {
+        auto& done = into.done[moved[0].get<std::int64_t>()];
+        const auto lesson_id = moved[1].get<std::int64_t>();
+        done.moved_lessons.insert(lesson_id);
+        done.former_videos[lesson_id] = moved[2].get<std::vector<std::string>>();
+    }
 }
 
 class batch_reader
@@ -226,7 +234,6 @@ public:
         read_decisions(found[6]);
         read_requests(found[7]);
         read_restrictions(found[8]);
-        read_former_videos(found[9]);
         out_.settings = known.get(tx_, out_.courses, course_ids_);
         return std::move(out_);
     }
@@ -237,8 +244,7 @@ private:
     {
         const std::vector<db::query> reads{{lock_claimed_students, {}}, {select_courses, {}},
             {select_progress, {}}, {select_entitlements, {}}, {select_grants, {}}, {select_buyers, {}},
-            {select_decisions, {}}, {select_requests, {}}, {select_restrictions, {}},
-            {select_former_videos, {}}};
+            {select_decisions, {}}, {select_requests, {}}, {select_restrictions, {}}};
         std::vector<db::query> all{{claim_dirty, {priority_, limit}}};
         for (const auto& q : reads)
             all.push_back(q);
@@ -295,9 +301,8 @@ private:
             learner.who.has_code = get<bool>(row, "has_code");
             learner.who.boom_code_version = get<int>(row, "boom_code_version");
             learner.priority = priority_;
-            const auto pairs = get<std::vector<std::int64_t>>(row, "moved_lessons");
-            for (std::size_t i = 0; i + 1 < pairs.size(); i += 2)
-                learner.done[pairs[i]].moved_lessons.insert(pairs[i + 1]);
+            if (const auto lessons = get_optional<std::string>(row, "moved_lessons"))
+                read_moved_lessons(*lessons, learner);
             out_.now = get<base::time_point>(row, "at");
             out_.emails.emplace(learner.who.user_id, get<std::string>(row, "email"));
             // Was the Stepik account linked or changed since the last reconciliation?
@@ -310,14 +315,6 @@ private:
             indexes_.emplace(learner.who.user_id, out_.students.size() - 1);
         }
         save_reconciled_students(tx_, moved);
-    }
-
-    void read_former_videos(const pqxx::result& rows)
-    {
-        for (const auto& row : rows)
-            if (auto* learner = student_of_row(row); learner != nullptr)
-                learner->done[get<std::int64_t>(row, "course_id")].former_videos.emplace(
-                    get<std::int64_t>(row, "lesson_id"), get<std::vector<std::string>>(row, "videos"));
     }
 
     void read_entitlements(const pqxx::result& rows)
