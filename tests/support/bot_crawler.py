@@ -12,6 +12,7 @@ from support.world import ROOT, eventually
 UNLINKED_BUTTONS = (
     "buy_{product}_100",
     "cast_show_{broadcast}",
+    "cast_stop_{broadcast}",  # a short broadcast may end before its message is read
     "link",
     "renewal",
     "reply_{question}",
