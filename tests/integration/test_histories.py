@@ -205,6 +205,16 @@ LONG_HISTORIES = {
         """,
     ),
     "copy-during-an-outage": ("B", "set_rule A2 on_enrollment keep\nfail boomstream errors\ncopy_course A"),
+    "sign-in-during-an-outage": (
+        "A",
+        """
+        fail boomstream errors
+        wait_a_day
+        wait_a_day
+        wait_a_day
+        link_to_new_account ann
+        """,
+    ),
     "shared-buyer-fails": (
         "A",
         """

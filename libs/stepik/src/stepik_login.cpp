@@ -21,6 +21,8 @@ constexpr std::size_t max_ids = 100;                       // in one request: St
 constexpr std::size_t max_emails = 10;
 constexpr std::size_t max_name_length = 100;
 constexpr std::int64_t max_token_seconds = 10'000'000;
+// A background job that keeps failing at the same address must not open the circuit for people who sign in.
+constexpr auto upstream = "stepik-sign-in";
 
 base::error request_failed_error(const char* whose, int status)
 {
@@ -99,6 +101,7 @@ async::task<base::result<stepik_tokens>> stepik_login::fetch_tokens(
     http::client_request request;
     request.method = "POST";
     request.url = settings_.url + "/oauth2/token/";
+    request.upstream = upstream;
     request.headers.set("Content-Type", "application/x-www-form-urlencoded");
     request.headers.set("Accept", "application/json");
     request.headers.set(
@@ -137,6 +140,7 @@ async::task<base::result<nlohmann::json>> stepik_login::get(std::string path, ba
 {
     http::client_request request;
     request.url = settings_.url + path;
+    request.upstream = upstream;
     request.headers.set("Authorization", "Bearer " + token.expose());
     request.headers.set("Accept", "application/json");
     request.deadline = call_deadline;
