@@ -378,9 +378,10 @@ def test_taking_a_rule_back_keeps_a_moved_video():
 def test_a_video_follows_a_merge_and_a_move_while_boomstream_grant_is_down():
     with history("history-down", "A") as running:
         world = running.school.world
-        running.replay("solve ann A1 all\nsolve bob A1 all")
+        running.replay("solve ann A1 all\nsolve bob A1 all\nsolve eve A1 all")
         world.stop("boomstream-grant")
-        for line in "merge_into_new_account ann", "move_video A1 A3", "merge_into_new_account bob":
+        before, after = ([f"merge_into_new_account {name}", "merge_into_new_account eve"] for name in ("ann", "bob"))
+        for line in *before, "move_video A1 A3", *after:
             known = running.act(line).known
         world.start("boomstream-grant", **world.started["boomstream-grant"][1])
         running.check(known, Verdict(running.school))

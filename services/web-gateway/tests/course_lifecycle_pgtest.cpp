@@ -215,6 +215,29 @@ TEST_CASE("a merge records the lessons that move, and they are shown as unlockin
     CHECK(c.of_boris.get("/lessons/502").contains("is archived"));
 }
 
+TEST_CASE("a second merge keeps the videos of the first, unless boomstream-grant has decided in between")
+{
+    running_course c;
+    const bool has_decided = GENERATE(false, true);
+    const bool is_same_target = GENERATE(false, true);
+    const auto merge = [&](const std::string& from, const std::string& into) {
+        const nlohmann::json body{{"from", from}, {"reason", "x"}, {"dry_run", false}};
+        REQUIRE(c.g.call("POST", "/v1/users/" + into + "/merge", body.dump()).status == 200);
+    };
+    merge("anna@example.org", c.boris);
+    c.g.sql("update catalog.lesson_media set boom_media = 'ZZZZZZZZ' where boom_media = 'AAAAAAAA'");
+    if (has_decided)
+        c.g.sql(
+            "insert into fixture.v_lesson_decision values ('" + c.boris + "', 5, 502, true, 'x', '', now())");
+    const auto dora = c.add_member("dora@example.net", "444444444");
+    const auto target = is_same_target ? c.boris : dora;
+    c.g.sql("update fixture.v_grants set user_id = '" + dora + "'");
+    merge(is_same_target ? "dora@example.net" : "boris@example.net", target);
+    CHECK(c.g.query_value("select 'AAAAAAAA' = any (videos) from accounts.v_moved_lessons"
+                          " where lesson_id = 501 and user_id = '" +
+                          target + "'") == (has_decided ? "f" : "t"));
+}
+
 TEST_CASE("a course is transferred only by an open offer, with keys that manage it and see its videos")
 {
     running_course c;

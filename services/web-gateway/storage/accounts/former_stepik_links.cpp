@@ -35,6 +35,7 @@ constexpr db::statement insert_merged_grant{"accounts.insert_merged_grant",
 
 // $1: the new account; $2: the former one, whose own moved lessons may not be unlocked yet; $3: it is a merge.
 // Otherwise manual grants and purchases stay where they are, so they must not lift a date for the new account.
+// The videos of an earlier move are kept until boomstream-grant has decided on them, because no grant names them yet.
 constexpr db::statement insert_moved_lessons{"accounts.insert_moved_lessons", R"(
     with held as (select * from access.v_grants where user_id = $2 and state in ('requested', 'confirmed') and revoked_by is null),
     lessons as (
@@ -43,11 +44,17 @@ constexpr db::statement insert_moved_lessons{"accounts.insert_moved_lessons", R"
           or course_id in (select course_id from catalog.courses where state = 'paused')
       union select course_id, lesson_id from access.v_lesson_decision
         where user_id = $2 and (carry_over = 'earned' or $3::boolean and carry_over = 'entitled')
-      union select course_id, lesson_id from accounts.moved_lessons where user_id = $2)
+      union select course_id, lesson_id from accounts.moved_lessons where user_id = $2),
+    undecided as (
+      select course_id, lesson_id, videos from accounts.moved_lessons m
+      where user_id in ($1::uuid, $2) and not exists (
+        select from access.v_lesson_decision d
+        where (d.user_id, d.course_id) = (m.user_id, m.course_id) and d.decided_at > m.moved_at))
     insert into accounts.moved_lessons (user_id, course_id, lesson_id, videos)
     select $1::uuid, course_id, lesson_id, array(
       select boom_media from catalog.lesson_media where (course_id, lesson_id) = (l.course_id, l.lesson_id)
-      union select unnest(videos) from held where (course_id, lesson_id) = (l.course_id, l.lesson_id))
+      union select unnest(videos) from held where (course_id, lesson_id) = (l.course_id, l.lesson_id)
+      union select unnest(videos) from undecided where (course_id, lesson_id) = (l.course_id, l.lesson_id))
     from lessons l
     on conflict (user_id, course_id, lesson_id) do update set videos = excluded.videos, moved_at = excluded.moved_at)"};
 
