@@ -215,6 +215,16 @@ LONG_HISTORIES = {
         link_to_new_account ann
         """,
     ),
+    "merge-after-a-reopening": (
+        "A",
+        """
+        solve bob A1 all
+        close_course bob A
+        link_to_new_account bob
+        reopen_course bob A
+        merge_into_new_account bob
+        """,
+    ),
     "shared-buyer-fails": (
         "A",
         """

@@ -263,6 +263,39 @@ TEST_CASE("an expiry and a closure follow an unverified Stepik ID, in the course
     CHECK(c.g.count_rows(retained) == 0);
 }
 
+TEST_CASE("a merge does not bring back an inherited expiry or closure that staff have lifted")
+{
+    classroom c;
+    const auto second = c.add_member("second@example.org", "555555555");
+    const auto third = c.add_member("third@example.org", "666666666");
+    c.g.sql(R"(
+    update accounts.users set stepik_user_id = 77, stepik_verified_at = now() where first_name = 'Anna';
+    insert into accounts.student_expiries select id, 5, '2026-01-05' from accounts.users where stepik_user_id = 77;
+    insert into accounts.course_closures select user_id, course_id from accounts.student_expiries;
+    update accounts.users set stepik_user_id = null, stepik_verified_at = null where stepik_user_id = 77)");
+    c.g.run([&]() -> async::task<void> {
+        co_await c.g.db().transact([&](db::transaction& tx) {
+            actor by;
+            by.who = "test";
+            identity who;
+            who.provider = identity_provider::stepik;
+            who.subject = "77";
+            link_identity(tx, by, base::parse_uuid(second).value(), who);
+        });
+    });
+    const std::vector<std::string> tables{"accounts.student_expiries", "accounts.course_closures"};
+    for (const auto& table : tables) {
+        const auto inherited = table + " where user_id = '" + second + "'";
+        REQUIRE(c.g.count_rows(inherited) == 1);
+        c.g.sql("delete from " + inherited);
+    }
+    REQUIRE(c.g.call("POST", "/v1/users/" + third + "/merge",
+                   R"({"from": "second@example.org", "dry_run": false, "reason": "x"})")
+                .status == 200);
+    for (const auto& table : tables)
+        CHECK(c.g.count_rows(table + " where user_id = '" + third + "'") == 0);
+}
+
 TEST_CASE("the calendar has each expiry on its last day, for those who see its course", "[calendar]")
 {
     classroom c;

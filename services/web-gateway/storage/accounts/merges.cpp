@@ -146,6 +146,10 @@ constexpr db::statement move_course_closures{"accounts.move_course_closures", R"
     insert into accounts.course_closures (user_id, course_id, message_to_student, closed_at)
     select $1, course_id, message_to_student, closed_at from accounts.course_closures where user_id = $2 on conflict do nothing)"};
 
+// Otherwise the target account would inherit again what staff have lifted in the source account.
+constexpr db::statement move_inheritances{"accounts.move_inheritances",
+    "update accounts.former_identities set inherited_by = $1 where inherited_by = $2"};
+
 struct account_credentials
 {
     std::optional<std::string> email{};
@@ -348,6 +352,7 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     tx.exec(move_watching, target_id, source);
     tx.exec(move_student_expiries, target_id, source);
     tx.exec(move_course_closures, target_id, source);
+    tx.exec(move_inheritances, target_id, source);
     move_questions(tx, target_id, source);
     tx.exec(move_contact_notes, target_id, source);
     if (authority == merge_authority::author) // the author may have chosen the other settings
