@@ -225,6 +225,7 @@ LONG_HISTORIES = {
         merge_into_new_account bob
         """,
     ),
+    "short-outage": ("B", "enter_wrong_key A stepik\nfail stepik errors\nrecover stepik"),
     "shared-buyer-fails": (
         "A",
         """

@@ -5,7 +5,7 @@ import pytest
 from support.histories.model import NO, YES, Access, Student, Video
 from support.histories.school import timestamp
 from support.histories.verdict import PLAYERS_DOMAIN, STUDENTS_FOR_ALARM
-from support.world import DAEMONS, Failed
+from support.world import DAEMONS, Failed, wait
 from visitor import Refused
 
 # The clock's steps, in seconds, until we can know of an action.
@@ -648,6 +648,9 @@ def recover(school, provider):
     how, school.faults[provider] = FAULTS[provider][school.faults[provider]], None
     if "kind" in how:
         school.world.control("DELETE", f"/faults/{school.fault_ids[provider]}")
+        # A circuit stays open for ten real seconds, in which the simulated clock would use up the whole deadline.
+        if any(school.world.metric(daemon, "coursegate_upstream_circuit") for daemon in DAEMONS):
+            wait(10)
     else:
         school.configure_sandbox(**{name: type(value)() for name, value in how.items()})
 
