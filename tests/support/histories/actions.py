@@ -651,6 +651,7 @@ def recover(school, provider):
         # A circuit stays open for ten real seconds, in which the simulated clock would use up the whole deadline.
         if any(school.world.metric(daemon, "coursegate_upstream_circuit") for daemon in DAEMONS):
             wait(10)
+            school.seconds_ahead -= 10  # the clock's next step is that much shorter, so the deadline stays
     else:
         school.configure_sandbox(**{name: type(value)() for name, value in how.items()})
 
