@@ -53,9 +53,9 @@ def record_watch_time(world, show, person, first, last):
     )
 
 
-def add_concert(school, guest, viewer):
+def add_concert(school, guest, viewer, hours=3):
     """A show in a venue with one seat, which `guest` takes. `viewer` takes a ticket for the stream only."""
-    show = add_show(school, hours=3, title="Концерт", is_live=True, capacity=1, state="draft")
+    show = add_show(school, hours=hours, title="Концерт", is_live=True, capacity=1, state="draft")
     show = put_show(school.world, show, CONCERT_TICKET_TYPES, state="announced")
     pages = [f"{show['path']}?ticket_type={kind['ticket_type_id']}" for kind in show["ticket_types"]]
     eventually(120, "all kinds are on sale", lambda: sum("/order" in guest.get(page) for page in pages) == 3)
@@ -117,9 +117,21 @@ def test_sold_ticket_keeps_what_it_admits_to(school):
     put_show(world, show, ticket_types, recording_days=3)  # no ticket with the show's days is sold
 
 
-def test_season_ticket_admits_to_the_stream_of_a_full_hall(school):
-    world, subscriber = school.world, add_person(school)
-    show = add_concert(school, add_person(school), add_person(school))
+@pytest.fixture
+def subscriber(school):
+    """A season ticket admits to the shows of other tests too, so it ends with this test, even after a failure."""
+    person = add_person(school)
+    yield person
+    school.world.sql(
+        "update billing.orders set begins_at = now() - interval '2 days', ends_at = now() - interval '1 day' where user_id = %s",
+        person.id,
+    )
+
+
+def test_season_ticket_admits_to_the_stream_of_a_full_hall(school, subscriber):
+    world = school.world
+    # The home page lists only the next two events, so this concert begins before those of the other tests.
+    show = add_concert(school, add_person(school), add_person(school), hours=2)
     season, terms = uuid.uuid4(), {
         "course_id": COURSE,
         "title": "Абонемент",
@@ -135,11 +147,6 @@ def test_season_ticket_admits_to_the_stream_of_a_full_hall(school):
     world.gateway("PUT", f"/v1/season-passes/{season}", {**terms, "is_enabled": False})
     assert request_token(subscriber, show)["verdict"] == "allowed"
     assert f"/live/{show['show_id']}" in subscriber.get("/dashboard")
-    # The season would admit to the shows of other tests, too.
-    world.sql(
-        "update billing.orders set begins_at = now() - interval '2 days', ends_at = now() - interval '1 day' where user_id = %s",
-        subscriber.id,
-    )
 
 
 def test_student_watches_a_course_show_without_a_ticket(school):
