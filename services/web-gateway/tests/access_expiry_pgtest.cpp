@@ -2,6 +2,7 @@
 #include "classroom_fixture.hpp"
 
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/inherited_restrictions.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/catalog/courses.hpp"
 
@@ -263,37 +264,79 @@ TEST_CASE("an expiry and a closure follow an unverified Stepik ID, in the course
     CHECK(c.g.count_rows(retained) == 0);
 }
 
-TEST_CASE("a merge does not bring back an inherited expiry or closure that staff have lifted")
+TEST_CASE("a person's later accounts inherit restrictions, except those that staff have lifted meanwhile")
 {
+    const std::string way = GENERATE("verified", "unverified", "merged");
+    CAPTURE(way);
     classroom c;
-    const auto second = c.add_member("second@example.org", "555555555");
-    const auto third = c.add_member("third@example.org", "666666666");
+    c.g.add_course(6);
+    const auto link_stepik_to = [&](const std::string& user_id) {
+        c.g.sql(
+            "update accounts.users set stepik_user_id = null, stepik_verified_at = null where stepik_user_id = 77");
+        c.g.run([&]() -> async::task<void> {
+            co_await c.g.db().transact([&](db::transaction& tx) {
+                actor by;
+                by.who = "test";
+                identity who;
+                who.provider = identity_provider::stepik;
+                who.subject = "77";
+                link_identity(tx, by, base::parse_uuid(user_id).value(), who);
+            });
+        });
+    };
+    // boomstream-grant does not run here, so an inherited lock stays a request, as it does in an outage.
+    const auto check_restricted_courses = [&](const std::string& user_id, const std::string& expected) {
+        for (const std::string rows :
+            {"student_expiries where true", "course_closures where true", "requests where kind = 'revoke'"})
+        {
+            CAPTURE(rows);
+            CHECK(c.g.query_value("select array(select distinct course_id from accounts." + rows +
+                                  " and user_id = '" + user_id + "' order by 1)") == expected);
+        }
+    };
     c.g.sql(R"(
     update accounts.users set stepik_user_id = 77, stepik_verified_at = now() where first_name = 'Anna';
-    insert into accounts.student_expiries select id, 5, '2026-01-05' from accounts.users where stepik_user_id = 77;
+    insert into accounts.student_expiries select id, generate_series(5, 6), '2026-01-05' from accounts.users where stepik_user_id = 77;
     insert into accounts.course_closures select user_id, course_id from accounts.student_expiries;
-    update accounts.users set stepik_user_id = null, stepik_verified_at = null where stepik_user_id = 77)");
-    c.g.run([&]() -> async::task<void> {
-        co_await c.g.db().transact([&](db::transaction& tx) {
-            actor by;
-            by.who = "test";
-            identity who;
-            who.provider = identity_provider::stepik;
-            who.subject = "77";
-            link_identity(tx, by, base::parse_uuid(second).value(), who);
+    insert into fixture.v_lesson_decision (user_id, course_id, lesson_id, open, reason)
+      select user_id, course_id, course_id * 100 + 1, false, 'locked_manually' from accounts.student_expiries)");
+    if (way == "unverified") {
+        c.g.sql(
+            "update accounts.users set stepik_verified_at = null, stepik_id_scope_course_ids = '{5,6}' where stepik_user_id = 77");
+        c.g.run([&]() -> async::task<void> {
+            co_await c.g.db().transact([&](db::transaction& tx) {
+                remember_unverified_stepik_id(tx, base::parse_uuid(c.anna).value());
+            });
         });
-    });
-    const std::vector<std::string> tables{"accounts.student_expiries", "accounts.course_closures"};
-    for (const auto& table : tables) {
-        const auto inherited = table + " where user_id = '" + second + "'";
-        REQUIRE(c.g.count_rows(inherited) == 1);
-        c.g.sql("delete from " + inherited);
     }
-    REQUIRE(c.g.call("POST", "/v1/users/" + third + "/merge",
-                   R"({"from": "second@example.org", "dry_run": false, "reason": "x"})")
-                .status == 200);
-    for (const auto& table : tables)
-        CHECK(c.g.count_rows(table + " where user_id = '" + third + "'") == 0);
+
+    const auto second = c.add_member("second@example.org", "555555555");
+    link_stepik_to(second);
+    check_restricted_courses(second, "{5,6}");
+    const auto in_course_5 = " where course_id = 5 and user_id = '" + second + "';";
+    c.g.sql(
+        "delete from accounts.student_expiries" + in_course_5 + "delete from accounts.course_closures" +
+        in_course_5 +
+        "insert into fixture.v_requests (request_id, kind, user_id, course_id, lesson_id, state, requested_at)"
+        " values (gen_random_uuid(), 'reset', '" +
+        second + "', 5, 501, 'done', now())");
+
+    const auto third = c.add_member("third@example.org", "666666666");
+    if (way == "merged") {
+        REQUIRE(c.g.call("POST", "/v1/users/" + third + "/merge",
+                       R"({"from": "second@example.org", "dry_run": false, "reason": "x"})")
+                    .status == 200);
+        for (const std::string table : {"student_expiries", "course_closures"})
+            CHECK(c.g.query_value("select array(select course_id from accounts." + table +
+                                  " where user_id = '" + third + "')") == "{6}");
+    }
+    else {
+        link_stepik_to(third);
+        check_restricted_courses(third, "{6}");
+    }
+    const auto fourth = c.add_member("fourth@example.org", "777777777");
+    link_stepik_to(fourth);
+    check_restricted_courses(fourth, "{6}");
 }
 
 TEST_CASE("the calendar has each expiry on its last day, for those who see its course", "[calendar]")

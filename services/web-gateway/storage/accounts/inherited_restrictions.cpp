@@ -19,18 +19,30 @@ constexpr db::statement insert_unverified_id{"accounts.insert_unverified_id", R"
       and exists (select from accounts.restrictions_of($1))
     on conflict (user_id, identity_hmac) do update set released_at = now(), inherited_by = null, restriction_course_ids = excluded.restriction_course_ids)"};
 
+// An account is superseded when its heir has given up the same identity since. The heir then passes on what is left of
+// the account's expiries and closures. The heir of an unverified Stepik ID gives it up under another HMAC.
 constexpr db::statement claim_former_accounts{"accounts.claim_former_accounts", R"(
-    update accounts.former_identities set inherited_by = $1
-    where user_id <> $1 and inherited_by is distinct from $1 and identity_hmac = any (array(
-      select h from accounts.users u, accounts.identity_hmacs(u) h where u.id = $1
-      union all select accounts.unverified_id_hmac(stepik_user_id) from accounts.users where id = $1 and stepik_id_scope_course_ids is null))
-    returning user_id)"};
+    with claimed as (update accounts.former_identities f set inherited_by = $1 from accounts.former_identities before
+      where (before.user_id, before.identity_hmac) = (f.user_id, f.identity_hmac)
+        and f.user_id <> $1 and f.inherited_by is distinct from $1 and f.identity_hmac = any (array(
+          select h from accounts.users u, accounts.identity_hmacs(u) h where u.id = $1
+          union all select accounts.unverified_id_hmac(stepik_user_id) from accounts.users where id = $1 and stepik_id_scope_course_ids is null))
+      returning before.*)
+    select user_id, exists (select from claimed heir
+      where heir.user_id = f.inherited_by and heir.released_at > f.released_at and heir.restriction_course_ids is null
+        and (heir.identity_hmac = f.identity_hmac or f.restriction_course_ids is not null)) as is_superseded
+    from claimed f)"};
 
-// Returns the lessons to lock.
+// $2: the former accounts; $3: those that are not superseded. Returns the lessons to lock. An heir's lock may still be
+// on its way to boomstream-grant, so each account passes on its locks until staff lift them in another one.
 constexpr db::statement copy_restrictions{"accounts.copy_restrictions", R"(
     with inherited as (select r.* from accounts.former_identities f, accounts.restrictions_of(f.user_id) r
       where f.user_id = any ($2::uuid[]) and f.inherited_by = $1::uuid and (f.restriction_course_ids is null or r.course_id = any (f.restriction_course_ids))
-        and r.course_id in (select course_id from catalog.courses)),
+        and r.course_id in (select course_id from catalog.courses)
+        and case when r.lesson_id <> 0 then not exists (select from access.v_requests q
+          where q.user_id = any ($2::uuid[] || $1::uuid) and q.user_id <> f.user_id and (q.course_id, q.lesson_id) = (r.course_id, r.lesson_id)
+            and q.kind in ('grant', 'reset') and q.state <> 'refused' and q.requested_at > f.released_at)
+        else f.user_id = any ($3::uuid[]) end),
     expiries as (insert into accounts.student_expiries (user_id, course_id, access_until)
       select $1::uuid, course_id, max(access_until) from inherited where lesson_id is null group by course_id
       on conflict do nothing),
@@ -63,13 +75,18 @@ void remember_unverified_stepik_id(db::transaction& tx, const base::uuid& user_i
 
 void inherit_restrictions(db::transaction& tx, const base::uuid& user_id)
 {
-    const auto former = db::column<base::uuid>(tx.exec(claim_former_accounts, user_id), "user_id");
+    std::vector<base::uuid> former, latest;
+    for (const auto& r : tx.exec(claim_former_accounts, user_id)) {
+        former.push_back(db::get<base::uuid>(r, "user_id"));
+        if (!db::get<bool>(r, "is_superseded"))
+            latest.push_back(former.back());
+    }
     if (former.empty())
         return;
     actor by;
     by.who = "web-gateway";
     by.why = texts::say("Staff locked this lesson in an earlier account of the student.");
-    for (const auto& r : tx.exec(copy_restrictions, user_id, former))
+    for (const auto& r : tx.exec(copy_restrictions, user_id, former, latest))
         request_revoke(
             tx, by, user_id, db::get<std::int64_t>(r, "course_id"), db::get<std::int64_t>(r, "lesson_id"));
 }

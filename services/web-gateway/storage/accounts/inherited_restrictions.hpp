@@ -17,7 +17,7 @@ void retain_restrictions(db::transaction& tx, const base::uuid& user_id);
 void remember_unverified_stepik_id(db::transaction& tx, const base::uuid& user_id);
 
 // Copies the restrictions of the accounts that had one of this account's identities before. It does so once, so that
-// staff can lift them.
+// staff can lift them, and what they have lifted in one account does not return in the next.
 void inherit_restrictions(db::transaction& tx, const base::uuid& user_id);
 
 // Each deletes up to `limit` rows that are a year old, and returns their number.
