@@ -226,6 +226,20 @@ LONG_HISTORIES = {
         """,
     ),
     "short-outage": ("B", "enter_wrong_key A stepik\nfail stepik errors\nrecover stepik"),
+    "third-account": (
+        "A",
+        """
+        solve bob A1 all
+        solve bob A2 all
+        decide bob A1 close
+        decide bob A2 close
+        close_course bob A
+        link_to_new_account bob
+        reopen_course bob A
+        decide bob A1 reset
+        link_to_new_account bob
+        """,
+    ),
     "shared-buyer-fails": (
         "A",
         """

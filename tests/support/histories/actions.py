@@ -562,10 +562,11 @@ def connect(school, student):
 
 @action(NEXT_SWEEP, 4)
 def link_to_new_account(school, student):
-    require(not student.former_account and not school.faults["stepik"])  # the sign-in needs Stepik
+    require(not school.faults["stepik"])  # the sign-in needs Stepik
     if student.is_linked:
         unlink(school, student)
-    former = student.former_account = Student(f"former {student.name}", None, student.user_id, login=student.login)
+    former = student.former_account = Student(f"former {student.login}", None, student.user_id, login=student.login)
+    school.former_accounts.append(former)
     former.closed_courses, student.closed_courses = student.closed_courses, dict.fromkeys(student.closed_courses, "")
     student.login += "2"
     student.user_id = school.add_account(student.login)
@@ -611,6 +612,7 @@ def merge_accounts(school, student):
         own.may_stay_unlocked |= old.may_stay_unlocked
         own.may_predate_rule |= old.may_stay_unlocked
     student.closed_courses = former.closed_courses | student.closed_courses
+    school.former_accounts.remove(former)
     student.former_account = None
 
 

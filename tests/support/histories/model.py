@@ -116,14 +116,14 @@ class Model:
         self.courses, self.lessons, self.students = [], [], []
         self.guests = []  # they have no Stepik account
         self.faults = {"stepik": None, "boomstream": None}
+        self.former_accounts = []  # they have lost their Stepik IDs to other accounts
         self.player_fails = False
         self.reviewed_tasks, self.max_attempts = set(), {}
         self.access = collections.defaultdict(Access)  # by (student, lesson)
         self.seconds_ahead = 0
 
     def accounts(self):
-        former = [student.former_account for student in self.students if student.former_account]
-        return self.students + former + self.guests
+        return self.students + self.former_accounts + self.guests
 
     def sharing(self, course):
         """The courses with its subscription, including itself."""
