@@ -240,6 +240,17 @@ LONG_HISTORIES = {
         link_to_new_account bob
         """,
     ),
+    "manual-grant-after-a-merge": (
+        "B",
+        """
+        send_for_review eve A1
+        accept_review eve A1
+        decide eve A1 open
+        merge_into_new_account eve
+        set_date A1 lesson later
+        link_to_new_account eve
+        """,
+    ),
     "shared-buyer-fails": (
         "A",
         """

@@ -39,12 +39,12 @@ constexpr db::statement insert_merged_grant{"accounts.insert_merged_grant",
 constexpr db::statement insert_moved_lessons{"accounts.insert_moved_lessons", R"(
     with held as (select * from access.v_grants where user_id = $2 and state in ('requested', 'confirmed') and revoked_by is null),
     lessons as (
-      select course_id, lesson_id from held
+      select course_id, lesson_id
+      from held full join (select course_id, lesson_id from accounts.moved_lessons where user_id = $2) moved using (course_id, lesson_id)
         where $3::boolean or entitled_by is null and not accounts.has_manual_decision($2, course_id, lesson_id)
           or course_id in (select course_id from catalog.courses where state = 'paused')
       union select course_id, lesson_id from access.v_lesson_decision
-        where user_id = $2 and (carry_over = 'earned' or $3::boolean and carry_over = 'entitled')
-      union select course_id, lesson_id from accounts.moved_lessons where user_id = $2),
+        where user_id = $2 and (carry_over = 'earned' or $3::boolean and carry_over = 'entitled')),
     undecided as (
       select course_id, lesson_id, videos from accounts.moved_lessons m
       where user_id in ($1::uuid, $2) and not exists (
