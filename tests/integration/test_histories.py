@@ -240,6 +240,15 @@ LONG_HISTORIES = {
         link_to_new_account bob
         """,
     ),
+    "copy-without-video-lists": (
+        "A",
+        """
+        attach_video A2 outside_subscription
+        solve bob A2 all
+        fail boomstream empty_lists
+        copy_course A
+        """,
+    ),
     "manual-grant-after-a-merge": (
         "B",
         """

@@ -248,6 +248,9 @@ def copy_course(school, course):
     require(len(school.courses) == 2 and not course.is_transferred)  # the recipient's keys are not ours to copy
     require(not school.faults["stepik"] and not course.wrong_key and not course.unseen)  # the copy needs its lessons
     school.add_copy(course)
+    if school.misses_videos(course):  # each course checks its videos itself
+        for video in filter(None, (lesson.video for lesson in course.outline())):
+            video.is_unseen |= bool(video.cause())
 
 
 @action(NEXT_SWEEP, 3)
