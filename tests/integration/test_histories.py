@@ -466,6 +466,16 @@ def test_copied_links_do_not_follow_moved_videos():
 
 
 @pytest.mark.long("histories")
+def test_a_slow_repair_is_confirmed_in_spite_of_empty_lists():
+    with history("history-slow-repair", "B") as running:
+        running.replay("fail boomstream empty_lists\nbreak_player")
+        slow = {"target": "boomstream", "path": "/api", "share": 1, "kind": "latency", "millis": 1500}
+        fault_id = running.school.world.control("POST", "/faults", slow)["id"]
+        running.replay("invite_everybody A2")
+        running.school.world.control("DELETE", f"/faults/{fault_id}")
+
+
+@pytest.mark.long("histories")
 @pytest.mark.parametrize("number", range(20))
 def test_a_new_history(number):
     seed = int(os.environ.get("TEST_SEED") or random.randrange(10**6)) + number

@@ -274,7 +274,9 @@ class School(Model):
 
     def wait_until_idle(self, max_seconds=12):
         """Work that waits for the clock never ends, so running out of time is no failure. The verdict decides."""
-        failing = {course.wrong_key for course in self.courses} | {name for name, fault in self.faults.items() if fault}
+        # Calls succeed in spite of empty lists, and the clock must not take the time of one that is under way.
+        failing = {name for name, fault in self.faults.items() if fault not in (None, "empty_lists")}
+        failing |= {course.wrong_key for course in self.courses}
         work = " union all ".join([OWN_WORK, *(sql for name, sql in PROVIDER_WORK.items() if name not in failing)])
         if self.faults["stepik"] == "failing_page":
             work += f" union all {PAGE_ATTEMPTS}"
