@@ -125,15 +125,6 @@ function(coursegate_embed_pages target)
   target_sources(${target} PRIVATE ${embedded})
 endfunction()
 
-# coursegate_skip_optimisation(NAME) is for a service that has no hot path: a release compiles it in a third of the time.
-# It applies to whole programs, because the linker may give any caller the unoptimised copy of an inline function.
-function(coursegate_skip_optimisation name)
-  if(CMAKE_BUILD_TYPE STREQUAL Release)
-    # clang would refuse the precompiled header because it defines __OPTIMIZE__. The other targets still validate it.
-    target_compile_options(${name}-lib PRIVATE -O0 "SHELL:-Xclang -fno-validate-pch")
-  endif()
-endfunction()
-
 # coursegate_service(stepik-sync LIBS coursegate_runtime … TEST … ASSETS …): everything but main.cpp is a library that
 # the program and the tests link; include paths start at the service's own folder.
 function(coursegate_service name)

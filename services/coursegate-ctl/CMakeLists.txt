@@ -5,4 +5,3 @@ target_compile_definitions(coursegate-ctl-lib PUBLIC COURSEGATE_VERSION="${PROJE
 if(TARGET coursegate-ctl_mqtest)
   add_dependencies(coursegate-ctl_mqtest coursegate-ctl web-gateway) # the tests run the programs themselves
 endif()
-coursegate_skip_optimisation(coursegate-ctl)
