@@ -413,8 +413,8 @@ row_decision decide_lessons(
 
 // ---- step 3: write the rows and their lessons -------------------------------------------------------------
 
-db::query upsert_rows_query(
-    const rows_to_save& input, const std::vector<changed_row>& rows, const base::uuid& mark)
+pqxx::result write_rows(db::transaction& tx, const rows_to_save& input, const std::vector<changed_row>& rows,
+    const base::uuid& mark)
 {
     std::vector<std::int64_t> students;
     std::vector<std::optional<base::time_point>> joined_at, viewed_at;
@@ -431,9 +431,9 @@ db::query upsert_rows_query(
         is_backfill.push_back(changed.is_backfill);
         is_teacher.push_back(changed.row->is_teacher);
     }
-    return {upsert_rows, {input.course_id, students, db::timestamp_array(joined_at),
-                             db::timestamp_array(viewed_at), db::bytea_array_param(digests),
-                             db::bytea_array_param(layouts), input.read_at, is_backfill, mark, is_teacher}};
+    return tx.exec(upsert_rows, input.course_id, students, db::timestamp_array(joined_at),
+        db::timestamp_array(viewed_at), db::bytea_array_param(digests), db::bytea_array_param(layouts),
+        input.read_at, is_backfill, mark, is_teacher);
 }
 
 // The arrays of upsert_lesson_rows.
@@ -467,13 +467,12 @@ struct lesson_columns
         }
     }
 
-    db::query upsert_query(std::int64_t course_id, const base::uuid& mark) const
+    pqxx::result write(db::transaction& tx, std::int64_t course_id, const base::uuid& mark) const
     {
-        return {upsert_lesson_rows,
-            {course_id, students, lessons, passed, steps_passed, steps_total, missing_steps,
-                db::timestamp_array(earliest_passed_at), db::timestamp_array(latest_passed_at),
-                db::timestamp_array(seen_at), backfill, mark, tried_steps, submission_counts, steps_in_review,
-                db::timestamp_array(in_review_since)}};
+        return tx.exec(upsert_lesson_rows, course_id, students, lessons, passed, steps_passed, steps_total,
+            missing_steps, db::timestamp_array(earliest_passed_at), db::timestamp_array(latest_passed_at),
+            db::timestamp_array(seen_at), backfill, mark, tried_steps, submission_counts, steps_in_review,
+            db::timestamp_array(in_review_since));
     }
 };
 
@@ -515,50 +514,22 @@ std::vector<events::lesson_passed> parse_new_passes(std::int64_t course_id, cons
     return passes;
 }
 
-// Stored rows are locked, so their writes are certain to succeed, and the lessons need not wait for the result.
-written_progress write_in_one_round_trip(db::transaction& tx, const rows_to_save& input,
-    const std::vector<changed_row>& rows, const base::uuid& mark)
-{
-    lesson_columns lessons;
-    for (const auto& changed : rows)
-        lessons.add_changes_of(changed);
-    std::vector<db::query> writes{upsert_rows_query(input, rows, mark)};
-    if (!lessons.empty())
-        writes.push_back(lessons.upsert_query(input.course_id, mark));
-    const auto results = tx.exec_batch("learning.write_progress", writes);
-
-    auto written = parse_written_students(results[0]);
-    if (!lessons.empty())
-        written.passes = parse_new_passes(input.course_id, results[1]);
-    return written;
-}
-
-// A new row has no lock, so another transaction may insert a newer sync first. Then its lessons stay as well.
-written_progress write_rows_then_lessons(db::transaction& tx, const rows_to_save& input,
-    const std::vector<changed_row>& rows, const base::uuid& mark)
-{
-    const std::vector<db::query> writes{upsert_rows_query(input, rows, mark)};
-    auto written = parse_written_students(tx.exec_batch("learning.write_progress", writes)[0]);
-
-    lesson_columns lessons;
-    for (const auto& changed : rows)
-        if (written.students.contains(changed.row->user))
-            lessons.add_changes_of(changed);
-    if (!lessons.empty()) {
-        const auto upsert = lessons.upsert_query(input.course_id, mark);
-        written.passes = parse_new_passes(input.course_id, tx.exec_list(upsert.what, upsert.params));
-    }
-    return written;
-}
-
+// The rows come first. A new row has no lock, so another transaction may insert a newer sync meanwhile, and then the
+// lessons of that sync stay as well.
 written_progress write_progress(
     db::transaction& tx, const rows_to_save& input, const std::vector<changed_row>& rows)
 {
     // Unique to this attempt of the transaction. It tells what the attempt wrote from what others wrote.
     const base::uuid mark = base::new_uuid();
-    if (std::ranges::all_of(rows, &changed_row::is_known_student))
-        return write_in_one_round_trip(tx, input, rows, mark);
-    return write_rows_then_lessons(tx, input, rows, mark);
+    auto written = parse_written_students(write_rows(tx, input, rows, mark));
+
+    lesson_columns lessons;
+    for (const auto& changed : rows)
+        if (written.students.contains(changed.row->user))
+            lessons.add_changes_of(changed);
+    if (!lessons.empty())
+        written.passes = parse_new_passes(input.course_id, lessons.write(tx, input.course_id, mark));
+    return written;
 }
 
 // ---- step 4: announce what was written --------------------------------------------------------------------
