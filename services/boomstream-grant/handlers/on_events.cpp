@@ -24,18 +24,12 @@
 #include "storage/provider_call_queue.hpp"
 #include "storage/video_metadata.hpp"
 
-#include <algorithm>
-
 namespace coursegate::boomstream_grant {
 
 namespace {
 
 constexpr auto passes_queue = "boomstream-grant.passes";
 constexpr auto changes_queue = "boomstream-grant.changes";
-
-// Longer than the worker needs to unlock a lesson. The worker's own commit waits for the disk, and so flushes all
-// earlier commits too.
-constexpr std::chrono::milliseconds flush_delay{20};
 
 // Without batches, 2 cores open 750 videos a second instead of 970.
 using dirty_passes = async::batcher<dirty_pass>;
@@ -166,18 +160,8 @@ struct on_course_connected
 
 void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, const base::keyring& keys)
 {
-    // The worker starts work while the marks are flushed to disk; the messages are acknowledged after the flush. If
-    // this process or the database crashes earlier, the messages are redelivered, and marking is idempotent.
     auto write_passes = [&db](std::vector<dirty_pass> all) -> async::task<void> {
-        const auto written_by =
-            co_await db.autocommit([&all](db::transaction& tx) { return mark_passes_dirty(tx, all); });
-        if (written_by.empty())
-            co_return; // they have no account, or earlier messages marked them and wait for the flush
-        const bool is_urgent = std::any_of(all.begin(), all.end(),
-            [](const dirty_pass& mark) { return mark.priority == call_priority::fresh; });
-        if (is_urgent)
-            co_await async::sleep_for(flush_delay);
-        co_await db.autocommit([&written_by](db::transaction& tx) { flush_dirty_marks(tx, written_by); });
+        co_await db.autocommit([&all](db::transaction& tx) { mark_passes_dirty(tx, all); });
     };
     auto write_students = [&db](std::vector<dirty_student> all) -> async::task<void> {
         co_await db.autocommit([&all](db::transaction& tx) { mark_students_dirty(tx, all); });
@@ -189,8 +173,7 @@ void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, co
         if (!accounts.empty())
             co_await db.autocommit(redact);
     };
-    const auto passed =
-        std::make_shared<dirty_passes>(ex, 200, write_passes, async::batch_options{.concurrency = 2});
+    const auto passed = std::make_shared<dirty_passes>(ex, 200, write_passes);
     const auto students = std::make_shared<dirty_students>(ex, 200, write_students);
     subs.on<events::lesson_passed>(
         passes_queue, "boomstream_grant.on_lesson_passed", on_lesson_finished<events::lesson_passed>{passed});

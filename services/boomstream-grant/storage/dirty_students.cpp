@@ -10,7 +10,7 @@ namespace {
 // statement waits; that worker's commit deletes the row, and it is inserted again here.
 // Priorities are compared as text, so max() prefers 'fresh' to 'backfill'.
 
-// Does not wait for the disk; flush_dirty_marks() does. OFFSET keeps the look-up from becoming a scan of all
+// OFFSET keeps the look-up from becoming a scan of all
 // accounts, and the SELECTs around the lists let PostgreSQL keep its plan. A new pass is backdated, so that it is
 // reconciled before a whole cohort that was marked earlier.
 constexpr db::statement insert_dirty_by_stepik_id{"access.insert_dirty_by_stepik_id", R"(
@@ -24,22 +24,12 @@ constexpr db::statement insert_dirty_by_stepik_id{"access.insert_dirty_by_stepik
         where stepik_user_id = t.stepik_user_id
         offset 0
       ) u
-    where (select set_config('synchronous_commit', 'off', true)) = 'off'
     group by u.user_id
     order by 1
     on conflict (user_id) do update
     set priority = 'fresh',
         since = excluded.since
-    where excluded.priority = 'fresh' and (d.priority = 'backfill' or d.since > excluded.since)
-    returning pg_backend_pid() || '/' || extract(epoch from pg_postmaster_start_time()) as written_by)"};
-
-// Writes only a WAL record, so that its commit waits until all earlier commits are on disk. It checks that
-// the writing connection still exists, since none survives a server crash, and checks the server's start
-// time, since a pid may be reused.
-constexpr db::statement wait_for_disk{"access.wait_for_disk", R"(
-    select pg_logical_emit_message(true, 'coursegate', '')
-    where exists (select from pg_stat_get_activity(split_part($1, '/', 1)::int))
-      and split_part($1, '/', 2)::numeric = extract(epoch from pg_postmaster_start_time()))"};
+    where excluded.priority = 'fresh' and (d.priority = 'backfill' or d.since > excluded.since))"};
 
 constexpr db::statement insert_dirty_users{"access.insert_dirty_users", R"(
     insert into reconcile_queue as d (user_id, priority)
@@ -200,7 +190,7 @@ int wake_workers_if_marked(db::transaction& tx, const pqxx::result& rows, bool f
 const db::due_condition student_is_due{
     std::chrono::seconds(2), "(select min(recheck_at) from students) <= now()"};
 
-std::string mark_passes_dirty(db::transaction& tx, const std::vector<dirty_pass>& passes)
+int mark_passes_dirty(db::transaction& tx, const std::vector<dirty_pass>& passes)
 {
     std::vector<std::int64_t> ids;
     std::vector<std::string> priorities;
@@ -210,15 +200,7 @@ std::string mark_passes_dirty(db::transaction& tx, const std::vector<dirty_pass>
         priorities.emplace_back(base::name_of(pass.priority));
         (pass.priority == call_priority::fresh ? fresh : backfill) = true;
     }
-    const auto marked = tx.exec(insert_dirty_by_stepik_id, ids, priorities);
-    wake_workers_if_marked(tx, marked, fresh, backfill);
-    return marked.empty() ? std::string() : db::get<std::string>(marked[0], "written_by");
-}
-
-void flush_dirty_marks(db::transaction& tx, const std::string& written_by)
-{
-    if (tx.exec(wait_for_disk, written_by).empty())
-        throw base::dependency_down("PostgreSQL restarted and may have lost unflushed commits");
+    return wake_workers_if_marked(tx, tx.exec(insert_dirty_by_stepik_id, ids, priorities), fresh, backfill);
 }
 
 int mark_user_dirty(db::transaction& tx, const base::uuid& user_id, call_priority priority)

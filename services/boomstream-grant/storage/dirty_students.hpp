@@ -1,6 +1,6 @@
 // Marks students dirty, to be reconciled again. Marking is idempotent, so
 // it needs no inbox row: a redelivered message costs one more reconciliation. Every function wakes this
-// process's workers after the commit and, except mark_passes_dirty, returns how many students were newly marked.
+// process's workers after the commit and returns how many students were newly marked.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -23,13 +23,8 @@ struct dirty_pass
     call_priority priority = call_priority::fresh;
 };
 
-// Skips students without an account here; account_linked marks them later. The worker sees the marks at once, but a
-// database crash may lose them until flush_dirty_marks() has returned. Returns an id of the writing connection and of
-// this run of the server; empty if all students were already marked.
-std::string mark_passes_dirty(db::transaction& tx, const std::vector<dirty_pass>& passes);
-// Waits until the marks are on disk. Run it in its own transaction, because its commit does the flush. Throws
-// base::dependency_down if the server has restarted since mark_passes_dirty().
-void flush_dirty_marks(db::transaction& tx, const std::string& written_by);
+// Skips students without an account here; account_linked marks them later.
+int mark_passes_dirty(db::transaction& tx, const std::vector<dirty_pass>& passes);
 
 int mark_user_dirty(db::transaction& tx, const base::uuid& user_id, call_priority priority);
 int mark_users_dirty(db::transaction& tx, const std::vector<base::uuid>& user_ids, call_priority priority);

@@ -27,20 +27,3 @@ TEST_CASE("a Stepik ID entered by an author unlocks videos only in that author's
         co_await w.wait_for_grant_state(anna, 11, "confirmed");
     });
 }
-
-TEST_CASE("a dirty mark that a database crash may have lost does not count as flushed")
-{
-    world w;
-    w.add_user(101);
-    const std::vector<dirty_pass> passes{{101, call_priority::fresh}};
-    std::string written_by;
-    db::session daemon{w.settings_as("boomstream-grant")};
-    daemon.transact([&](db::transaction& tx) { written_by = mark_passes_dirty(tx, passes); });
-    const auto keep = [&](const std::string& by) {
-        daemon.transact([&](db::transaction& tx) { flush_dirty_marks(tx, by); });
-    };
-    keep(written_by);
-    CHECK_THROWS_AS(keep("1" + written_by.substr(written_by.find('/'))),
-        base::dependency_down);                                     // no connection of this server's
-    CHECK_THROWS_AS(keep(written_by + "1"), base::dependency_down); // another run's
-}
