@@ -13,9 +13,10 @@ from support.world import COURSE, DAEMONS, World, eventually
 
 STUDENTS = 1000  # enough for a scan of their progress, grants or buyers to exceed the bounds
 REPEATS = 30  # each of a pool's four connections plans a statement six times before it keeps the plan
-# A grant takes 60 statements and about 660 buffers, with the event log's writes counted as one batch.
-# The plans are three deletions from outboxes, and libpqxx's SELECT 1 before five pipelines.
-MAX_PER_GRANT = Cost(statements=60, plans=8, buffers=800)
+# A grant takes 64 statements and about 860 buffers, with the event log's writes counted as one batch. The plans are
+# the five statements of the claim, whose queue grows faster than its statistics, three deletions from outboxes, and
+# libpqxx's SELECT 1 before four pipelines.
+MAX_PER_GRANT = Cost(statements=80, plans=12, buffers=1050)
 MAX_PER_DASHBOARD = Cost(statements=2, plans=0, buffers=60)
 # Each request has another contact and other words, so a plan that is kept only for equal arguments does not pass.
 # The plans that remain are those of small statements and functions. Buffers vary with the last vacuum.

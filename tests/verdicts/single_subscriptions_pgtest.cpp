@@ -146,7 +146,7 @@ TEST_CASE("a student whose address is in .invalid gets a placeholder, and a buye
           "priority = 'fresh'");
     db::session worker(instance::pool_settings(c));
     const auto claimed = worker.transact([&](db::transaction& tx) {
-        return claim_calls(tx, c.keys, read_courses(tx), call_priority::fresh, 1, std::chrono::hours(1));
+        return claim_calls(tx, c.keys, read_courses(tx), {.max_calls = 1, .duration = std::chrono::hours(1)});
     });
     CHECK(claimed.calls.at(0).request.email.ends_with("@old.example.org"));
 }

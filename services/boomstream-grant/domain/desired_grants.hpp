@@ -45,9 +45,7 @@ struct course_settings : courses::course
     // When we first saw a video of this subscription attached to this lesson. No entry: the video is new.
     std::map<std::pair<std::int64_t, std::string>, base::time_point> media_first_seen;
     std::map<std::string, subscription_type> types; // by subscription, as the catalog stores them
-    std::set<std::string>
-        allow_duplicate_emails; // subscriptions in which one address is known to hold many codes
-    std::map<std::string, sighting> sightings; // by subscription
+    std::map<std::string, sighting> sightings;      // by subscription
 
     subscription_type subscription_type_of(const std::string& subscription) const
     {

@@ -50,7 +50,6 @@ void planner::fill_buyer_slots()
             slot_of(planned.subscription, scope).grants.push_back(&planned);
     for (const auto& existing : student_.buyers) {
         auto& slot = slot_of(existing.subscription, existing.scope);
-        slot.is_busy = slot.is_busy || existing.in_flight || existing.is_uncertain;
         if (existing.state == buyer_state::live)
             slot.live = &existing;
         else if (existing.state == buyer_state::closing)
@@ -227,9 +226,6 @@ void planner::add_buyer(const buyer_slot& slot, call_priority priority)
     out.subscription = slot.subscription;
     out.scope = slot.scope;
     out.priority = priority;
-    out.free = !slot.is_busy;
-    out.replaces = slot.live || !slot.closing.empty() ||
-                   std::ranges::count(slot.grants, grant_state::confirmed, &planned_grant::state) > 0;
     const planned_grant* first = nullptr;
     for (const auto* planned : slot.grants) {
         if (planned->needs_buyer())

@@ -103,7 +103,6 @@ struct buyer_slot
     const buyer* live = nullptr;
     const buyer* pending = nullptr; // pending or requested
     std::vector<const buyer*> closing;
-    bool is_busy = false; // a new buyer's call would have to wait for another call
 
     bool is_needed() const { return std::ranges::any_of(grants, &planned_grant::claims_scopes); }
     bool awaits_call() const

@@ -127,8 +127,6 @@ struct new_buyer
     std::string scope = whole_group;
     call_priority priority = call_priority::fresh;
     base::time_point ends_at{};
-    bool free = true;         // false: another call for this scope has to end first
-    bool replaces = false;    // its scope has another buyer, or a grant that is confirmed already
     bool is_deferred = false; // for a cohort's date, or a purchase's later lesson: yields to other calls
 };
 

@@ -24,13 +24,11 @@ void record_response(call_outcome& result, const call_result<granted>& response)
 
 } // namespace
 
-void workers::start_calls(call_priority priority, std::vector<call> calls)
+void workers::start_calls(std::vector<call> calls)
 {
-    for (auto& claimed : calls) {
-        claimed.priority = priority; // the queue whose permit the call holds
+    for (auto& claimed : calls)
         context_.tasks.spawn("call",
             [this, claimed = std::move(claimed)]() mutable { return execute_call(std::move(claimed)); });
-    }
 }
 
 // After a crash before the request is sent, while it is in flight, or before its response is stored,

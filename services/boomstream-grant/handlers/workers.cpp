@@ -36,7 +36,6 @@ workers::workers(worker_context& context, async::loops& loops, std::function<voi
 
 void workers::wake_queues()
 {
-    fresh_.may_have_due_calls = backfill_.may_have_due_calls = true;
     fresh_.loop.wake();
     backfill_.loop.wake();
 }
@@ -45,19 +44,12 @@ async::task<std::chrono::microseconds> workers::poll_queue(work_queue& queue)
 {
     const std::chrono::microseconds poll = context_.settings.poll;
     const bool has_retry = queue.retry_in.count() > 0;
-    // A call that becomes due sends no wake-up, and a busy queue never sleeps until its timeout, so poll by the clock.
-    const bool poll_now = steady::now() >= queue.next_poll;
-    if (poll_now)
-        queue.next_poll = steady::now() + poll;
     if (!queue.loop.was_woken() && !has_retry) { // one cheap query shows whether there is work
         const bool has_work = co_await context_.db.read_once(
             [&queue](db::transaction& tx) { return has_pending_work(tx, queue.priority); });
         if (!has_work)
             co_return context_.settings.idle_poll();
-        queue.may_have_due_calls = true;
     }
-    else if (poll_now)
-        queue.may_have_due_calls = true;
     const bool more = co_await run_round(queue);
     if (more)
         co_return std::chrono::microseconds(0);
@@ -72,49 +64,37 @@ async::task<bool> workers::run_round(work_queue& queue)
                                  : std::max(1, context_.settings.student_batch_size / 4);
     const auto permit = co_await context_.budget.try_acquire(queue.priority, max_students);
     queue.lacks_permit = permit.calls == 0;
-    const bool has_older_calls = queue.may_have_due_calls;
-    queue.may_have_due_calls = false; // set again if new calls become due during the transaction
+    const claim_options options{.priority = queue.priority,
+        .max_calls = permit.calls,
+        .duration = context_.settings.claim_duration(),
+        .scheduler = queue.scheduler,
+        .limiter = context_.limiter,
+        .placeholder_domain = context_.settings.placeholder_domain};
     round_result round;
     try {
-        const auto claim = context_.settings.claim_duration();
-        round = co_await context_.db.transact(
-            [this, &queue, &permit, max_students, has_older_calls, claim](db::transaction& tx) {
-                const auto calls = has_older_calls ? due_calls::yes : due_calls::no;
-                return reconcile_round(tx, known_courses_, context_.keys, queue.priority, max_students,
-                    permit.calls, calls, claim, queue.scheduler, context_.limiter,
-                    context_.settings.placeholder_domain);
-            });
+        round = co_await context_.db.transact([this, &options, max_students](db::transaction& tx) {
+            return reconcile_round(tx, known_courses_, context_.keys, max_students, options);
+        });
     }
     catch (...) {
         // The commit is in doubt. If the claim was committed, its request_deadline passes and the call is retried.
         context_.budget.return_unused(queue.priority, permit.calls);
-        queue.may_have_due_calls = true;
         throw;
     }
     known_courses_.store(std::move(round.settings));
     record_confirmation_metrics(round.confirmed);
-    const int started = static_cast<int>(round.calls.size());
-    for (const auto& claimed : round.calls)
+    const int started = static_cast<int>(round.claimed.calls.size());
+    const bool more_calls = round.claimed.more;
+    for (const auto& claimed : round.claimed.calls)
         queue.scheduler.record_call(claimed.course_id);
-    start_calls(queue.priority, std::move(round.calls));
+    start_calls(std::move(round.claimed.calls));
     context_.budget.return_unused(queue.priority, permit.calls - started);
-    queue.may_have_due_calls = queue.may_have_due_calls || round.more_calls || round.is_paused;
-    queue.retry_in = round.more_calls ? permit.retry_in : std::chrono::microseconds{0};
-    if (round.has_locked_students || (round.more_calls && permit.calls > 0 && started == 0))
+    if (queue.priority == call_priority::fresh) // backfill yields its permits while fresh calls wait
+        context_.budget.set_urgent_waiting(more_calls);
+    queue.retry_in = more_calls ? permit.retry_in : std::chrono::microseconds{0};
+    if (round.has_locked_students || (more_calls && permit.calls > 0 && started == 0))
         queue.retry_in = lock_retry_delay;
-    share_fresh_demand(queue, round);
-    co_return round.more_students || (round.more_calls && started > 0);
-}
-
-// Backfill yields its permits while fresh calls wait, and its own round may have made some due.
-void workers::share_fresh_demand(const work_queue& queue, const round_result& round)
-{
-    if (queue.priority == call_priority::fresh)
-        context_.budget.set_urgent_waiting(queue.may_have_due_calls && !round.is_paused);
-    else if (round.has_due_fresh_calls) {
-        fresh_.may_have_due_calls = true;
-        fresh_.loop.wake();
-    }
+    co_return round.more_students || (more_calls && started > 0);
 }
 
 } // namespace coursegate::boomstream_grant

@@ -29,26 +29,21 @@ public:
     async::task<void> retry_unknown_outcome_calls();
 
 private:
-    using steady = std::chrono::steady_clock;
-
     struct work_queue // one priority
     {
         call_priority priority;
         async::loop& loop;
-        bool may_have_due_calls = true;       // some call of this queue may be due
         bool lacks_permit = false;            // the latest round got no permit
         std::chrono::microseconds retry_in{}; // a due call may go out after this delay
-        steady::time_point next_poll{};       // when to look for due calls even without a wake-up
         fair_scheduler scheduler{};
     };
 
     // workers.cpp
     async::task<std::chrono::microseconds> poll_queue(work_queue& queue);
     async::task<bool> run_round(work_queue& queue);
-    void share_fresh_demand(const work_queue& queue, const round_result& round);
 
     // execute_calls.cpp
-    void start_calls(call_priority priority, std::vector<call> calls);
+    void start_calls(std::vector<call> calls);
     async::task<void> execute_call(call claimed);
     async::task<call_outcome> send_call(call claimed);
     async::task<void> finish_call(call_outcome result);

@@ -24,8 +24,9 @@ base::secret random_code()
             return base::secret(std::move(digits));
 }
 
-// Returns a code that no student has: two students with one code would close each other's videos. Codes are
-// checked in batches, so a new student costs no extra query. A code taken by a transaction that rolls back is
+} // namespace
+
+// Codes are checked in batches, so a new student costs no extra query. A code taken by a transaction that rolls back is
 // discarded.
 base::secret unused_code(db::transaction& tx, const base::keyring& keys)
 {
@@ -49,8 +50,6 @@ base::secret unused_code(db::transaction& tx, const base::keyring& keys)
     stock.pop_back();
     return out;
 }
-
-} // namespace
 
 std::string code_sharing_key(const std::string& subscription, const std::string& scope)
 {
@@ -78,7 +77,7 @@ const std::string& project_codes::project_of(std::int64_t course_id)
 project_code project_codes::choose_code(std::vector<known_code>& known, const base::uuid& buyer_id,
     std::int64_t course_id, int boom_code_version, const std::string& purpose)
 {
-    project_code out;
+    base::secret chosen;
     for (const auto& k : known) {
         if (k.is_shared || k.boom_code_version != boom_code_version || k.purpose != purpose)
             continue;
@@ -88,14 +87,13 @@ project_code project_codes::choose_code(std::vector<known_code>& known, const ba
         if (!same_project)
             continue;
         if (auto code = decrypt_access_code(keys_, k.buyer_id, k.box); code.has_value() && !code->empty()) {
-            out.code = std::move(*code);
+            chosen = std::move(*code);
             break;
         }
     }
-    if (out.code.empty())
-        out.code = unused_code(tx_, keys_);
-    out.box = encrypt_access_code(keys_, buyer_id, out.code);
-    out.hmac = hmac_of_code(keys_, out.code);
+    if (chosen.empty())
+        chosen = unused_code(tx_, keys_);
+    project_code out{encrypt_access_code(keys_, buyer_id, chosen), hmac_of_code(keys_, chosen)};
     known.push_back({buyer_id, course_id, boom_code_version, false, out.box, purpose});
     return out;
 }

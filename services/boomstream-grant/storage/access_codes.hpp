@@ -33,10 +33,12 @@ std::string code_sharing_key(const std::string& subscription, const std::string&
 
 struct project_code
 {
-    base::secret code;
     std::string box;  // encrypted for the buyer
     std::string hmac; // identifies the code without revealing it
 };
+
+// A new code that no student has: two students with one code would close each other's videos.
+base::secret unused_code(db::transaction& tx, const base::keyring& keys);
 
 // Identifies a code; equal for all buyers with that code.
 std::string hmac_of_code(const base::keyring& keys, const base::secret& code);

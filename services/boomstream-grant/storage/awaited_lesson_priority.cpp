@@ -41,12 +41,10 @@ constexpr db::statement select_lesson_request{"access.select_lesson_request",
 
 } // namespace
 
-bool prioritize_awaited_lessons(db::transaction& tx, const std::vector<base::uuid>& user_ids)
+void prioritize_awaited_lessons(db::transaction& tx, const std::vector<base::uuid>& user_ids)
 {
-    const bool has_moved = tx.exec(prioritize_awaited, user_ids).affected_rows() > 0;
-    if (has_moved)
+    if (tx.exec(prioritize_awaited, user_ids).affected_rows() > 0)
         tx.wake_after_commit(fresh_topic);
-    return has_moved;
 }
 
 lesson_request load_lesson_request(db::transaction& tx, const base::uuid& request_id)

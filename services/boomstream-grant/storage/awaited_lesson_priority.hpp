@@ -11,8 +11,8 @@
 namespace coursegate::boomstream_grant {
 
 // Moves the due calls of the lessons that these students requested within the last minute to the front of the fresh
-// queue. A call that is backing off keeps its time. Returns whether any call moved.
-bool prioritize_awaited_lessons(db::transaction& tx, const std::vector<base::uuid>& user_ids);
+// queue. A call that is backing off keeps its time.
+void prioritize_awaited_lessons(db::transaction& tx, const std::vector<base::uuid>& user_ids);
 
 // Why a lesson's page has sent device_reset_requested.
 enum class lesson_request

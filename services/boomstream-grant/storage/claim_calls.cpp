@@ -285,8 +285,6 @@ constexpr db::statement postpone_calls{"access.postpone_calls", R"(
         unsent_count = unsent_count + 1
     where buyer_id = any($1::uuid[]) and request_deadline is null)"};
 
-} // namespace
-
 constexpr db::statement mark_grants_requested{"access.mark_grants_requested", R"(
     update grants g
     set state = 'requested',
@@ -301,7 +299,13 @@ constexpr db::statement mark_grants_requested{"access.mark_grants_requested", R"
       and b.scope = any (g.scopes)
       and g.state in ('pending', 'failed'))"};
 
-namespace {
+// A course whose calls may go out now.
+struct callable_course
+{
+    base::secret api_key;
+    std::string key_digest;
+};
+using callable_courses = std::map<std::int64_t, callable_course>;
 
 call_kind call_kind_for(buyer_state state)
 {
@@ -371,19 +375,18 @@ void read_call_columns(const pqxx::row& row, call& due_call)
         due_call.request.activations = *devices > 0 ? *devices : default_activations;
 }
 
-// Claims the calls for `claim_duration`. A call whose buyer has changed meanwhile is left out.
+// A call whose buyer has changed meanwhile is left out.
 std::vector<call> mark_calls_claimed(db::transaction& tx, const call_attempts& attempts,
-    std::map<base::uuid, call>& chosen, std::chrono::milliseconds claim_duration,
-    const std::string& placeholder_domain)
+    std::map<base::uuid, call>& chosen, const claim_options& options)
 {
-    const std::int64_t claim_ms = claim_duration.count();
+    const std::int64_t claim_ms = options.duration.count();
     std::vector<base::uuid> without_email, added;
     for (const auto& buyer_id : attempts.ids)
         if (!is_usable_email(chosen.at(buyer_id).request.email))
             without_email.push_back(buyer_id);
     std::vector<call> out;
-    for (const auto& row :
-        tx.exec(mark_in_flight, attempts.ids, attempts.numbers, claim_ms, placeholder_domain, without_email))
+    for (const auto& row : tx.exec(mark_in_flight, attempts.ids, attempts.numbers, claim_ms,
+             options.placeholder_domain, without_email))
     {
         auto& due_call = chosen.at(get<base::uuid>(row, "buyer_id"));
         due_call.call_number = get<int>(row, "call_number");
@@ -417,8 +420,7 @@ std::map<base::uuid, call> choose_calls(std::vector<call> candidates, int limit,
 }
 
 // Locks the students and fills in the calls' parameters. Returns the calls that can be sent.
-call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys,
-    const std::vector<course_row>& courses, const std::map<std::int64_t, base::secret>& api_keys,
+call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys, const callable_courses& courses,
     call_priority priority, std::map<base::uuid, call>& chosen)
 {
     std::vector<base::uuid> users, buyer_ids;
@@ -437,11 +439,10 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys,
         if (!locked.contains(due_call.user_id))
             continue;
         read_call_columns(row, due_call);
-        due_call.request.api_key = api_keys.at(due_call.course_id);
-        const auto digest =
-            key_digest_of(*std::ranges::find(courses, due_call.course_id, &course_row::course_id));
-        if (get_optional<std::string>(row, "seen_by_key") != digest)
-            due_call.unproven_key = digest;
+        const auto& course = courses.at(due_call.course_id);
+        due_call.request.api_key = course.api_key;
+        if (get_optional<std::string>(row, "seen_by_key") != course.key_digest)
+            due_call.unproven_key = course.key_digest;
         base::result<base::secret> hash = base::secret();
         if (!row["hash_ciphertext"].is_null())
             hash = decrypt_access_code(keys, due_call.buyer_id, db::get_bytes(row, "hash_ciphertext"));
@@ -469,37 +470,39 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys,
 } // namespace
 
 claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
-    const std::vector<course_row>& courses, call_priority priority, int limit,
-    std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler, course_limiter limiter,
-    const std::string& placeholder_domain)
+    const std::vector<course_row>& courses, claim_options options)
 {
-    std::map<std::int64_t, base::secret> api_keys;
+    if (std::ranges::all_of(courses, &course_row::writes_paused))
+        return {};
+    if (options.max_calls == 0)
+        return {.calls = {}, .more = true};
+
+    const auto priority = options.priority;
+    callable_courses callable;
     std::vector<std::int64_t> course_ids;
     std::vector<bool> connected, ended;
     for (const auto& course : courses) {
         auto key = usable_api_key(keys, course);
-        if (key.empty() || course.writes_paused || !limiter.has_free_slot(course.course_id, priority))
+        if (key.empty() || !options.limiter.has_free_slot(course.course_id, priority))
             continue;
-        api_keys.emplace(course.course_id, std::move(key));
+        callable[course.course_id] = {std::move(key), key_digest_of(course)};
         course_ids.push_back(course.course_id);
         connected.push_back(course.connected);
         ended.push_back(course.has_ended);
     }
-    if (course_ids.empty() || limit <= 0)
-        return {};
-
-    const auto due =
-        read_due_calls(tx.exec(select_due_calls, course_ids, connected, priority, limit, ended), priority);
+    const auto due = read_due_calls(
+        tx.exec(select_due_calls, course_ids, connected, priority, options.max_calls, ended), priority);
     if (due.empty())
         return {};
 
     claimed_calls out;
-    out.more = std::ssize(due) >= limit;
-    auto chosen = choose_calls(in_fair_order(due, scheduler), limit, limiter);
-    if (const auto attempts = prepare_calls(tx, keys, courses, api_keys, priority, chosen); !attempts.empty())
-        out.calls = mark_calls_claimed(tx, attempts, chosen, claim_duration, placeholder_domain);
-    if (out.more && priority == call_priority::fresh)
+    auto chosen = choose_calls(in_fair_order(due, options.scheduler), options.max_calls, options.limiter);
+    if (const auto attempts = prepare_calls(tx, keys, callable, priority, chosen); !attempts.empty())
+        out.calls = mark_calls_claimed(tx, attempts, chosen, options);
+    const bool has_backlog = std::ssize(due) >= options.max_calls;
+    if (has_backlog && priority == call_priority::fresh)
         defer_bulk_calls(tx, course_ids);
+    out.more = has_backlog || out.calls.size() < due.size();
     return out;
 }
 

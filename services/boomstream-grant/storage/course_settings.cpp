@@ -30,10 +30,8 @@ constexpr db::statement insert_media_first_seen{"access.insert_media_first_seen"
     on conflict do nothing)"};
 
 constexpr db::statement select_types{"access.select_types", R"(
-    select subscription_code, coalesce(s.kind, '') as kind,
-      coalesce(a.allows_duplicate_email, false) as allows_duplicate_email
-    from catalog.v_subscriptions s
-    left join duplicate_email_probes a using (course_id, subscription_code)
+    select subscription_code, coalesce(kind, '') as kind
+    from catalog.v_subscriptions
     where course_id = $1)"};
 
 void read_subscriptions(db::transaction& tx, course_settings& course)
@@ -44,8 +42,6 @@ void read_subscriptions(db::transaction& tx, course_settings& course)
         course.types[code] = kind == "single"  ? subscription_type::single
                              : kind == "group" ? subscription_type::group
                                                : subscription_type::unknown;
-        if (get<bool>(row, "allows_duplicate_email"))
-            course.allow_duplicate_emails.insert(code);
     }
 }
 

@@ -17,6 +17,11 @@ inline constexpr const char* fresh_topic = "access.reconcile_queue.fresh";
 inline constexpr const char* backfill_topic = "access.reconcile_queue.backfill";
 inline constexpr const char* audits_topic = "access.audits";
 
+constexpr const char* topic_of(call_priority queue)
+{
+    return queue == call_priority::fresh ? fresh_topic : backfill_topic;
+}
+
 struct dirty_pass
 {
     std::int64_t stepik_user_id = 0;

@@ -139,19 +139,14 @@ void sync_free_videos(db::transaction& tx)
 std::optional<free_video> claim_next_free_video(
     db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim)
 {
-    const auto courses = read_courses(tx);
-    const auto writable = decrypt_writable_keys(keys, courses);
+    const auto writable = decrypt_writable_keys(keys, read_courses(tx));
     const auto rows = tx.exec(claim_free_video, writable.ids, std::int64_t{claim.count()});
     if (rows.empty())
         return std::nullopt;
     auto v = db::read<free_video>(rows[0]);
     v.api_key = writable.api_keys.at(v.course_id);
-    if (v.is_wanted) {
-        std::vector<known_code> none; // so the code is new, and no student has it
-        const auto code =
-            project_codes(tx, keys, courses).choose_code(none, v.free_video_id, v.course_id, 0).code;
-        tx.exec(add_visitor, v.free_video_id, code.expose());
-    }
+    if (v.is_wanted)
+        tx.exec(add_visitor, v.free_video_id, unused_code(tx, keys).expose());
     v.visitors = db::read_all<visitor_buyer>(tx.exec(select_visitors, v.free_video_id, v.is_wanted));
     return v;
 }

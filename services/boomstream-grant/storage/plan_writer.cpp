@@ -3,7 +3,6 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "storage/grant_events.hpp"
-#include "storage/provider_call_queue.hpp"
 
 #include <fmt/format.h>
 
@@ -40,32 +39,29 @@ constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
 
 // The nil uuid stands for none. Returns only the confirmed grants, for their events. The SELECT around $1
 // lets PostgreSQL keep its plan, and LIMIT makes that plan look each buyer up.
-// $15 is the claim's duration in milliseconds. The others have one element for each grant: $1 grant,
-// $2 student, $3 course, $4 lesson, $5 subscription, $6 first video, $7 Stepik ID or 0, $8 state, $9 cause,
-// $10 priority, $11 and $12 the earliest and latest time of the pass, $13 when it was seen, $14 the buyer
-// that confirms the grant, $16 the entitling slice or '', $17 it migrates from a group, $18 videos,
-// $19 scopes, $20 playable scopes
+// One element for each grant: $1 grant, $2 student, $3 course, $4 lesson, $5 subscription, $6 first video,
+// $7 Stepik ID or 0, $8 state, $9 cause, $10 priority, $11 and $12 the earliest and latest time of the pass,
+// $13 when it was seen, $14 the buyer that confirms the grant, $15 the entitling slice or '', $16 videos,
+// $17 scopes, $18 playable scopes, $19 it migrates from a group
 constexpr db::statement insert_grants{"access.insert_grants", R"(
     with i as (
       insert into grants as g (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media,
         stepik_user_id, state, cause, priority, earliest_passed_at, latest_passed_at, seen_at, queued_at,
-        requested_at, request_deadline, confirmed_at, buyer_id, end_date, entitled_by, is_migration,
+        confirmed_at, buyer_id, end_date, entitled_by, is_migration,
         videos, scopes, playable_scopes)
       select t.grant_id, t.user_id, t.course_id, t.lesson_id, t.code, t.media,
         nullif(t.stepik_user_id, 0), t.state, t.cause, t.priority, t.earliest_passed_at,
         t.latest_passed_at, t.seen_at, clock_timestamp(),
-        case when t.state = 'requested' then clock_timestamp() end,
-        case when t.state = 'requested' then now() + $15::bigint * interval '1 millisecond' end,
         case when t.state = 'confirmed' then clock_timestamp() end,
         b.buyer_id, b.end_date, nullif(t.entitled_by, ''), t.is_migration,
         string_to_array(t.videos, ','), string_to_array(t.scopes, ','),
         string_to_array(t.playable_scopes, ',')
       from unnest((select $1::uuid[]), $2::uuid[], $3::bigint[], $4::bigint[], $5::text[], $6::text[],
         $7::bigint[], $8::text[], $9::text[], $10::text[], $11::timestamptz[], $12::timestamptz[],
-        $13::timestamptz[], $14::uuid[], $16::text[], $17::boolean[], $18::text[], $19::text[],
-        $20::text[]) as t (grant_id, user_id, course_id, lesson_id, code, media, stepik_user_id, state,
+        $13::timestamptz[], $14::uuid[], $15::text[], $16::text[], $17::text[], $18::text[],
+        $19::boolean[]) as t (grant_id, user_id, course_id, lesson_id, code, media, stepik_user_id, state,
           cause, priority, earliest_passed_at, latest_passed_at, seen_at, buyer_id, entitled_by,
-          is_migration, videos, scopes, playable_scopes)
+          videos, scopes, playable_scopes, is_migration)
       left join lateral (
         select buyer_id, end_date
         from buyers
@@ -233,28 +229,18 @@ constexpr db::statement reopen_grants{"access.reopen_grants", R"(
     where grant_id = any($1::uuid[]) and closing)"};
 
 // The buyers are due a microsecond apart, so that their calls keep the order of the plan.
-// $12 is the claim's duration in milliseconds. The others have one element for each buyer: $1 buyer,
-// $2 student, $3 course, $4 subscription, $5 video, $6 priority, $7 code version, $8 the encrypted code,
-// $9 its HMAC, $10 expiry, $11 its call goes out right after the commit, $13 its call is deferred, $14 scope
+// One element for each buyer: $1 buyer, $2 student, $3 course, $4 subscription, $5 video, $6 priority,
+// $7 code version, $8 the encrypted code, $9 its HMAC, $10 expiry, $11 its call is deferred, $12 scope
 constexpr db::statement insert_buyers{"access.insert_buyers", R"(
-    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,
-      boom_code_version, hash_ciphertext, hash_hmac, ends_at, due_at, call_number, requested_at,
-      request_deadline, is_deferred, scope)
-    select t.buyer_id, t.user_id, t.course_id, t.code, t.media,
-      case when t.is_requested then 'requested' else 'pending' end,
-      t.priority, t.boom_code_version, t.hash_ciphertext, t.hash_hmac, t.ends_at,
-      case
-        when not t.is_requested
-          then now() - (cardinality($1::uuid[]) - t.ordinal) * interval '1 microsecond'
-      end,
-      case when t.is_requested then 1 else 0 end,
-      case when t.is_requested then clock_timestamp() end,
-      case when t.is_requested then now() + $12::bigint * interval '1 millisecond' end,
-      t.is_deferred, t.scope
+    insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, priority,
+      boom_code_version, hash_ciphertext, hash_hmac, ends_at, is_deferred, scope, state, due_at)
+    select t.buyer_id, t.user_id, t.course_id, t.code, t.media, t.priority, t.boom_code_version,
+      t.hash_ciphertext, t.hash_hmac, t.ends_at, t.is_deferred, t.scope, 'pending',
+      now() - (cardinality($1::uuid[]) - t.ordinal) * interval '1 microsecond'
     from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::bigint[],
-      $8::bytea[], $9::bytea[], $10::timestamptz[], $11::boolean[], $13::boolean[], $14::text[])
+      $8::bytea[], $9::bytea[], $10::timestamptz[], $11::boolean[], $12::text[])
       with ordinality as t (buyer_id, user_id, course_id, code, media, priority, boom_code_version,
-        hash_ciphertext, hash_hmac, ends_at, is_requested, is_deferred, scope, ordinal))"};
+        hash_ciphertext, hash_hmac, ends_at, is_deferred, scope, ordinal))"};
 
 constexpr db::statement change_moves{"access.change_moves", R"(
     update buyers b
@@ -379,7 +365,7 @@ struct buyer_columns
     std::vector<std::int64_t> courses, versions;
     std::vector<std::string> codes, media, scopes, priorities, boxes, hmacs;
     std::vector<std::optional<base::time_point>> ends;
-    std::vector<bool> is_requested, is_deferred;
+    std::vector<bool> is_deferred;
 };
 
 struct decision_columns
@@ -427,9 +413,7 @@ void append(std::vector<T>& to, const std::vector<T>& from)
 class plan_writer
 {
 public:
-    plan_writer(const std::map<base::uuid, new_buyer_code>& codes, std::chrono::milliseconds claim_duration)
-        : codes_(codes), claim_ms_(claim_duration.count())
-    {}
+    explicit plan_writer(const std::map<base::uuid, project_code>& codes) : codes_(codes) {}
 
     void add(const student& learner, const plan& changes)
     {
@@ -443,7 +427,8 @@ public:
             decisions_.carried.emplace_back(base::name_of(d.verdict.carried));
             decisions_.awaited_videos.push_back(fmt::to_string(fmt::join(d.verdict.awaited_videos, ",")));
         }
-        add_grants(learner, changes, add_buyers(learner, changes));
+        add_buyers(learner, changes);
+        add_grants(learner, changes);
         append(retried_, changes.retried);
         append(prioritized_, changes.prioritized);
         append(regranted_, changes.regranted);
@@ -478,7 +463,7 @@ public:
             rescheduled_.priorities.emplace_back(base::name_of(u.priority));
             rescheduled_.media.push_back(u.boom_media);
             rescheduled_.now.push_back(u.now);
-            out_.has_due_fresh_calls = out_.has_due_fresh_calls || u.priority == call_priority::fresh;
+            out_.queues_with_calls.insert(u.priority);
         }
         for (const auto& change : changes.course_changes) {
             course_of_.push_back(change.buyer_id);
@@ -499,9 +484,10 @@ public:
 
     write_result write_changes(db::transaction& tx)
     {
-        out_.has_due_calls = out_.has_due_calls || !buyers_closed_.empty() || !buyers_left_.empty() ||
-                             !rescheduled_.buyers.empty() || !expiry_of_.empty();
-        out_.has_due_fresh_calls = out_.has_due_fresh_calls || !buyers_closed_.empty();
+        if (!buyers_closed_.empty())
+            out_.queues_with_calls.insert(call_priority::fresh);
+        if (!buyers_left_.empty() || !expiry_of_.empty())
+            out_.queues_with_calls.insert(call_priority::backfill);
         // Buyers first: confirming a grant needs its buyer's row.
         write_buyers();
         write_grants();
@@ -516,10 +502,8 @@ public:
             for (const auto i : issuing_)
                 add_issued_events(results[i]);
             if (revoking_)
-                for (const auto& row : results[*revoking_]) {
+                for (const auto& row : results[*revoking_])
                     add_grant_revoked_event(envelopes_, row);
-                    ++out_.revoked;
-                }
         }
         save_reconciled_students(tx, reconciled_);
         outbox::add_envelopes(tx, envelopes_);
@@ -527,10 +511,8 @@ public:
     }
 
 private:
-    // Returns the buyers whose call goes out right after the commit.
-    std::vector<const new_buyer*> add_buyers(const student& learner, const plan& changes)
+    void add_buyers(const student& learner, const plan& changes)
     {
-        std::vector<const new_buyer*> requested;
         for (const auto& added : changes.buyers) {
             const auto& code = codes_.at(added.id);
             new_buyers_.ids.push_back(added.id);
@@ -541,35 +523,22 @@ private:
             new_buyers_.scopes.push_back(added.scope);
             new_buyers_.priorities.emplace_back(base::name_of(added.priority));
             new_buyers_.versions.push_back(learner.who.boom_code_version);
-            new_buyers_.boxes.push_back(code.hash_ciphertext);
-            new_buyers_.hmacs.push_back(code.hash_hmac);
+            new_buyers_.boxes.push_back(code.box);
+            new_buyers_.hmacs.push_back(code.hmac);
             new_buyers_.ends.emplace_back(added.ends_at);
-            new_buyers_.is_requested.push_back(code.is_called_at_once);
             new_buyers_.is_deferred.push_back(added.is_deferred);
-            if (code.is_called_at_once)
-                requested.push_back(&added);
-            else {
-                out_.has_due_calls = true;
-                out_.has_due_fresh_calls = out_.has_due_fresh_calls || added.priority == call_priority::fresh;
-            }
+            out_.queues_with_calls.insert(added.priority);
         }
-        return requested;
     }
 
-    void add_grants(
-        const student& learner, const plan& changes, const std::vector<const new_buyer*>& requested)
+    void add_grants(const student& learner, const plan& changes)
     {
         std::unordered_map<base::uuid, base::uuid> confirmed;
         for (const auto& confirming : changes.confirmed)
             confirmed.emplace(confirming.grant_id, confirming.buyer_id);
         for (const auto& added : changes.grants) {
             const auto confirming = confirmed.find(added.id);
-            const bool is_requested = std::ranges::any_of(requested, [&](const new_buyer* b) {
-                return b->subscription == added.subscription && added.covers.needs_scope(b->scope);
-            });
-            const auto state = confirming != confirmed.end() ? grant_state::confirmed
-                               : is_requested                ? grant_state::requested
-                                                             : grant_state::pending;
+            const auto state = confirming != confirmed.end() ? grant_state::confirmed : grant_state::pending;
             new_grants_.ids.push_back(added.id);
             new_grants_.users.push_back(learner.who.user_id);
             new_grants_.courses.push_back(added.course_id);
@@ -594,12 +563,6 @@ private:
             confirmed_.push_back(grant_id);
             confirmed_with_.push_back(buyer_id);
         }
-        // Existing grants may wait for the same calls.
-        for (const auto* b : requested)
-            if (std::ranges::any_of(learner.grants, [&](const grant& g) {
-                    return g.subscription == b->subscription && g.state != grant_state::confirmed;
-                }))
-                requested_buyers_.push_back(b->id);
     }
 
     // Queues a statement. The statements run together, in this order, so none may need another's result.
@@ -633,8 +596,7 @@ private:
             queue_statement(insert_buyers, new_buyers_.ids, new_buyers_.users, new_buyers_.courses,
                 new_buyers_.codes, new_buyers_.media, new_buyers_.priorities, new_buyers_.versions,
                 db::bytea_array_param(new_buyers_.boxes), db::bytea_array_param(new_buyers_.hmacs),
-                db::timestamp_array(new_buyers_.ends), new_buyers_.is_requested, claim_ms_,
-                new_buyers_.is_deferred, new_buyers_.scopes);
+                db::timestamp_array(new_buyers_.ends), new_buyers_.is_deferred, new_buyers_.scopes);
         if (!move_of_.empty())
             queue_statement(change_moves, move_of_, must_move_);
     }
@@ -660,16 +622,14 @@ private:
         if (!coverage_of_.empty())
             queue_statement(change_coverage, coverage_of_, coverages_.videos, coverages_.scopes,
                 coverages_.playable_scopes);
-        if (!requested_buyers_.empty())
-            queue_statement(mark_grants_requested, requested_buyers_);
         if (!new_grants_.ids.empty())
             issuing_.push_back(queue_statement(insert_grants, new_grants_.ids, new_grants_.users,
                 new_grants_.courses, new_grants_.lessons, new_grants_.codes, new_grants_.media,
                 new_grants_.stepik_ids, new_grants_.states, new_grants_.causes, new_grants_.priorities,
                 db::timestamp_array(new_grants_.after), db::timestamp_array(new_grants_.before),
-                db::timestamp_array(new_grants_.seen), new_grants_.buyers, claim_ms_, new_grants_.entitled_by,
-                new_grants_.moves, new_grants_.covers.videos, new_grants_.covers.scopes,
-                new_grants_.covers.playable_scopes));
+                db::timestamp_array(new_grants_.seen), new_grants_.buyers, new_grants_.entitled_by,
+                new_grants_.covers.videos, new_grants_.covers.scopes, new_grants_.covers.playable_scopes,
+                new_grants_.moves));
         if (!confirmed_.empty())
             issuing_.push_back(queue_statement(confirm_grants, confirmed_, confirmed_with_));
         if (!closing_.ids.empty()) {
@@ -688,8 +648,7 @@ private:
         }
     }
 
-    const std::map<base::uuid, new_buyer_code>& codes_;
-    std::int64_t claim_ms_;
+    const std::map<base::uuid, project_code>& codes_;
     write_result out_;
     event_list envelopes_;
     std::vector<db::query> statements_;
@@ -708,7 +667,7 @@ private:
     std::vector<base::uuid> retried_, prioritized_, regranted_, restored_, adopted_, withdrawn_, reopened_;
     std::vector<std::string> new_causes_, newly_entitled_by_;
     std::vector<base::uuid> confirmed_, confirmed_with_;
-    std::vector<base::uuid> media_of_, requested_buyers_, coverage_of_, move_of_, course_of_;
+    std::vector<base::uuid> media_of_, coverage_of_, move_of_, course_of_;
     std::vector<std::int64_t> new_courses_;
     std::vector<std::string> new_media_;
     coverage_columns coverages_;
@@ -730,12 +689,11 @@ void reject_unknown_users(db::transaction& tx, const batch& loaded)
 
 } // namespace
 
-write_result write_plans(db::transaction& tx, const batch& loaded, const std::vector<plan>& plans,
-    const std::map<base::uuid, new_buyer_code>& codes, std::chrono::milliseconds claim_duration)
+write_result write_plans(db::transaction& tx, const batch& loaded, const batch_plan& planned)
 {
-    plan_writer writer(codes, claim_duration);
-    for (std::size_t i = 0; i < plans.size(); ++i)
-        writer.add(loaded.students[i], plans[i]);
+    plan_writer writer(planned.codes);
+    for (std::size_t i = 0; i < planned.plans.size(); ++i)
+        writer.add(loaded.students[i], planned.plans[i]);
     reject_unknown_users(tx, loaded);
     return writer.write_changes(tx);
 }

@@ -4,33 +4,25 @@
 #include "storage/confirmation_metrics.hpp"
 #include "storage/student_batch_loader.hpp"
 
-#include <chrono>
 #include <map>
-#include <string>
+#include <set>
 #include <vector>
 
 namespace coursegate::boomstream_grant {
 
-// The code that a new buyer's row is written with.
-struct new_buyer_code
+struct batch_plan
 {
-    std::string hash_ciphertext;
-    std::string hash_hmac;
-    bool is_called_at_once = false; // the call goes out right after the commit
+    std::vector<plan> plans;                  // one for each student of the batch, in its order
+    std::map<base::uuid, project_code> codes; // of the new buyers
 };
 
 struct write_result
 {
     std::vector<confirmation> confirmed;
-    int revoked = 0;
-    bool has_due_calls = false;       // buyers whose call is due, and was not claimed here
-    bool has_due_fresh_calls = false; // some of them in the fresh queue
+    std::set<call_priority> queues_with_calls; // in which the plans have made a call due
 };
 
-// Carries out the plans and takes the students off the dirty list. `codes` has each new buyer's code;
-// `claim_duration` is the length of the claim on buyers whose call goes out now. Adds grant_issued and
-// grant_revoked to the outbox.
-write_result write_plans(db::transaction& tx, const batch& loaded, const std::vector<plan>& plans,
-    const std::map<base::uuid, new_buyer_code>& codes, std::chrono::milliseconds claim_duration);
+// Carries out the plans. Adds grant_issued and grant_revoked to the outbox.
+write_result write_plans(db::transaction& tx, const batch& loaded, const batch_plan& planned);
 
 } // namespace coursegate::boomstream_grant

@@ -69,16 +69,13 @@ constexpr db::statement mark_preview_rejected{"access.mark_preview_rejected", R"
         next_attempt_at = now() + $4::bigint * interval '1 millisecond'
     where preview_id = $1 and claim_count = $2)"};
 
-void store_preview_codes(
-    db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses)
+void store_preview_codes(db::transaction& tx, const base::keyring& keys)
 {
-    project_codes codes(tx, keys, courses);
     for (const auto& preview : tx.exec(select_new_previews)) {
         const auto id = db::get<base::uuid>(preview, "preview_id");
-        std::vector<known_code> none; // so the code is new, and no student has it
-        const auto code = codes.choose_code(none, id, db::get<std::int64_t>(preview, "course_id"), 0).code;
         const auto row = base::to_string(id);
-        const auto box = keys.encrypt({"access.preview_buyers", "hash_ciphertext", row}, code);
+        const auto box =
+            keys.encrypt({"access.preview_buyers", "hash_ciphertext", row}, unused_code(tx, keys));
         tx.exec(insert_preview_buyer, id, db::bytea_param(box));
     }
 }
@@ -106,7 +103,7 @@ std::optional<preview_buyer> claim_next_preview_buyer(
     db::transaction& tx, const base::keyring& keys, std::chrono::milliseconds claim)
 {
     const auto courses = read_courses(tx);
-    store_preview_codes(tx, keys, courses);
+    store_preview_codes(tx, keys);
     tx.exec(abandon_preview_buyers);
     const auto writable = decrypt_writable_keys(keys, courses);
     for (;;) {

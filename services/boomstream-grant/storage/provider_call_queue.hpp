@@ -59,22 +59,27 @@ struct call_outcome
     bool is_final = false;                   // rejected, and no retry can help
 };
 
+struct claim_options
+{
+    call_priority priority = call_priority::fresh; // the queue
+    int max_calls = 0;
+    std::chrono::milliseconds duration{}; // until the outcome of a claimed call counts as unknown
+    fair_scheduler scheduler{}; // courses take turns in its order; record the calls after the commit
+    course_limiter limiter{};
+    std::string placeholder_domain = default_placeholder_domain; // of made-up email addresses
+};
+
 struct claimed_calls
 {
     std::vector<call> calls;
     bool more = false; // something due may be left
 };
 
-// Claims up to `limit` calls that are due in this queue. Courses whose key does not work or can't be decrypted are
-// skipped (flag_unreadable_api_keys reports it to the author). Students whose row another transaction has locked are left for a
-// later round. Courses take turns in the order of `scheduler`; record the calls there after the commit.
+// Claims calls that are due in one queue. No call of a student's buyer goes out in any other way. Courses whose key does
+// not work or can't be decrypted are skipped (flag_unreadable_api_keys reports it to the author). Students whose row
+// another transaction has locked are left for a later round.
 claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
-    const std::vector<course_row>& courses, call_priority priority, int limit,
-    std::chrono::milliseconds claim_duration, const fair_scheduler& scheduler = {},
-    course_limiter limiter = {}, const std::string& placeholder_domain = default_placeholder_domain);
-
-// Marks the grants as requested that wait for the buyers $1 (uuid[]), whose calls have just been claimed.
-extern const db::statement mark_grants_requested;
+    const std::vector<course_row>& courses, claim_options options);
 
 // Makes the course's rejected calls due again. Call it when the course's connection changes.
 void retry_blocked_calls(db::transaction& tx, std::int64_t course_id);

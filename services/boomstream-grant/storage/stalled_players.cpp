@@ -94,7 +94,7 @@ void repair_playback(db::transaction& tx, const base::uuid& user_id, std::int64_
     tx.exec(lock_students, std::vector{user_id});
     tx.exec(schedule_repeats, user_id, course_id, lesson_id, priority);
     request_video_checks(tx, course_id, lesson_id);
-    tx.wake_after_commit(priority == call_priority::fresh ? fresh_topic : backfill_topic);
+    tx.wake_after_commit(topic_of(priority));
 }
 
 void record_repeated_calls(db::transaction& tx, const std::vector<call_outcome>& results)

@@ -304,7 +304,6 @@ private:
             if (const auto lessons = get_optional<std::string>(row, "moved_lessons"))
                 read_moved_lessons(*lessons, learner);
             out_.now = get<base::time_point>(row, "at");
-            out_.emails.emplace(learner.who.user_id, get<std::string>(row, "email"));
             // Was the Stepik account linked or changed since the last reconciliation?
             const bool relinked =
                 get_optional<std::int64_t>(row, "known_stepik_user_id") != learner.who.stepik_user_id;

@@ -21,7 +21,6 @@ struct batch
     std::vector<course_row> courses;
     loaded_settings settings;
     std::vector<student> students;
-    std::map<base::uuid, std::string> emails;
     std::map<base::uuid, std::vector<known_code>> codes; // of each student's buyers, gone buyers last
     std::vector<base::uuid> dirty_ids; // ids taken from access.reconcile_queue, with or without an account
     bool full = false;                 // the limit was reached: there may be more

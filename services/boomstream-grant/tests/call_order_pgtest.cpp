@@ -30,9 +30,7 @@ struct backlog_world : world
             " select id, 'fresh' from accounts.users on conflict do nothing");
         db::session worker(instance::pool_settings(*this));
         settings_cache known;
-        worker.transact([&](db::transaction& tx) {
-            reconcile_round(tx, known, keys, call_priority::fresh, 100, 0, due_calls::no, 1h);
-        });
+        worker.transact([&](db::transaction& tx) { reconcile_round(tx, known, keys, 100, {}); });
     }
 
     async::task<void> wait_for_empty_queue()
@@ -101,6 +99,22 @@ TEST_CASE("a student who waits at a lesson goes before the backlog, even with an
           "backfill");
 }
 
+TEST_CASE("the first call for a group names a video that works, also when the queue was empty", "[queue]")
+{
+    world w;
+    add_small_course(w);
+    w.add_user(101);
+    w.write_pass(101, 13);
+    w.sql("insert into access.media (course_id, boom_media, subscription_code, status) values"
+          " (247644, 'MEDIA013', 'SBXGROUP', 'missing'), (247644, 'MEDIA014', 'SBXGROUP', 'ready')");
+    settings_cache known;
+    const auto round = db::session(instance::pool_settings(w)).transact([&](db::transaction& tx) {
+        mark_passes_dirty(tx, {{101, call_priority::fresh}});
+        return reconcile_round(tx, known, w.keys, 1, {.max_calls = 1, .duration = 1h});
+    });
+    CHECK(round.claimed.calls.at(0).request.media == "MEDIA014");
+}
+
 TEST_CASE("an idle fresh queue leaves its permits to the backfill with one database connection", "[queue]")
 {
     world w;
@@ -138,9 +152,7 @@ TEST_CASE("a cohort unlocks on its date, behind a new pass and a student who wai
     db::session worker(instance::pool_settings(w));
     const auto reconcile_next = [&](int students) {
         settings_cache known;
-        worker.transact([&](db::transaction& tx) {
-            reconcile_round(tx, known, w.keys, call_priority::fresh, students, 0, due_calls::no, 1h);
-        });
+        worker.transact([&](db::transaction& tx) { reconcile_round(tx, known, w.keys, students, {}); });
     };
     w.sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
     reconcile_next(100);

@@ -105,7 +105,7 @@ TEST_CASE_METHOD(
     settings_cache cache;
     db::session(instance::pool_settings(*this)).transact([&](db::transaction& tx) {
         mark_passes_dirty(tx, {{201, call_priority::fresh}});
-        reconcile_round(tx, cache, keys, call_priority::fresh, 1, 0, due_calls::no, 1h);
+        reconcile_round(tx, cache, keys, 1, {});
     });
     CHECK(grant_states_of(anna, 12) == "pending");
 }

@@ -28,7 +28,7 @@ TEST_CASE("a purchase that is committed after a worker's transaction has begun u
     insert into shop.v_entitlements (user_id, course_id, lesson_id, source, follows_unlock_rules)
       select id, 247644, 11, 'order 7', false from accounts.users;
     insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users)");
-        return reconcile_round(tx, known, w.keys, call_priority::fresh, 1, 1, due_calls::no, 1h).calls.size();
+        return reconcile_round(tx, known, w.keys, 1, {.max_calls = 1, .duration = 1h}).claimed.calls.size();
     });
     CHECK(calls == 1);
 }
@@ -42,16 +42,14 @@ TEST_CASE("a key that is rejected after a worker has read the courses gets no fu
     w.sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
     db::session worker(instance::pool_settings(w));
     settings_cache known;
-    worker.transact([&](db::transaction& tx) {
-        reconcile_round(tx, known, w.keys, call_priority::fresh, 1, 0, due_calls::no, 1h);
-    });
+    worker.transact([&](db::transaction& tx) { reconcile_round(tx, known, w.keys, 1, {}); });
     REQUIRE(w.query_number("select count(*) from access.buyers where due_at <= now()") == 1);
 
     const auto calls = worker.transact([&](db::transaction& tx) {
         const auto courses = read_courses(tx);
         w.sql(
             "insert into access.provider_health (course_id, ok, problem) values (247644, false, 'refused')");
-        return claim_calls(tx, w.keys, courses, call_priority::fresh, 1, 1h).calls.size();
+        return claim_calls(tx, w.keys, courses, {.max_calls = 1, .duration = 1h}).calls.size();
     });
     CHECK(calls == 0);
 }
