@@ -69,8 +69,7 @@ carry_over planner::terms_without_restrictions(
     course.access_until.reset();
     done.own_end.reset();
     done.is_closed = false;
-    for (const auto& decision :
-        decide_lesson_access(course, &student_.who, done, history.held, history.manual, now_))
+    for (const auto& decision : decide_lesson_access(course, &student_.who, done, history, now_))
         if (decision.lesson_id == lesson_id && (decision.open || decision.lacks))
             return terms_of(decision.entitled_by);
     return carry_over::none;

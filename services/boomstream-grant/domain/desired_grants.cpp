@@ -32,9 +32,8 @@ class access_decider
 {
 public:
     access_decider(const course_settings& course, const account* who, const progress& done,
-        const std::map<std::int64_t, existing_access>& held,
-        const std::map<std::int64_t, manual_decision>& manual, base::time_point now)
-        : course_(course), who_(who), done_(done), held_(held), manual_(manual), now_(now),
+        const access_history& history, base::time_point now)
+        : course_(course), who_(who), done_(done), held_(history.held), manual_(history.manual), now_(now),
           terms_(course.terms)
     {
         add_unlisted_lessons();
@@ -299,10 +298,9 @@ private:
 } // namespace
 
 std::vector<lesson_decision> decide_lesson_access(const course_settings& course, const account* who,
-    const progress& done, const std::map<std::int64_t, existing_access>& held,
-    const std::map<std::int64_t, manual_decision>& manual, base::time_point now)
+    const progress& done, const access_history& history, base::time_point now)
 {
-    return access_decider(course, who, done, held, manual, now).decide_all_lessons();
+    return access_decider(course, who, done, history, now).decide_all_lessons();
 }
 
 } // namespace coursegate::boomstream_grant

@@ -126,6 +126,21 @@ struct manual_decision
     base::time_point at{};
 };
 
+// What a student's grants and requests in one course add to its rules. The maps are by lesson.
+struct access_history
+{
+    std::map<std::int64_t, existing_access> held{}; // the lessons with a grant that is not revoked
+    std::map<std::int64_t, manual_decision> manual{};
+    std::map<std::int64_t, carry_over> carried{}; // these count in `held`, too
+
+    // The entry of `lesson_id`. A new one unlocks nothing, and dates from `since`.
+    existing_access& access_to(std::int64_t lesson_id, base::time_point since)
+    {
+        const existing_access nothing{.since = since, .is_granted = false};
+        return held.try_emplace(lesson_id, nothing).first->second;
+    }
+};
+
 // --- Output ---
 
 // One subscription through which the lesson should be unlocked.
@@ -157,11 +172,10 @@ struct lesson_decision
     std::optional<base::time_point> ends_at{}; // the access expiry for this student
 };
 
-// `who` is nullptr for a student without an account. `held` has the lessons with a grant that is not revoked.
+// `who` is nullptr for a student without an account.
 // Decisions come in course order; lessons that appear only in media, grants or manual decisions follow, by
 // id.
 std::vector<lesson_decision> decide_lesson_access(const course_settings& course, const account* who,
-    const progress& done, const std::map<std::int64_t, existing_access>& held,
-    const std::map<std::int64_t, manual_decision>& manual, base::time_point now);
+    const progress& done, const access_history& history, base::time_point now);
 
 } // namespace coursegate::boomstream_grant

@@ -73,21 +73,6 @@ struct planned_grant
     bool needs_buyer() const { return is_active() && awaits_request(state); }
 };
 
-// What a student's grants and requests in one course add to its rules. The maps are by lesson.
-struct access_history
-{
-    std::map<std::int64_t, existing_access> held;
-    std::map<std::int64_t, manual_decision> manual;
-    std::map<std::int64_t, carry_over> carried; // these count in `held`, too
-
-    // The entry of `lesson_id`. A new one unlocks nothing, and dates from `since`.
-    existing_access& access_to(std::int64_t lesson_id, base::time_point since)
-    {
-        const existing_access nothing{.since = since, .is_granted = false};
-        return held.try_emplace(lesson_id, nothing).first->second;
-    }
-};
-
 using lesson_key = std::pair<std::int64_t, std::int64_t>; // (course, lesson)
 
 // Whether `video` is the part's video, or one that it has replaced.

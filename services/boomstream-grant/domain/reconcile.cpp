@@ -119,8 +119,7 @@ void planner::plan_course(const course_settings& course)
 
     const auto& done = progress_in(course.id);
     recheck_when_access_changes(done);
-    for (const auto& decision :
-        decide_lesson_access(course, &student_.who, done, history.held, history.manual, now_))
+    for (const auto& decision : decide_lesson_access(course, &student_.who, done, history, now_))
         plan_lesson(course, decision, history);
 }
 

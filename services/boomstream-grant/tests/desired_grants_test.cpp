@@ -162,7 +162,8 @@ TEST_CASE("decisions come in course order, and every lesson has one")
 {
     world w;
     std::vector<std::int64_t> ids;
-    for (const auto& d : decide_lesson_access(w.course.settings(), &*w.who, w.done, w.held, w.manual, w.now))
+    for (const auto& d :
+        decide_lesson_access(w.course.settings(), &*w.who, w.done, {w.held, w.manual}, w.now))
         ids.push_back(d.lesson_id);
     CHECK(ids == std::vector<std::int64_t>{11, 12, 13, 21, 22, 23});
 }

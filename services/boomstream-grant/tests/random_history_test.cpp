@@ -111,10 +111,9 @@ public:
                 if (h.at <= o.at)
                     h = manual_decision{o.grant, o.actor, o.reason, o.at};
             }
-            const std::map<std::int64_t, existing_access> nothing_held;
             std::set<std::pair<std::int64_t, std::string>> open;
             for (const auto& d :
-                decide_lesson_access(course_.settings(), &one.who, one.done, nothing_held, manual, now_))
+                decide_lesson_access(course_.settings(), &one.who, one.done, {.manual = manual}, now_))
                 if (d.open)
                     for (const auto& w : d.desired)
                         open.emplace(d.lesson_id, w.subscription);

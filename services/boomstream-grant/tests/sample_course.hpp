@@ -73,7 +73,7 @@ struct world
     lesson_decision decision_for(std::int64_t lesson_id) const
     {
         const auto settings = course.settings();
-        for (const auto& d : decide_lesson_access(settings, who ? &*who : nullptr, done, held, manual, now))
+        for (const auto& d : decide_lesson_access(settings, who ? &*who : nullptr, done, {held, manual}, now))
             if (d.lesson_id == lesson_id)
                 return d;
         FAIL("no decision about lesson " << lesson_id);
