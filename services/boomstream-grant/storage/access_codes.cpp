@@ -3,6 +3,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "storage/secret_encryption.hpp"
+#include "storage/seen_subscriptions.hpp"
 
 #include <algorithm>
 #include <mutex>
@@ -93,7 +94,8 @@ project_code project_codes::choose_code(std::vector<known_code>& known, const ba
     }
     if (chosen.empty())
         chosen = unused_code(tx_, keys_);
-    project_code out{encrypt_access_code(keys_, buyer_id, chosen), hmac_of_code(keys_, chosen)};
+    project_code out{encrypt_access_code(keys_, buyer_id, chosen), hmac_of_code(keys_, chosen),
+        key_digest_of(*std::ranges::find(courses_, course_id, &course_row::course_id))};
     known.push_back({buyer_id, course_id, boom_code_version, false, out.box, purpose});
     return out;
 }

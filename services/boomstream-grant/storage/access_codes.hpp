@@ -2,6 +2,9 @@
 // key). A code read from one project unlocks nothing in other projects and can't sign in here. That code serves all
 // groups of the project. In a single subscription each video has its own code.
 //
+// A course may get the key of another project. A group's code that was chosen under the former key is then used only if
+// the new key sees a subscription that has it. A buyer that still waits for its call gets another code.
+//
 // A code is created with its first buyer, in the transaction that inserts the buyer and locks the student's row. It is
 // stored encrypted in the buyer's row and nowhere else. Crash before the commit: the code was never sent anywhere.
 #pragma once
@@ -33,8 +36,9 @@ std::string code_sharing_key(const std::string& subscription, const std::string&
 
 struct project_code
 {
-    std::string box;  // encrypted for the buyer
-    std::string hmac; // identifies the code without revealing it
+    std::string box;        // encrypted for the buyer
+    std::string hmac;       // identifies the code without revealing it
+    std::string key_digest; // of the course's key, whose project may know the code already
 };
 
 // A new code that no student has: two students with one code would close each other's videos.

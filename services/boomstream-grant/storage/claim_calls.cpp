@@ -173,6 +173,7 @@ constexpr db::statement select_call_parameters{"access.select_call_parameters", 
         from seen_subscriptions s
         where s.course_id = b.course_id and s.subscription_code = b.subscription_code
       ) as seen_by_key,
+      case when b.scope = '*' and b.state = 'pending' and not b.is_uncertain then b.key_digest end as key_of_code,
       -- A call for a group may name any of its videos, so one that is missing or replaced must not hold up
       -- the others. That includes the videos of other courses that wait for this buyer.
       case
@@ -270,8 +271,8 @@ const std::string mark_in_flight_sql = fmt::format(R"(
     no_call_in_flight, code_awaits_no_deletion);
 const db::statement mark_in_flight{"access.mark_in_flight", mark_in_flight_sql};
 
-// Drops buyers whose code can't be decrypted, or that never had one (rows from before this daemon made
-// codes). Boomstream does not know them, so the student is reconciled again and gets a new buyer.
+// Drops buyers whose code can't be decrypted, or was chosen under another key (access_codes.hpp). Boomstream does not
+// know them, so the student is reconciled again and gets a new buyer.
 constexpr db::statement drop_buyers_without_code{"access.drop_buyers_without_code", R"(
     delete from buyers
     where buyer_id = any($1::uuid[]) and state = 'pending' and request_deadline is null
@@ -443,6 +444,10 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys, cons
         due_call.request.api_key = course.api_key;
         if (get_optional<std::string>(row, "seen_by_key") != course.key_digest)
             due_call.unproven_key = course.key_digest;
+        if (get_optional<std::string>(row, "key_of_code").value_or(course.key_digest) != course.key_digest) {
+            codeless.push_back(due_call.buyer_id);
+            continue;
+        }
         base::result<base::secret> hash = base::secret();
         if (!row["hash_ciphertext"].is_null())
             hash = decrypt_access_code(keys, due_call.buyer_id, db::get_bytes(row, "hash_ciphertext"));

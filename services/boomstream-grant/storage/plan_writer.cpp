@@ -230,17 +230,18 @@ constexpr db::statement reopen_grants{"access.reopen_grants", R"(
 
 // The buyers are due a microsecond apart, so that their calls keep the order of the plan.
 // One element for each buyer: $1 buyer, $2 student, $3 course, $4 subscription, $5 video, $6 priority,
-// $7 code version, $8 the encrypted code, $9 its HMAC, $10 expiry, $11 its call is deferred, $12 scope
+// $7 code version, $8 the encrypted code, $9 its HMAC, $10 expiry, $11 its call is deferred, $12 scope,
+// $13 the digest of the course's key
 constexpr db::statement insert_buyers{"access.insert_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, priority,
-      boom_code_version, hash_ciphertext, hash_hmac, ends_at, is_deferred, scope, state, due_at)
+      boom_code_version, hash_ciphertext, hash_hmac, ends_at, is_deferred, scope, key_digest, state, due_at)
     select t.buyer_id, t.user_id, t.course_id, t.code, t.media, t.priority, t.boom_code_version,
-      t.hash_ciphertext, t.hash_hmac, t.ends_at, t.is_deferred, t.scope, 'pending',
+      t.hash_ciphertext, t.hash_hmac, t.ends_at, t.is_deferred, t.scope, t.key_digest, 'pending',
       now() - (cardinality($1::uuid[]) - t.ordinal) * interval '1 microsecond'
     from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::bigint[],
-      $8::bytea[], $9::bytea[], $10::timestamptz[], $11::boolean[], $12::text[])
+      $8::bytea[], $9::bytea[], $10::timestamptz[], $11::boolean[], $12::text[], $13::text[])
       with ordinality as t (buyer_id, user_id, course_id, code, media, priority, boom_code_version,
-        hash_ciphertext, hash_hmac, ends_at, is_deferred, scope, ordinal))"};
+        hash_ciphertext, hash_hmac, ends_at, is_deferred, scope, key_digest, ordinal))"};
 
 constexpr db::statement change_moves{"access.change_moves", R"(
     update buyers b
@@ -363,7 +364,7 @@ struct buyer_columns
 {
     std::vector<base::uuid> ids, users;
     std::vector<std::int64_t> courses, versions;
-    std::vector<std::string> codes, media, scopes, priorities, boxes, hmacs;
+    std::vector<std::string> codes, media, scopes, priorities, boxes, hmacs, key_digests;
     std::vector<std::optional<base::time_point>> ends;
     std::vector<bool> is_deferred;
 };
@@ -525,6 +526,7 @@ private:
             new_buyers_.versions.push_back(learner.who.boom_code_version);
             new_buyers_.boxes.push_back(code.box);
             new_buyers_.hmacs.push_back(code.hmac);
+            new_buyers_.key_digests.push_back(code.key_digest);
             new_buyers_.ends.emplace_back(added.ends_at);
             new_buyers_.is_deferred.push_back(added.is_deferred);
             out_.queues_with_calls.insert(added.priority);
@@ -596,7 +598,8 @@ private:
             queue_statement(insert_buyers, new_buyers_.ids, new_buyers_.users, new_buyers_.courses,
                 new_buyers_.codes, new_buyers_.media, new_buyers_.priorities, new_buyers_.versions,
                 db::bytea_array_param(new_buyers_.boxes), db::bytea_array_param(new_buyers_.hmacs),
-                db::timestamp_array(new_buyers_.ends), new_buyers_.is_deferred, new_buyers_.scopes);
+                db::timestamp_array(new_buyers_.ends), new_buyers_.is_deferred, new_buyers_.scopes,
+                new_buyers_.key_digests);
         if (!move_of_.empty())
             queue_statement(change_moves, move_of_, must_move_);
     }

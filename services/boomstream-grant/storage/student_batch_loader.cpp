@@ -144,15 +144,17 @@ constexpr db::statement select_buyers{"access.select_buyers", R"(
       is_selected_for_migration and state = 'live' as is_selected_for_migration,
       needs_migration_from_group, scope, is_uncertain,
       state = 'closing' and migration_due_at is not null and due_at > now() + interval '1 day' as is_spare,
-      -- Of a group's code. Empty: a key that the course no longer has; null: it is no group's, or is new.
-      case when scope = '*' then coalesce(
-        (
-          select key_digest
-          from seen_subscriptions s
-          where s.course_id = b.course_id and s.subscription_code = b.subscription_code
-        ),
-        case when end_date is not null then '' end
-      ) end as seen_by_key
+      -- The key whose project has a group's code, or is about to get it. Empty: one that the course no longer has.
+      case
+        when scope <> '*' then null
+        when end_date is null then key_digest
+        else coalesce(
+          (
+            select s.key_digest
+            from seen_subscriptions s
+            where s.course_id = b.course_id and s.subscription_code = b.subscription_code
+          ), '')
+      end as key_of_code
     from buyers b
     where user_id = any (array(table named_students))
       -- A returning student gets their previous code; legacy codes may be shared with other projects.
@@ -409,12 +411,12 @@ private:
     // The course may have moved to another project, whose owner must not learn a code that still plays in the former.
     bool is_of_former_key(const pqxx::row& row) const
     {
-        const auto seen_by = get_optional<std::string>(row, "seen_by_key");
-        if (!seen_by)
+        const auto digest = get_optional<std::string>(row, "key_of_code");
+        if (!digest)
             return false;
         const auto course =
             std::ranges::find(out_.courses, get<std::int64_t>(row, "course_id"), &course_row::course_id);
-        return course == out_.courses.end() || *seen_by != key_digest_of(*course);
+        return course == out_.courses.end() || *digest != key_digest_of(*course);
     }
 
     void read_buyers(const pqxx::result& rows)

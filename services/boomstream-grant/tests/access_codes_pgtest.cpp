@@ -146,6 +146,47 @@ TEST_CASE("a student has one code per Boomstream project, shared by all its subs
     CHECK(w.stub.has_buyer("SUB12", "111111111"));
 }
 
+// A transfer changes the key, too. Imported codes are never sent, so this is how a code could reach a second project.
+TEST_CASE("a course that gets the key of another project takes no code of the former project there")
+{
+    const std::string order = GENERATE("key first", "together", "subscription first");
+    CAPTURE(order);
+    two_authors w;
+    w.set_api_key("stub-key", other);
+    w.stub.other_keys = {"next-key"};
+    w.run_scenario([&]() -> async::task<void> {
+        const auto announce = [&]() -> async::task<void> {
+            events::course_connected event;
+            event.course_id = other;
+            event.source = "admin";
+            co_await w.deliver(event);
+            co_await w.until("planned",
+                [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
+        };
+        const auto change_subscription = [&] {
+            w.sql("update catalog.lesson_media set subscription_code = 'NEXT' where lesson_id = 21");
+        };
+        co_await w.unlock_all();
+        REQUIRE(w.stub.has_buyer("SUB21", "111111111")); // one project, so one code
+
+        if (order == "subscription first") {
+            w.stub.next = {failure_mode::not_found}; // the former key does not see it
+            w.hold_retries();
+            change_subscription();
+            co_await announce();
+            co_await w.wait_for_grant_state(w.anna, 21, "failed,confirmed");
+        }
+        w.set_api_key("next-key", other);
+        if (order == "key first")
+            co_await announce();
+        change_subscription();
+        co_await announce();
+        co_await w.until("in the next project", [&] { return w.stub.count_buyers("NEXT") == 1; });
+    });
+    CHECK(w.stub.has_buyer("SUB11", "111111111"));
+    CHECK_FALSE(w.stub.has_buyer("NEXT", "111111111"));
+}
+
 TEST_CASE("a shared code is migrated starting with one buyer, and deleted once the student has watched")
 {
     two_authors w;
