@@ -3124,7 +3124,7 @@ paths:
       operationId: getSubscriptionStatus
       x-stability: beta
       x-scope: read
-      summary: Get what student codes unlock in Boomstream, and subscription migration progress
+      summary: Get what student codes unlock in Boomstream
       responses:
         '200':
           description: The current state.
@@ -3132,7 +3132,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count, unmigrated_student_count, migration_stopped]
+                required: [subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count]
                 properties:
                   subscriptions_of_unknown_kind:
                     type: array
@@ -3140,11 +3140,7 @@ paths:
                     description: Subscriptions whose type Boomstream has not reported. Their videos do not unlock.
                   videos_without_subscription_count: {type: integer, description: Videos without a subscription.}
                   exposed_video_count: {type: integer, description: The largest number of videos across lessons that a new student's code unlocks.}
-                  unmigrated_student_count: {type: integer, description: Students whose old code still unlocks a whole group.}
-                  migration_stopped:
-                    type: boolean
-                    description: Boomstream did not accept a student's new code. `POST /v1/courses/{course_id}/sweeps` tries again.
-              example: {subscriptions_of_unknown_kind: [], videos_without_subscription_count: 0, exposed_video_count: 0, unmigrated_student_count: 3, migration_stopped: false}
+              example: {subscriptions_of_unknown_kind: [], videos_without_subscription_count: 0, exposed_video_count: 0}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -3160,8 +3156,8 @@ paths:
       description: >-
         Checks with Boomstream first, and rejects a group or a subscription that lacks videos; `dry_run` lists those.
         The subscription gets every video that does not specify one of type single, and becomes the default unless the
-        environment sets one. Existing students are moved gradually and keep watching, so leave the videos in the old
-        subscription meanwhile.
+        environment sets one. Each student keeps the old code until the new ones are confirmed, so leave the videos in
+        the old subscription meanwhile.
       parameters:
         - $ref: '#/components/parameters/Actor'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -4825,9 +4821,8 @@ paths:
                             unknown there; refused: grants that need manual action, see `/v1/failures`; devices: a
                             student has reached the device limit, see `/v1/device-resets`; external_buyers: see
                             `/v1/courses/{course_id}/external-buyers`; buyers_missing: Boomstream has lost more buyers
-                            than one reconciliation can restore; codes_shared: students of several authors keep a code
-                            that all of these know, because Boomstream did not accept a new one; subscription_type,
-                            migration_stopped: see `/v1/courses/{course_id}/subscription`; free_lessons: see
+                            than one reconciliation can restore; subscription_type:
+                            see `/v1/courses/{course_id}/subscription`; free_lessons: see
                             `/v1/courses/{course_id}/free-lessons`; course_paused: set the course's `state` to
                             `connected`. A paused or archived course also reports what stops its unlocked videos.
                         course_id: {type: integer, format: int64, minimum: 1, nullable: true, description: 'Null: the whole installation.'}

@@ -18,10 +18,6 @@ config read_config(runtime::environment& env)
     out.workers.daily_audit_budget = static_cast<int>(env.integer("BOOMSTREAM_AUDIT_MAX_REPAIRS",
         "maximum mismatches that the daily audit repairs per course; 0: report only", 0, 1'000'000, 100));
 
-    out.workers.max_concurrent_moves = static_cast<int>(env.integer("BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS",
-        "maximum concurrent migrations of legacy shared codes, and of unlocked videos out of group "
-        "subscriptions; 0: disabled",
-        0, 10'000, 50));
     out.workers.placeholder_domain = placeholder_email_domain(env.url(
         "APP_URL", "public URL of the site, whose host name is used in made-up addresses of buyers", ""));
 

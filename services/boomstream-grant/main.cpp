@@ -26,7 +26,6 @@ try {
     worker_context context{
         daemon.executor(), daemon.database(), daemon.keys(), boomstream, configuration.workers};
     video_metadata_sync video_metadata{context};
-    shared_code_migrator shared_codes{context};
 
     // Events mark students. The runner's workers reconcile them, and call Boomstream.
     subscribe(daemon.subscriptions(), daemon.executor(), daemon.database(), daemon.keys());
@@ -40,8 +39,6 @@ try {
 
     // Maintenance.
     daemon.run_periodically(15s, "report", [&] { return report_health(context); });
-    daemon.run_periodically(15s, "migrate-shared-codes", [&] { return shared_codes.advance(); });
-    daemon.run_periodically(15s, "migrate-group-buyers", [&] { return migrate_from_groups(context); });
     daemon.run_when(
         video_metadata_is_due, "fetch-video-metadata", [&] { return video_metadata.start_next_batch(); });
     daemon.run_when(

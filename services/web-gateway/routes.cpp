@@ -618,8 +618,6 @@ std::vector<http::route> routes(gateway& g)
             with_staff_auth(g, right::owner, subscription_form)},
         {"POST", "/admin/courses/{course_id}/subscription/type",
             with_staff_auth(g, right::course, subscription_type_form)},
-        {"POST", "/admin/courses/{course_id}/subscription/retry",
-            with_staff_auth(g, right::course, retry_migration_form)},
         {"GET", "/admin/courses/{course_id}/lessons/{lesson_id}/video",
             with_staff_auth(g, right::course, lesson_videos_page)},
         {"GET", "/admin/courses/{course_id}/preview", with_staff_auth(g, right::course, course_preview_page)},

@@ -5,11 +5,7 @@ import pytest
 
 from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.subscriptions import (
-    assert_moved_once,
-    change_to_single,
-    end_grace_periods,
     expire_claims,
-    former_buyers,
     has_finished_trial,
     live_buyers,
     pass_lessons,
@@ -18,13 +14,11 @@ from support.subscriptions import (
 from support.world import COURSE
 
 pytestmark = pytest.mark.long("crash-subscriptions")
-STUDENTS = 150  # more than one system has crash points
 
 
 class SubscriptionCrashRun(CrashRun):
     def run(self, shares):
         with self.world as world:
-            world.extra_env["boomstream-grant"] = {"BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS": "0"}
             world.start_all()
             self.lessons = [lesson for lesson, steps in world.connect_course() if steps > 0][:2]
             self.prepare()
@@ -41,35 +35,34 @@ class SubscriptionCrashRun(CrashRun):
 
 
 class GroupMoveCrashRun(SubscriptionCrashRun):
-    """One lesson has two videos, so a grant needs two buyers."""
+    """A student's lesson has two videos, so a grant needs two buyers. They move out of a group and back, in turn."""
 
     def prepare(self):
+        self.place_videos("SBXGROUP")
+        pass_lessons(self.world, self.lessons[:1])
+
+    def place_videos(self, subscription):
+        self.subscription = subscription
         parts = [
-            {"part": n, "boom_media": f"V{lesson}", "subscription_code": "SBXGROUP"}
+            {"part": n, "boom_media": f"V{lesson}", "subscription_code": subscription}
             for n, lesson in enumerate(self.lessons, 1)
         ]
         self.world.gateway("PUT", f"/v1/courses/{COURSE}/lessons/{self.lessons[0]}/media", {"parts": parts})
-        self.users = pass_lessons(self.world, self.lessons[:1], STUDENTS)
-        change_to_single(self.world)
 
     def start_operation(self):
-        """The student is moved without the timer. Each is the course's first, whose buyer is read back."""
-        self.world.sql(
-            "delete from access.group_migrations; update access.subscription_lists set next_at = now();"
-            " with turn as (update access.buyers set is_selected_for_migration = true where user_id = %s returning user_id)"
-            " insert into access.reconcile_queue (user_id, priority) select user_id, 'backfill' from turn on conflict do nothing",
-            self.users[self.passed],
-        )
+        self.place_videos("SBXVIDEO" if self.subscription == "SBXGROUP" else "SBXGROUP")
 
     def settled(self):
-        watching = self.world.sql("select count(distinct user_id) from access.v_grants where cardinality(videos) = 2")
-        assert watching == [(STUDENTS,)], "the move has closed a video"
-        end_grace_periods(self.world)
-        return former_buyers(self.world) == STUDENTS - self.passed
+        world = self.world
+        assert world.sql("select from access.v_grants where cardinality(videos) = 2"), "the move has closed a video"
+        expected = [self.subscription] * (1 if self.subscription == "SBXGROUP" else 2)
+        known = [code for code, in world.sql("select subscription_code from access.buyers where state <> 'gone'")]
+        return known == expected == [buyer["subscription"] for buyer in world.buyers() if buyer["live"]]
 
     def assert_once(self):
-        assert len(live_buyers(self.world, "SBXGROUP")) == STUDENTS - self.passed
-        assert_moved_once(self.world, self.passed, videos=2)
+        codes = [buyer["hash"] for buyer in live_buyers(self.world, self.subscription)]
+        assert [sum(plays(self.world, lesson, code) for code in codes) for lesson in self.lessons] == [1, 1]
+        assert not self.world.sql("select from accounts.v_event_log where event->>'type' = 'grant_revoked'")
 
 
 class TrialAndVisitorsCrashRun(SubscriptionCrashRun):

@@ -187,12 +187,6 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "delete from catalog.subscriptions;"
         " update catalog.courses set default_subscription = null, boomstream_api_key_ciphertext = null",
     ),
-    "migration_stopped": (
-        "insert into access.group_migrations values (5, 's', true);"
-        " insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, hash_ciphertext,"
-        f" ends_at, needs_migration_from_group) values (gen_random_uuid(), {STUDENT}, 5, 'g', 'm', 'live', 'fresh', 'x', now(), true)",
-        "delete from access.group_migrations; delete from access.buyers",
-    ),
     "free_lessons": (
         "insert into access.free_videos (course_id, boom_media, subscription_code, requested_at, lesson_id, part, position, problem)"
         " values (5, 'm', 's', now(), 1, 1, 1, 'refused')",
@@ -203,11 +197,6 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "insert into access.external_buyers (external_buyer_id, course_id, subscription_code, hash_hmac, hash_ciphertext, email)"
         " values (gen_random_uuid(), 5, 's', 'x', 'x', 'x@example.org')",
         "delete from access.external_buyers",
-    ),
-    "codes_shared": (
-        "update access.code_migrations set state = 'stopped', course_id = 5, since = now(),"
-        " detail = 'Boomstream returned a different access code from the one sent.'",
-        "update access.code_migrations set state = 'going'",
     ),
     "payments": (
         "with s as (insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'Анна') returning seller_id)"

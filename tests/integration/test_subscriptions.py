@@ -11,7 +11,6 @@ from support.subscriptions import (
     assert_moved_once,
     can_watch,
     change_to_single,
-    end_grace_periods,
     expire_claims,
     former_buyers,
     has_finished_trial,
@@ -28,8 +27,8 @@ DELAY_SECONDS = 20  # of a response; the daemon is killed before it comes
 
 @pytest.fixture
 def lessons(world):
-    """Four lessons of a running system. They have no video yet. Moves begin with boomstream-grant's next start."""
-    world.start_all(boomstream_grant={"BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS": "0"})
+    """Four lessons of a running system. They have no video yet."""
+    world.start_all()
     yield [lesson for lesson, steps in world.connect_course() if steps > 0][:4]
     world.assert_no_dead_letters()
     world.assert_no_crashes()
@@ -81,7 +80,6 @@ def test_a_student_moves_from_the_group_once_despite_kills(world, lessons):
     preview = world.gateway("PUT", SUBSCRIPTION, {**lacking, "dry_run": True})
     assert {video["lesson_id"] for video in preview["missing_videos"]} == set(lessons[1:])
     assert world.gateway("PUT", SUBSCRIPTION, lacking, expect=(400,))["field"] == "subscription_code"
-    change_to_single(world)
 
     def kill_after(method, has_happened):
         fault = {"target": "boomstream", "kind": "timeout_after", "path": f"/api/ppv/{method}", "count": 1}
@@ -92,14 +90,12 @@ def test_a_student_moves_from_the_group_once_despite_kills(world, lessons):
         expire_claims(world)
         assert all(can_watch(site, lesson) for lesson in lessons[:2]), "the move has closed a video"
 
+    world.attach_videos(lessons[2:])  # so that the address trial is over before the first kill
+    eventually(60, "the address trial is over", lambda: has_finished_trial(world, "SBXVIDEO"))
     world.stop("boomstream-grant")
+    change_to_single(world)
     kill_after("addbuyer", lambda: live_buyers(world, "SBXVIDEO"))
-    assert len(live_buyers(world, "SBXVIDEO")) == 1, "the first buyer did not go alone"
-    world.start("boomstream-grant")
-    eventually(60, "the old buyer is spare", lambda: world.sql("select 1 from access.buyers where state = 'closing'"))
-    world.stop("boomstream-grant")
-    assert live_buyers(world, "SBXGROUP"), "the old code ended before the student had watched with a new one"
-    end_grace_periods(world)
+    assert live_buyers(world, "SBXGROUP"), "the old code ended before both new ones were confirmed"
     kill_after("deletebuyer", lambda: not live_buyers(world, "SBXGROUP"))
     world.start("boomstream-grant")
     eventually(60, "nobody is left in the group", lambda: former_buyers(world) == 0)
@@ -119,7 +115,6 @@ def test_students_keep_watching_while_their_moves_meet_faults_and_kills(world, l
         world.stop("boomstream-grant", signal.SIGKILL)
         assert world.sql(opened) == [(len(users) * len(lessons),)], "the move has closed a video"
         expire_claims(world)
-        end_grace_periods(world)
         world.start("boomstream-grant")
         return former_buyers(world) == 0
 

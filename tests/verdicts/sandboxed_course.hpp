@@ -78,7 +78,7 @@ public:
             course_id, code, is_single ? "single" : "group"));
     }
 
-    // Waits, retries and the 30 days of a former group's buyer are over.
+    // All waits and retries are over.
     async::task<void> skip_waits()
     {
         sql(R"(
@@ -88,7 +88,6 @@ public:
       where due_at > now() for update skip locked);
     update access.students set recheck_at = now() where user_id in (select user_id from access.students
       where recheck_at > now() for update skip locked))");
-        sql("update access.subscription_lists set next_at = now() where next_at > now()");
         sql(R"(
     update access.duplicate_email_probes set due_at = now() where subscription_code in (select subscription_code
       from access.duplicate_email_probes where due_at > now() for update skip locked))");
@@ -97,7 +96,6 @@ public:
     where free_video_id in (select free_video_id from access.free_videos where claimed_until > now() for update skip locked))");
         auto& daemon = *daemons.at(0);
         co_await enqueue_due_students(daemon.context);
-        co_await migrate_from_groups(daemon.context);
         co_await daemon.pool.transact([](db::transaction& tx) {
             tx.wake_after_commit(email_probes_topic);
             tx.wake_after_commit(free_videos_topic);
@@ -123,7 +121,6 @@ public:
     select count(*) from (select from access.reconcile_queue
       union all select from access.students where recheck_at is not null
       union all select from access.duplicate_email_probes where due_at is not null
-      union all select from access.v_group_migrations
       union all select from access.buyers where due_at is not null or request_deadline is not null) work)") ==
                    0;
         });

@@ -133,11 +133,8 @@ public:
             break;
         case 22:
         case 23:
+        case 24:
             move_to_single(id);
-            break;
-        case 24: // it is the student's turn to move
-            for (const auto& [subscription, until] : boomstream_.buyers)
-                boomstream_.student.who.may_leave.insert(subscription);
             break;
         case 25:
         case 26:

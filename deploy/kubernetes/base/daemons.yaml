@@ -31,7 +31,6 @@ spec:
             - {name: BOOMSTREAM_CONCURRENCY, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_CONCURRENCY, optional: true}}}
             - {name: BOOMSTREAM_DEADLINE_SECONDS, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_DEADLINE_SECONDS, optional: true}}}
             - {name: BOOMSTREAM_AUDIT_MAX_REPAIRS, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_AUDIT_MAX_REPAIRS, optional: true}}}
-            - {name: BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS, optional: true}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL, optional: true}}}
 ---
 apiVersion: v1

@@ -42,8 +42,8 @@ constexpr db::statement select_key_problems{"faults.select_key_problems",
     "select kind, course_id, first_course_id from catalog.v_key_problems where course_id = any ($1::bigint[])"};
 
 // Their `detail` is the message of a failed Boomstream call.
-constexpr std::string_view kinds_with_boomstream_error[] = {"plan_limit", "grants_failing",
-    "revocations_failing", "refused", "audit_failing", "free_lessons", "codes_shared"};
+constexpr std::string_view kinds_with_boomstream_error[] = {
+    "plan_limit", "grants_failing", "revocations_failing", "refused", "audit_failing", "free_lessons"};
 
 // Runs no statement unless several courses have trouble with a provider.
 void identify_shared_keys(db::transaction& tx, std::vector<fault>& all)

@@ -206,58 +206,26 @@ private:
         }
     }
 
-    // The group whose code unlocks the video to the student, although the author has put the video into `single`. Null
-    // if there is none, or if the video's own code works by now.
-    const std::string* former_group_subscription(
-        const courses::media_part& part, const std::string& single) const
-    {
-        const auto access = held_.find(part.lesson_id);
-        if (access == held_.end() || course_.subscription_type_of(single) != subscription_type::single)
-            return nullptr;
-        const std::string* out = nullptr;
-        for (const auto& [code, covers] : access->second.grants) {
-            if (code == single && covers.is_scope_open(part.boom_media))
-                return nullptr;
-            if (course_.subscription_type_of(code) == subscription_type::group &&
-                covers.is_scope_open(whole_group) && covers.has_video(part.boom_media))
-                out = &code;
-        }
-        return out;
-    }
-
-    bool is_migration_started(const courses::media_part& part, const std::string& single) const
-    {
-        const auto& grants = held_.at(part.lesson_id).grants;
-        const auto found = grants.find(single);
-        return found != grants.end() && found->second.needs_scope(part.boom_media);
-    }
-
     // Several parts in one subscription are one grant.
-    desired_grant& add_video(std::vector<desired_grant>& all, const std::string& subscription,
-        const std::string& video, bool moves) const
+    void add_video(
+        std::vector<desired_grant>& all, const std::string& subscription, const std::string& video) const
     {
         auto desired = std::ranges::find(all, subscription, &desired_grant::subscription);
         if (desired == all.end()) {
             desired = all.emplace(all.end());
             desired->subscription = subscription;
             desired->boom_media = video;
-            desired->moves = true;
         }
-        desired->moves = desired->moves && moves;
         desired->covers.videos.push_back(video);
         if (course_.subscription_type_of(subscription) == subscription_type::single)
             desired->covers.scopes = desired->covers.videos;
-        return *desired;
     }
 
     void set_cause(desired_grant& desired, std::int64_t lesson_id, const origin& source) const
     {
         const auto attached = course_.media_first_seen.find({lesson_id, desired.subscription});
         const auto video_since = attached == course_.media_first_seen.end() ? now_ : attached->second;
-        if (desired.moves)
-            desired.priority = call_priority::backfill;
-        const bool old =
-            desired.moves || source.backfill || source.since < who_->since || source.since < video_since;
+        const bool old = source.backfill || source.since < who_->since || source.since < video_since;
         desired.grant_cause = source.grant_cause;
         desired.entitled_by = source.entitled_by;
         if (old && source.grant_cause != cause::manual) {
@@ -275,11 +243,7 @@ private:
                 continue;
             if (course_.subscription_type_of(*code) == subscription_type::unknown)
                 return {}; // a wrong guess would confirm videos that do not play
-            const auto* group = former_group_subscription(part, *code);
-            if (group != nullptr)
-                add_video(out, *group, part.boom_media, false).is_leaving = true;
-            if (group == nullptr || who_->may_leave.contains(*group) || is_migration_started(part, *code))
-                add_video(out, *code, part.boom_media, group != nullptr);
+            add_video(out, *code, part.boom_media);
         }
         for (auto& desired : out)
             set_cause(desired, lesson_id, source);

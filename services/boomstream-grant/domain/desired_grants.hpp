@@ -67,10 +67,9 @@ struct account
 {
     base::uuid user_id{};
     std::optional<std::int64_t> stepik_user_id;
-    bool has_code = false;             // may have codes at Boomstream; false: the account was deleted
-    int boom_code_version = 0;         // raised to replace all of the student's codes
-    base::time_point since{};          // created, or linked to Stepik where that came later
-    std::set<std::string> may_leave{}; // groups that the student may now migrate out of
+    bool has_code = false;     // may have codes at Boomstream; false: the account was deleted
+    int boom_code_version = 0; // raised to replace all of the student's codes
+    base::time_point since{};  // created, or linked to Stepik where that came later
 };
 
 struct pass
@@ -110,11 +109,10 @@ struct existing_access
 {
     bool confirmed = false;
     base::time_point since{};
-    bool is_granted = true;                   // confirmed, or a request to Boomstream is in flight
-    bool is_entitlement_only = false;         // like is_granted, but only through an entitlement
-    bool has_lapsed = false;                  // closed because the entitlement ended
-    std::map<std::string, coverage> grants{}; // confirmed or requested ones, by subscription
-    bool is_reset = false;                    // it has lapsed because it was reset to follow the rules
+    bool is_granted = true;           // confirmed, or a request to Boomstream is in flight
+    bool is_entitlement_only = false; // like is_granted, but only through an entitlement
+    bool has_lapsed = false;          // closed because the entitlement ended
+    bool is_reset = false;            // it has lapsed because it was reset to follow the rules
 };
 
 // The last manual request for a lesson. A revoked grant also yields one, because a revoke is sticky.
@@ -152,8 +150,6 @@ struct desired_grant
     cause grant_cause = cause::on_pass;
     std::string entitled_by; // the entitling slice; empty: no slice can end the grant
     call_priority priority = call_priority::fresh;
-    bool moves = false;      // a group still unlocks all these videos to the student
-    bool is_leaving = false; // a group that unlocks some of these videos only until the student has moved
 };
 
 struct lesson_decision

@@ -5,16 +5,6 @@
 
 namespace coursegate::boomstream_grant {
 
-namespace {
-
-bool needs_migration(const buyer_slot& slot)
-{
-    return std::ranges::any_of(slot.grants,
-        [](const planned_grant* planned) { return planned->is_active() && planned->is_leaving; });
-}
-
-} // namespace
-
 void planner::plan_buyers()
 {
     fill_buyer_slots();
@@ -111,7 +101,7 @@ void planner::reuse_buyer(buyer_slot& slot)
         });
     };
     const auto kept = std::ranges::find_if(slot.closing, [&](const buyer* existing) {
-        return !existing->in_flight && !existing->is_uncertain && !existing->is_shared &&
+        return !existing->in_flight && !existing->is_uncertain &&
                existing->boom_code_version == who.boom_code_version &&
                (is_own(existing) || is_claimed_by_right(slot));
     });
@@ -158,8 +148,9 @@ void planner::confirm_or_reopen_grant(planned_grant& planned)
     }
     if (!planned.is_active() || planned.state != grant_state::confirmed)
         open.clear();
-    if (open != planned.covers.playable_scopes && std::ranges::any_of(grants_, &planned_grant::is_leaving))
-        recheck_soon(); // this may complete a move
+    if (open != planned.covers.playable_scopes &&
+        std::ranges::any_of(grants_, &planned_grant::keeps_outgoing_video))
+        recheck_soon(); // this may be its successor
     planned.covers.playable_scopes = std::move(open);
 }
 
@@ -173,11 +164,8 @@ void planner::ensure_slot_buyer(buyer_slot& slot)
         reschedule_buyer(*slot.pending, slot.grants, outdated);
     if (slot.live)
         move_to_running_course(slot);
-    for (const auto* existing : {slot.live, slot.pending}) {
-        update_expiry(existing, slot.grants);
-        if (existing && existing->needs_migration_from_group != needs_migration(slot))
-            plan_.move_changes.push_back({existing->id, !existing->needs_migration_from_group});
-    }
+    update_expiry(slot.live, slot.grants);
+    update_expiry(slot.pending, slot.grants);
     // With a live buyer that another lesson needs, closing a lesson needs no call to Boomstream.
     for (auto* planned : slot.grants)
         planned->awaits_deletion = planned->awaits_deletion || (!slot.live && !slot.closing.empty());
@@ -192,9 +180,6 @@ void planner::remove_slot_buyers(buyer_slot& slot)
         (is_closing || progress_in(slot.live->course_id).is_closed ? plan_.buyers_to_close
                                                                    : plan_.buyers_to_leave)
             .push_back(slot.live->id);
-    for (const auto* existing : slot.closing)
-        if (existing->is_spare)
-            plan_.buyers_to_close.push_back(existing->id);
     if (slot.awaits_call())
         discard_pending_buyer(slot);
     else if (slot.pending)
@@ -249,8 +234,6 @@ void planner::add_buyer(const buyer_slot& slot, call_priority priority)
     if (course == courses_.end())
         return; // the catalog no longer has the course, so there is no API key
     out.ends_at = latest_expiry(slot.grants).value_or(course->second->ends_at);
-    if (needs_migration(slot))
-        plan_.move_changes.push_back({out.id, true});
     plan_.buyers.push_back(std::move(out));
 }
 

@@ -45,8 +45,8 @@ struct planned_grant
     row_change row = row_change::keep;
     closing_step closing = closing_step::none;
     retry_mode retry = retry_mode::automatic;
-    bool is_leaving = false;      // as in `desired_grant`
-    bool awaits_deletion = false; // Boomstream still has a buyer that closing this grant deletes
+    bool keeps_outgoing_video = false; // until its successor plays
+    bool awaits_deletion = false;      // Boomstream still has a buyer that closing this grant deletes
     std::string revoked_by{};
     std::string revoke_reason{};
     std::string provider_reason{};
@@ -165,7 +165,7 @@ private:
 
     // video_changes.cpp
     bool has_video_in_lesson(const course_settings& course, const courses::media_part& part) const;
-    void keep_outgoing_videos(const planned_grant& planned, coverage& next) const;
+    void keep_outgoing_videos(planned_grant& planned, coverage& next) const;
 
     void record_coverage_changes();
 

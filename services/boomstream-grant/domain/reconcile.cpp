@@ -45,8 +45,6 @@ void add_existing_access(existing_access& access, const grant& stored, bool is_r
         access.has_lapsed = access.is_reset = true;
     else if (is_revoke_undone || is_sent(stored.state))
         (stored.entitled_by.empty() ? access.is_granted : access.is_entitlement_only) = true;
-    if (is_sent(stored.state))
-        access.grants.emplace(stored.subscription, stored.covers);
 }
 
 // The last request for each lesson, by the time the person made it. `undone` selects the undone requests or
@@ -403,8 +401,7 @@ void planner::add_grant(std::int64_t course_id, const lesson_decision& decision,
         .grant_cause = is_scheduled ? decision.grant_cause : desired.grant_cause,
         .entitled_by = desired.entitled_by,
         .priority = priority,
-        .clocks = desired.moves || is_scheduled ? std::nullopt : decision.clocks,
-        .moves = desired.moves,
+        .clocks = is_scheduled ? std::nullopt : decision.clocks,
         .is_scheduled = is_scheduled,
     });
 }
@@ -478,7 +475,6 @@ void planner::sync_grant_videos(planned_grant& planned)
     else if (const auto* desired = find_desired(decision->second, planned.subscription)) {
         next.videos = desired->covers.videos;
         next.scopes = desired->covers.scopes;
-        planned.is_leaving = desired->is_leaving;
     }
     else {
         // The grant stays, but a video that has left its lesson may belong to a locked lesson by now.

@@ -53,13 +53,10 @@ struct buyer
     buyer_state state = buyer_state::pending;
     call_priority priority = call_priority::fresh;
     int boom_code_version = 0;       // the student's code version at creation; 0: an external buyer
-    bool is_shared = false;          // other projects know its code: deleted once a replacement works
     bool in_flight = false;          // a call is in flight, or its outcome is unknown
     bool needs_manual_retry = false; // pending, and waits for manual action (no next try)
-    bool is_spare = false;           // closing, but only after the student has watched with the new code
     bool is_uncertain = false; // pending or closing, but a call of unknown outcome may have done that already
-    bool needs_migration_from_group = false; // see plan::move_change
-    base::time_point ends_at{};              // access expiry, as sent or to be sent to Boomstream
+    base::time_point ends_at{}; // access expiry, as sent or to be sent to Boomstream
 };
 
 // A manual request to unlock or lock a lesson.
@@ -114,7 +111,6 @@ struct new_grant
     std::string entitled_by;
     call_priority priority = call_priority::fresh;
     std::optional<pass> clocks;
-    bool moves = false;        // as in `desired_grant`
     bool is_scheduled = false; // the lesson has waited for its date
 };
 
@@ -147,12 +143,6 @@ struct plan
     {
         base::uuid grant_id{};
         coverage covers;
-    };
-    struct
-        move_change // whether a group's buyer unlocks videos that the author has put into a single subscription
-    {
-        base::uuid buyer_id{};
-        bool needs_migration_from_group = false;
     };
     struct confirmation // pending or failed → confirmed without a call
     {
@@ -212,13 +202,12 @@ struct plan
     std::vector<base::uuid> reopened; // closing → plain confirmed: granted again before the delete was sent
 
     std::vector<new_buyer> buyers;
-    std::vector<base::uuid> buyers_to_close; // live or uncertain → closing; a spare buyer is due at once
+    std::vector<base::uuid> buyers_to_close; // live or uncertain → closing
     // Like buyers_to_close, for subscriptions that lessons have left. These use the backfill queue: an author moves
     // many students at once, and new passes come first.
     std::vector<base::uuid> buyers_to_leave;
     std::vector<base::uuid> buyers_to_reopen; // closing → live
     std::vector<base::uuid> buyers_to_drop;   // pending → gone; never sent to Boomstream
-    std::vector<move_change> move_changes;
     std::vector<reschedule> rescheduled;
     std::vector<course_change> course_changes;
     std::vector<expiry_change> expiry_changes; // the course's end changed: Boomstream must be updated

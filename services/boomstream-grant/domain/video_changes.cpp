@@ -1,4 +1,5 @@
-// Replacing or moving a video takes nothing from a student before its successor works for them.
+// Replacing a video, or moving it to another lesson or subscription, takes nothing from a student before its
+// successor works for them.
 #include "domain/planner.hpp"
 
 #include <algorithm>
@@ -33,7 +34,7 @@ bool planner::has_video_in_lesson(const course_settings& course, const courses::
     });
 }
 
-void planner::keep_outgoing_videos(const planned_grant& planned, coverage& next) const
+void planner::keep_outgoing_videos(planned_grant& planned, coverage& next) const
 {
     const auto& course = *courses_.at(planned.course_id);
     const auto keep = [&](const std::string& video) {
@@ -43,6 +44,7 @@ void planner::keep_outgoing_videos(const planned_grant& planned, coverage& next)
         if (!next.needs_scope(scope))
             next.scopes.push_back(scope);
         next.videos.push_back(video);
+        planned.keeps_outgoing_video = true;
     };
     for (const auto& video : planned.covers.videos) {
         if (next.has_video(video))
@@ -58,8 +60,10 @@ void planner::keep_outgoing_videos(const planned_grant& planned, coverage& next)
                     (planned.covers.needs_scope(video) || planned.covers.needs_scope(whole_group));
                 if (!was_kept && !plays_video(planned.covers, video))
                     continue;
-                const bool is_moved = was_moved_from(part, planned.lesson_id) && is_version_of(part, video) &&
-                                      decided_.at({course.id, lesson_id}).why != reason::locked_manually;
+                const bool is_moved =
+                    (lesson_id == planned.lesson_id || was_moved_from(part, planned.lesson_id)) &&
+                    is_version_of(part, video) &&
+                    decided_.at({course.id, lesson_id}).why != reason::locked_manually;
                 if ((is_replaced && !part.was_ready) ||
                     ((is_replaced || is_moved) && !has_video_in_lesson(course, part)))
                     keep(video);

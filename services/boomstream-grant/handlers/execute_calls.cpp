@@ -39,7 +39,8 @@ async::task<void> workers::execute_call(call claimed)
     const auto awaited = awaited_.insert(claimed.buyer_id);
     try {
         auto result = co_await send_call(std::move(claimed));
-        co_await finish_call(std::move(result));
+        release_call(result.made.priority, result.made.slot);
+        co_await results_.add(std::move(result));
     }
     catch (...) {
         awaited_.erase(awaited);
@@ -102,28 +103,6 @@ async::task<call_outcome> workers::send_call(call claimed)
             {{"buyer_id", result.made.buyer_id}, {"kind", base::name_of(result.made.kind)},
                 {"outcome", to_string(result.error->code)}, {"message", result.error->message}});
     co_return result;
-}
-
-// Stores the result and returns the call's permit. A rejected move keeps its permit until the rejection is stored,
-// because the permit would otherwise start the next move of a course whose moves have to stop.
-async::task<void> workers::finish_call(call_outcome result)
-{
-    const auto priority = result.made.priority;
-    auto slot = std::move(result.made.slot);
-    const bool keeps_permit = result.made.leaves_group && result.error;
-    if (!keeps_permit)
-        release_call(priority, slot);
-    std::exception_ptr failure;
-    try {
-        co_await results_.add(std::move(result));
-    }
-    catch (...) {
-        failure = std::current_exception();
-    }
-    if (keeps_permit)
-        release_call(priority, slot);
-    if (failure)
-        std::rethrow_exception(failure);
 }
 
 void workers::release_call(call_priority priority, course_slot& slot)

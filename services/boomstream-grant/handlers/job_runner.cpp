@@ -10,6 +10,7 @@
 #include "storage/duplicate_email_probes.hpp"
 #include "storage/free_videos.hpp"
 #include "storage/preview_buyers.hpp"
+#include "storage/unconfirmed_calls.hpp"
 
 namespace coursegate::boomstream_grant {
 
@@ -21,7 +22,7 @@ constexpr std::chrono::hours long_round_timeout{24}; // a round may read many lo
 
 job_runner::job_runner(worker_context& context, video_metadata_sync& video_metadata)
     : context_(context), video_metadata_(video_metadata), loops_(context.executor),
-      workers_(context, loops_, [this] { unresolved_.wake(); }), migration_verifier_(context, workers_),
+      workers_(context, loops_, [this] { unresolved_.wake(); }),
       unresolved_(add_slow_loop("unconfirmed calls", [this] { return poll_unresolved(); }))
 {
     auto& audits = add_slow_loop("audits", [this] { return run_next_audit(context_, workers_); });
@@ -71,10 +72,8 @@ async::health job_runner::check() const
 async::task<std::chrono::microseconds> job_runner::poll_unresolved()
 {
     const auto unresolved = co_await context_.db.read_once(find_unresolved_work);
-    if (unresolved.calls) {
+    if (unresolved.calls)
         co_await workers_.retry_unknown_outcome_calls();
-        co_await migration_verifier_.start_verifications();
-    }
     if (unresolved.courses)
         co_await start_key_probes(context_, workers_);
     if (unresolved.buyers)

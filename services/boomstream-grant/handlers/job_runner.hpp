@@ -2,7 +2,6 @@
 #pragma once
 
 #include "coursegate/async/component.hpp"
-#include "handlers/code_migrations.hpp"
 #include "handlers/sync_video_metadata.hpp"
 #include "handlers/workers.hpp"
 
@@ -33,7 +32,6 @@ private:
     video_metadata_sync& video_metadata_;
     async::loops loops_;
     workers workers_;
-    migration_verifier migration_verifier_;
     async::loop& unresolved_;
 };
 

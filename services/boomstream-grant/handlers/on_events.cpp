@@ -19,7 +19,6 @@
 #include "storage/duplicate_email_probes.hpp"
 #include "storage/free_videos.hpp"
 #include "storage/grant_requests.hpp"
-#include "storage/group_subscription_migration.hpp"
 #include "storage/lost_codes.hpp"
 #include "storage/provider_call_queue.hpp"
 #include "storage/video_metadata.hpp"
@@ -146,7 +145,6 @@ struct on_course_connected
             request_lost_code_audit(tx, event.course_id);
             request_video_checks(tx, event.course_id);
             retry_blocked_calls(tx, event.course_id);
-            retry_group_migrations(tx, event.course_id);
             wake_jobs(tx);
             return out;
         });

@@ -4,7 +4,6 @@
 #include "coursegate/log/log.hpp"
 #include "storage/audits.hpp"
 #include "storage/secret_encryption.hpp"
-#include "storage/unconfirmed_calls.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -32,7 +32,6 @@ struct worker_settings
     std::chrono::milliseconds poll{1'000}; // fallback for missed wake-ups
     int student_batch_size = 64;           // fresh queue; backfill takes a quarter
     int daily_audit_budget = 100;          // repairs of a daily audit
-    int max_concurrent_moves = 50;         // old codes that are replaced at the same time
     // The pool checks for work once a second and wakes the loops. Otherwise each idle loop checks at `poll`.
     bool is_woken_by_pool = true;
     std::string placeholder_domain = default_placeholder_domain; // of made-up email addresses

@@ -46,7 +46,6 @@ private:
     void start_calls(std::vector<call> calls);
     async::task<void> execute_call(call claimed);
     async::task<call_outcome> send_call(call claimed);
-    async::task<void> finish_call(call_outcome result);
     void release_call(call_priority priority, course_slot& slot);
     async::task<void> save_results(std::vector<call_outcome> results);
 

@@ -80,7 +80,7 @@ project_code project_codes::choose_code(std::vector<known_code>& known, const ba
 {
     base::secret chosen;
     for (const auto& k : known) {
-        if (k.is_shared || k.boom_code_version != boom_code_version || k.purpose != purpose)
+        if (k.boom_code_version != boom_code_version || k.purpose != purpose)
             continue;
         const bool same_project =
             k.course_id == course_id ||
@@ -96,7 +96,7 @@ project_code project_codes::choose_code(std::vector<known_code>& known, const ba
         chosen = unused_code(tx_, keys_);
     project_code out{encrypt_access_code(keys_, buyer_id, chosen), hmac_of_code(keys_, chosen),
         key_digest_of(*std::ranges::find(courses_, course_id, &course_row::course_id))};
-    known.push_back({buyer_id, course_id, boom_code_version, false, out.box, purpose});
+    known.push_back({buyer_id, course_id, boom_code_version, out.box, purpose});
     return out;
 }
 

@@ -26,7 +26,6 @@ struct known_code
     base::uuid buyer_id{};
     std::int64_t course_id = 0;
     int boom_code_version = 0;
-    bool is_shared = false; // other projects know the code, so no further buyer gets it
     std::string box;
     std::string purpose{}; // see code_sharing_key()
 };
@@ -58,12 +57,12 @@ public:
     // Chooses a new buyer's code: the student's existing code in the course's project, or a new code. `known`
     // holds the student's codes; the chosen code is appended.
     project_code choose_code(std::vector<known_code>& known, const base::uuid& buyer_id,
-        std::int64_t course_id, int boom_code_version, const std::string& purpose = {});
+        std::int64_t course_id, int boom_code_version, const std::string& purpose);
 
+private:
     // Courses with the same key are one project. Empty: the course has no readable key.
     const std::string& project_of(std::int64_t course_id);
 
-private:
     db::transaction& tx_;
     const base::keyring& keys_;
     const std::vector<course_row>& courses_;

@@ -130,6 +130,13 @@ constexpr db::statement select_local_buyers{"access.select_local_buyers", R"(
         )
       ))"};
 
+constexpr db::statement take_slot{"access.take_slot", R"(
+    insert into subscription_lists as l (subscription_code, next_at)
+    values ($1, now() + interval '5 seconds')
+    on conflict (subscription_code) do update
+    set next_at = excluded.next_at
+    where l.next_at <= now())"};
+
 // Marks missing buyers as gone, so that each is added again with the student's current code. The grants stay
 // confirmed and move to the new buyer.
 constexpr db::statement mark_missing_gone{"access.mark_missing_gone", R"(
@@ -486,6 +493,11 @@ void finish_audit(db::transaction& tx, const audit_request& a, const audit_resul
         tx.exec(insert_daily_repair, base::new_uuid(), a.request_id, daily_budget);
         tx.wake_after_commit(audits_topic);
     }
+}
+
+bool acquire_list_permit(db::transaction& tx, const std::string& subscription)
+{
+    return tx.exec(take_slot, subscription).affected_rows() == 1;
 }
 
 } // namespace coursegate::boomstream_grant

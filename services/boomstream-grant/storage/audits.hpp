@@ -102,4 +102,7 @@ struct audit_result
 // repairs them.
 void finish_audit(db::transaction& tx, const audit_request& a, const audit_result& e, int daily_budget);
 
+// Whether the list of this subscription may be read now; true starts its 5 s rate limit.
+bool acquire_list_permit(db::transaction& tx, const std::string& subscription);
+
 } // namespace coursegate::boomstream_grant

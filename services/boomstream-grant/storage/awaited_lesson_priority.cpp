@@ -7,8 +7,7 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-// Calls go out in the order of due_at. A buyer that a worker holds is about to go out anyway, and a move can wait,
-// because its video still plays.
+// Calls go out in the order of due_at. A buyer that a worker holds is about to go out anyway.
 constexpr db::statement prioritize_awaited{"access.prioritize_awaited", R"(
     update buyers
     set is_deferred = false,
@@ -26,12 +25,7 @@ constexpr db::statement prioritize_awaited{"access.prioritize_awaited", R"(
         and not r.is_automatic
         and r.user_id = any (array(select unnest($1::uuid[])))
         and r.requested_at > now() - interval '1 minute'
-        and (
-          b.state = 'live'
-          or b.state = 'pending'
-            and b.scope <> all (g.playable_scopes)
-            and (not g.is_migration or g.state = 'confirmed')
-        )
+        and (b.state = 'live' or b.state = 'pending' and b.scope <> all (g.playable_scopes))
         and b.due_at <= clock_timestamp()
       for update of b skip locked
     ))"};

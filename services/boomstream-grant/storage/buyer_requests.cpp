@@ -1,7 +1,6 @@
 #include "storage/buyer_requests.hpp"
 
 #include "coursegate/db/transaction.hpp"
-#include "storage/unconfirmed_calls.hpp"
 
 namespace coursegate::boomstream_grant {
 

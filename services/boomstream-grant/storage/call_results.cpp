@@ -1,13 +1,10 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/boomstream/error_classification.hpp"
-#include "coursegate/texts/catalogue.hpp"
 #include "domain/grant_transitions.hpp"
 #include "storage/api_key_health.hpp"
 #include "storage/call_settlement.hpp"
-#include "storage/group_subscription_migration.hpp"
 #include "storage/rejected_calls.hpp"
 #include "storage/seen_subscriptions.hpp"
-#include "storage/shared_code_migration.hpp"
 #include "storage/stalled_players.hpp"
 #include "storage/video_metadata.hpp"
 
@@ -20,11 +17,10 @@ using db::get;
 
 namespace {
 
-// The claim stays until request_deadline. Only a move that Boomstream has accepted ($4) is looked for in the list.
+// The claim stays until request_deadline.
 constexpr db::statement mark_unknown{"access.mark_unknown", R"(
     update buyers b
-    set verify_after = case when t.reason = $4 then clock_timestamp() end,
-        reason = t.reason
+    set reason = t.reason
     from unnest($1::uuid[], $2::bigint[], $3::text[]) as t (buyer_id, call_number, reason)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and b.request_deadline is not null)"};
 
@@ -194,7 +190,7 @@ settlement_result save_call_results(db::transaction& tx, const std::vector<call_
 
     std::set<std::int64_t> good;
     added_buyers granted;
-    call_attempts extended, renewed, missing, deleted, unknown, stopped, postponed, not_moved;
+    call_attempts extended, renewed, missing, deleted, unknown;
     std::vector<std::int64_t> renewed_devices;
     times extended_to, extended_ends;
     std::vector<std::string> lost_reasons, unknown_reasons;
@@ -208,17 +204,7 @@ settlement_result save_call_results(db::transaction& tx, const std::vector<call_
         }
         if (!result.error || result.error->code == outcome::rejected)
             good.insert(made.course_id); // even a rejection proves that the key works
-        if (!result.error && (made.moves || made.is_first_move)) {
-            unknown.add(made.buyer_id, made.call_number);
-            unknown_reasons.emplace_back(awaiting_verification);
-        }
-        else if (made.moves && result.error && result.error->code == outcome::other_code)
-            stopped.add(made.buyer_id, made.call_number);
-        else if (made.leaves_group && result.error && result.error->code == outcome::other_code)
-            not_moved.add(made.buyer_id, made.call_number);
-        else if (made.moves && result.error && made.kind == call_kind::grant && result.error->needs_person)
-            postponed.add(made.buyer_id, made.call_number);
-        else if (!result.error && made.kind == call_kind::grant)
+        if (!result.error && made.kind == call_kind::grant)
             add_granted_call(granted, result);
         else if (!result.error && made.kind == call_kind::revoke)
             deleted.add(made.buyer_id, made.call_number);
@@ -254,12 +240,8 @@ settlement_result save_call_results(db::transaction& tx, const std::vector<call_
     settling.record_deletions(deleted);
     settling.out.unknown = !unknown.empty();
     if (settling.out.unknown)
-        tx.exec(mark_unknown, unknown.ids, unknown.numbers, unknown_reasons, awaiting_verification);
+        tx.exec(mark_unknown, unknown.ids, unknown.numbers, unknown_reasons);
     record_failed_calls(tx, settling, without_effect);
-    stop_code_migration(tx, stopped,
-        std::string(texts::say("Boomstream returned a different access code from the one sent.")));
-    postpone_code_migrations(tx, postponed);
-    stop_group_migrations(tx, not_moved);
     record_sightings(tx, results);
     record_key_health(tx, settling.out, bad, recently_healthy);
     return settling.finish();

@@ -63,16 +63,12 @@ constexpr db::statement lock_students_of_calls{"access.lock_students_of_calls", 
     order by s.user_id
     for update of s)"};
 
-// A rotation: closes the buyer with the old code as soon as the buyer with the new code is live. In a move, the old
-// code stays valid for students who type it manually: see shared_code_migration.hpp.
+// A rotation: closes the buyer with the old code as soon as the buyer with the new code is live.
 constexpr db::statement retire_replaced{"access.retire_replaced", R"(
     update buyers o
     set state = 'closing',
-        priority = case when b.replaced_buyer_id is null then 'fresh' else 'backfill' end,
-        due_at = now() + case
-          when b.replaced_buyer_id = o.buyer_id then interval '30 days'
-          else interval '0'
-        end,
+        priority = 'fresh',
+        due_at = now(),
         extend = false,
         failures = 0,
         unsent_count = 0,
@@ -84,10 +80,7 @@ constexpr db::statement retire_replaced{"access.retire_replaced", R"(
       and o.user_id = b.user_id
       and o.subscription_code = b.subscription_code
       and o.scope = b.scope
-      and (
-        o.state = 'live'
-        or (o.state = 'closing' and o.due_at > now() and o.boom_code_version < b.boom_code_version)
-      ))"};
+      and o.state = 'live')"};
 
 constexpr db::statement confirm_buyers{"access.confirm_buyers", R"(
     update buyers b

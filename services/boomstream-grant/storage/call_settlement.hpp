@@ -1,4 +1,4 @@
-// Stores the outcomes of calls. Shared by outcomes from Boomstream's responses and outcomes read from its list.
+// Stores the outcomes of calls.
 #pragma once
 
 #include "coursegate/db/transaction.hpp"

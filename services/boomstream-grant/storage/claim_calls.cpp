@@ -81,24 +81,6 @@ const std::string email_is_decided = R"(
       ))
     ))";
 
-// Migrations from a group wait for the course's first one, and for manual action once one has failed.
-const std::string migration_may_proceed = R"(
-    (
-      b.priority = 'fresh'
-      or not exists (
-        select from moving_buyers m
-        where m.buyer_id = b.buyer_id
-          and (
-            m.is_stopped
-            or m.is_untried
-              and exists (
-                select from moving_buyers o
-                where o.course_id = c.course_id and o.is_untried and o.buyer_id < b.buyer_id
-              )
-          )
-      )
-    ))";
-
 // Reads course by course, so that the query never scans the backlog of a course with a broken key.
 const std::string select_due_calls_sql = fmt::format(R"(
     select d.*
@@ -115,13 +97,11 @@ const std::string select_due_calls_sql = fmt::format(R"(
         and {}
         and {}
         and {}
-        and {}
       order by b.is_deferred, b.due_at
       limit $4
       for update of b skip locked
     ) d)",
-    course_allows_call, api_key_works, no_call_in_flight, code_awaits_no_deletion, email_is_decided,
-    migration_may_proceed);
+    course_allows_call, api_key_works, no_call_in_flight, code_awaits_no_deletion, email_is_decided);
 const db::statement select_due_calls{"access.select_due_calls", select_due_calls_sql, db::plan_each_call};
 
 constexpr db::statement select_pending_work{"access.select_pending_work", R"(
@@ -165,7 +145,6 @@ constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls", R"(
 // OFFSET keeps the planner from hashing all live buyers instead of looking one up.
 constexpr db::statement select_call_parameters{"access.select_call_parameters", R"(
     select b.buyer_id, b.hash_ciphertext, b.ends_at,
-      b.replaced_buyer_id is not null as is_migration,
       u.email,
       b.is_repeat and not b.renew as is_repeat,
       (
@@ -212,14 +191,7 @@ constexpr db::statement select_call_parameters{"access.select_call_parameters", 
           and o.scope = b.scope
           and o.state = 'live'
         offset 0
-      ) as replaces,
-      case
-        when b.priority = 'backfill' then (
-          select bool_or(is_untried)
-          from moving_buyers m
-          where m.buyer_id = b.buyer_id
-        )
-      end as is_first_move -- null: no move from a group
+      ) as replaces
     from buyers b
     left join accounts.v_users u using (user_id)
     left join subscription_lists l using (subscription_code)
@@ -240,7 +212,6 @@ const std::string mark_in_flight_sql = fmt::format(R"(
         call_number = b.call_number + 1,
         requested_at = clock_timestamp(),
         request_deadline = now() + $3::bigint * interval '1 millisecond',
-        verify_after = null,
         failing_since = case
           when b.failures + b.unsent_count > 0 then coalesce(b.failing_since, b.requested_at)
         end,
@@ -365,10 +336,6 @@ void read_call_columns(const pqxx::row& row, call& due_call)
     due_call.is_repeat = due_call.kind == call_kind::extend && get<bool>(row, "is_repeat");
     due_call.request.media = get_optional<std::string>(row, "group_video").value_or(due_call.request.media);
     due_call.replaces = get<bool>(row, "replaces");
-    due_call.moves = due_call.kind == call_kind::grant && get<bool>(row, "is_migration");
-    const auto is_first_move = get_optional<bool>(row, "is_first_move");
-    due_call.leaves_group = is_first_move.has_value();
-    due_call.is_first_move = is_first_move.value_or(false);
     due_call.request.ends_at = get<base::time_point>(row, "ends_at");
     due_call.request.email = get_optional<std::string>(row, "email").value_or("");
     if (const auto devices = get_optional<int>(row, "activations");

@@ -38,8 +38,6 @@ void add_event_unless_canary(event_list& to, const pqxx::row& row, const E& even
 
 void add_grant_issued_event(event_list& to, const pqxx::row& row)
 {
-    if (get<bool>(row, "is_migration"))
-        return;
     auto event = make_grant_event<events::grant_issued>(row);
     event.cause = get<std::string>(row, "cause");
     event.priority = get<std::string>(row, "priority");
@@ -54,8 +52,6 @@ void add_grant_issued_event(event_list& to, const pqxx::row& row)
 
 void add_grant_failed_event(event_list& to, const pqxx::row& row)
 {
-    if (get<bool>(row, "is_migration"))
-        return;
     auto event = make_grant_event<events::grant_failed>(row);
     event.reason = get<std::string>(row, "provider_reason");
     event.attempts = get<int>(row, "attempts");

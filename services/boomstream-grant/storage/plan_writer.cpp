@@ -42,26 +42,26 @@ constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
 // One element for each grant: $1 grant, $2 student, $3 course, $4 lesson, $5 subscription, $6 first video,
 // $7 Stepik ID or 0, $8 state, $9 cause, $10 priority, $11 and $12 the earliest and latest time of the pass,
 // $13 when it was seen, $14 the buyer that confirms the grant, $15 the entitling slice or '', $16 videos,
-// $17 scopes, $18 playable scopes, $19 it migrates from a group
+// $17 scopes, $18 playable scopes
 constexpr db::statement insert_grants{"access.insert_grants", R"(
     with i as (
       insert into grants as g (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media,
         stepik_user_id, state, cause, priority, earliest_passed_at, latest_passed_at, seen_at, queued_at,
-        confirmed_at, buyer_id, end_date, entitled_by, is_migration,
+        confirmed_at, buyer_id, end_date, entitled_by,
         videos, scopes, playable_scopes)
       select t.grant_id, t.user_id, t.course_id, t.lesson_id, t.code, t.media,
         nullif(t.stepik_user_id, 0), t.state, t.cause, t.priority, t.earliest_passed_at,
         t.latest_passed_at, t.seen_at, clock_timestamp(),
         case when t.state = 'confirmed' then clock_timestamp() end,
-        b.buyer_id, b.end_date, nullif(t.entitled_by, ''), t.is_migration,
+        b.buyer_id, b.end_date, nullif(t.entitled_by, ''),
         string_to_array(t.videos, ','), string_to_array(t.scopes, ','),
         string_to_array(t.playable_scopes, ',')
       from unnest((select $1::uuid[]), $2::uuid[], $3::bigint[], $4::bigint[], $5::text[], $6::text[],
         $7::bigint[], $8::text[], $9::text[], $10::text[], $11::timestamptz[], $12::timestamptz[],
-        $13::timestamptz[], $14::uuid[], $15::text[], $16::text[], $17::text[], $18::text[],
-        $19::boolean[]) as t (grant_id, user_id, course_id, lesson_id, code, media, stepik_user_id, state,
+        $13::timestamptz[], $14::uuid[], $15::text[], $16::text[], $17::text[], $18::text[])
+        as t (grant_id, user_id, course_id, lesson_id, code, media, stepik_user_id, state,
           cause, priority, earliest_passed_at, latest_passed_at, seen_at, buyer_id, entitled_by,
-          videos, scopes, playable_scopes, is_migration)
+          videos, scopes, playable_scopes)
       left join lateral (
         select buyer_id, end_date
         from buyers
@@ -111,7 +111,6 @@ constexpr db::statement grant_again{"access.grant_again", R"(
         entitled_by = null,
         priority = 'fresh',
         queued_at = clock_timestamp(),
-        is_migration = false,
         attempts = 0,
         earliest_passed_at = null,
         latest_passed_at = null,
@@ -137,7 +136,6 @@ constexpr db::statement restore_grants{"access.restore_grants", R"(
         priority = 'fresh',
         queued_at = clock_timestamp(),
         attempts = 0,
-        is_migration = false,
         earliest_passed_at = null,
         latest_passed_at = null,
         seen_at = null,
@@ -243,40 +241,15 @@ constexpr db::statement insert_buyers{"access.insert_buyers", R"(
       with ordinality as t (buyer_id, user_id, course_id, code, media, priority, boom_code_version,
         hash_ciphertext, hash_hmac, ends_at, is_deferred, scope, key_digest, ordinal))"};
 
-constexpr db::statement change_moves{"access.change_moves", R"(
-    update buyers b
-    set needs_migration_from_group = t.needs_migration_from_group,
-        is_selected_for_migration = false
-    from unnest($1::uuid[], $2::boolean[]) as t (buyer_id, needs_migration_from_group)
-    where b.buyer_id = t.buyer_id)"};
-
-// The buyer of a group that the student has left stays for a while: see group_subscription_migration.hpp.
 constexpr db::statement close_buyers{"access.close_buyers", R"(
     update buyers
     set state = 'closing',
         priority = $2,
         failures = 0,
         unsent_count = 0,
-        due_at = now() + case
-          when is_selected_for_migration and $2 = 'backfill' then interval '30 days'
-          else interval '0'
-        end,
+        due_at = now(),
         settled_at = now()
-    where buyer_id = any($1::uuid[])
-      and (state in ('live', 'pending') or (state = 'closing' and due_at > now())))"};
-
-// Such a buyer unlocks every video of its group, so it goes as soon as one lesson closes.
-constexpr db::statement close_former_buyers{"access.close_former_buyers", R"(
-    update buyers b
-    set due_at = now(),
-        priority = 'fresh'
-    from grants g
-    where g.grant_id = any($1::uuid[])
-      and b.user_id = g.user_id
-      and b.course_id = g.course_id
-      and b.is_selected_for_migration
-      and b.state = 'closing'
-      and b.due_at > now() + interval '1 hour')"};
+    where buyer_id = any($1::uuid[]) and state in ('live', 'pending'))"};
 
 // Reopens buyers whose delete call has not gone out yet. An update that was pending before becomes due again.
 constexpr db::statement reopen_buyers{"access.reopen_buyers", R"(
@@ -356,7 +329,6 @@ struct grant_columns
     std::vector<std::int64_t> courses, lessons, stepik_ids;
     std::vector<std::string> codes, media, states, causes, entitled_by, priorities;
     std::vector<std::optional<base::time_point>> after, before, seen;
-    std::vector<bool> moves;
     coverage_columns covers;
 };
 
@@ -448,10 +420,6 @@ public:
         for (const auto& change : changes.coverages) {
             coverage_of_.push_back(change.grant_id);
             coverages_.add(change.covers);
-        }
-        for (const auto& m : changes.move_changes) {
-            move_of_.push_back(m.buyer_id);
-            must_move_.push_back(m.needs_migration_from_group);
         }
         revoked_.add(changes.revoked);
         closing_.add(changes.closings);
@@ -551,7 +519,6 @@ private:
             new_grants_.states.emplace_back(base::name_of(state));
             new_grants_.causes.emplace_back(base::name_of(added.grant_cause));
             new_grants_.entitled_by.push_back(added.entitled_by);
-            new_grants_.moves.push_back(added.moves);
             new_grants_.covers.add(added.covers);
             new_grants_.priorities.emplace_back(base::name_of(added.priority));
             new_grants_.after.push_back(added.clocks ? added.clocks->after : std::nullopt);
@@ -600,8 +567,6 @@ private:
                 db::bytea_array_param(new_buyers_.boxes), db::bytea_array_param(new_buyers_.hmacs),
                 db::timestamp_array(new_buyers_.ends), new_buyers_.is_deferred, new_buyers_.scopes,
                 new_buyers_.key_digests);
-        if (!move_of_.empty())
-            queue_statement(change_moves, move_of_, must_move_);
     }
 
     void write_grants()
@@ -631,14 +596,11 @@ private:
                 new_grants_.stepik_ids, new_grants_.states, new_grants_.causes, new_grants_.priorities,
                 db::timestamp_array(new_grants_.after), db::timestamp_array(new_grants_.before),
                 db::timestamp_array(new_grants_.seen), new_grants_.buyers, new_grants_.entitled_by,
-                new_grants_.covers.videos, new_grants_.covers.scopes, new_grants_.covers.playable_scopes,
-                new_grants_.moves));
+                new_grants_.covers.videos, new_grants_.covers.scopes, new_grants_.covers.playable_scopes));
         if (!confirmed_.empty())
             issuing_.push_back(queue_statement(confirm_grants, confirmed_, confirmed_with_));
-        if (!closing_.ids.empty()) {
+        if (!closing_.ids.empty())
             queue_statement(close_grants, closing_.ids, closing_.actors, closing_.reasons);
-            queue_statement(close_former_buyers, closing_.ids);
-        }
         if (!revoked_.ids.empty())
             revoking_ = queue_statement(revoke_grants, revoked_.ids, revoked_.actors, revoked_.reasons);
     }
@@ -670,11 +632,10 @@ private:
     std::vector<base::uuid> retried_, prioritized_, regranted_, restored_, adopted_, withdrawn_, reopened_;
     std::vector<std::string> new_causes_, newly_entitled_by_;
     std::vector<base::uuid> confirmed_, confirmed_with_;
-    std::vector<base::uuid> media_of_, coverage_of_, move_of_, course_of_;
+    std::vector<base::uuid> media_of_, coverage_of_, course_of_;
     std::vector<std::int64_t> new_courses_;
     std::vector<std::string> new_media_;
     coverage_columns coverages_;
-    std::vector<bool> must_move_;
 };
 
 // Refuses requests for user ids without an account.

@@ -41,11 +41,8 @@ struct call
     std::string scope = whole_group;
     // A grant that needs the buyer is confirmed already: a rotation, a repair, or a video added to an unlocked lesson.
     bool replaces = false;
-    bool moves = false;         // see shared_code_migration.hpp
-    bool leaves_group = false;  // see group_subscription_migration.hpp
-    bool is_first_move = false; // of those, and Boomstream's list must confirm it
-    bool is_repeat = false;     // an `extend` that is sent as addbuyer: see stalled_players.hpp
-    access request;             // for a revoke only key, subscription and hash count
+    bool is_repeat = false; // an `extend` that is sent as addbuyer: see stalled_players.hpp
+    access request;         // for a revoke only key, subscription and hash count
     course_slot slot{};
     std::string unproven_key{}; // the digest of its key, if that has not seen the subscription yet
 };

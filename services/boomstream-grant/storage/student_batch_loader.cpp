@@ -139,11 +139,7 @@ constexpr db::statement select_buyers{"access.select_buyers", R"(
       boom_code_version, hash_ciphertext,
       request_deadline is not null as in_flight,
       state = 'pending' and due_at is null as waits,
-      ends_at,
-      migration_due_at is not null as is_shared,
-      is_selected_for_migration and state = 'live' as is_selected_for_migration,
-      needs_migration_from_group, scope, is_uncertain,
-      state = 'closing' and migration_due_at is not null and due_at > now() + interval '1 day' as is_spare,
+      ends_at, scope, is_uncertain,
       -- The key whose project has a group's code, or is about to get it. Empty: one that the course no longer has.
       case
         when scope <> '*' then null
@@ -157,8 +153,8 @@ constexpr db::statement select_buyers{"access.select_buyers", R"(
       end as key_of_code
     from buyers b
     where user_id = any (array(table named_students))
-      -- A returning student gets their previous code; legacy codes may be shared with other projects.
-      and (state <> 'gone' or (hash_hmac is not null and migration_due_at is null))
+      -- A returning student gets their previous code.
+      and (state <> 'gone' or hash_hmac is not null)
     order by state = 'gone')"};
 
 constexpr db::statement select_requests{"access.select_requests", R"(
@@ -437,15 +433,10 @@ private:
             stored.in_flight = get<bool>(row, "in_flight");
             stored.needs_manual_retry = get<bool>(row, "waits");
             stored.ends_at = get<base::time_point>(row, "ends_at");
-            stored.is_shared = get<bool>(row, "is_shared");
-            stored.is_spare = get<bool>(row, "is_spare");
             stored.is_uncertain = get<bool>(row, "is_uncertain");
-            stored.needs_migration_from_group = get<bool>(row, "needs_migration_from_group");
-            if (get<bool>(row, "is_selected_for_migration"))
-                learner->who.may_leave.insert(stored.subscription);
             if (!row["hash_ciphertext"].is_null() && !is_of_former_key(row))
                 out_.codes[learner->who.user_id].push_back({stored.id, stored.course_id,
-                    stored.boom_code_version, stored.is_shared, db::get_bytes(row, "hash_ciphertext"),
+                    stored.boom_code_version, db::get_bytes(row, "hash_ciphertext"),
                     code_sharing_key(stored.subscription, stored.scope)});
             if (stored.state != buyer_state::gone)
                 learner->buyers.push_back(std::move(stored));

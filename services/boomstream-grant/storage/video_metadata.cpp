@@ -153,7 +153,6 @@ constexpr db::statement update_video_counts{"access.update_video_counts", R"(
       from grants
       where course_id = any (array(select course_id from due))
         and state in ('pending', 'requested', 'failed')
-        and not is_migration
         and entitled_by is distinct from 'canary'
       group by 1, 2
     ),

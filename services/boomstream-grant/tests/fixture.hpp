@@ -48,8 +48,7 @@ struct instance
     instance(async::executor ex, const db::settings& db, const base::keyring& keys, const std::string& url,
         worker_settings s, int circuit_after)
         : pool(ex, db), web(ex, web_settings(s, circuit_after)), boomstream(web, client_settings_of(url, s)),
-          context(ex, pool, keys, boomstream, s), video_metadata(context), shared_codes(context),
-          runner(context, video_metadata)
+          context(ex, pool, keys, boomstream, s), video_metadata(context), runner(context, video_metadata)
     {
         subscribe(subs, ex, pool, keys);
     }
@@ -89,7 +88,6 @@ struct instance
     boomstream_client boomstream;
     worker_context context;
     video_metadata_sync video_metadata;
-    shared_code_migrator shared_codes;
     job_runner runner;
     events::subscriptions subs;
 };
@@ -475,8 +473,7 @@ public:
     {
         co_await until("an unknown outcome", [this] {
             return query_number("select count(*) from access.buyers"
-                                " where request_deadline is not null and reason is not null"
-                                " and verify_after is null") == 1;
+                                " where request_deadline is not null and reason is not null") == 1;
         });
     }
 

@@ -31,7 +31,6 @@ enum class failure_mode
     late,              // done and answered only when `release` is set
     leaks_secrets,     // HTTP 200, Status Failed, with key and code in its message
     too_many,          // HTTP 429 with Retry-After
-    forgotten,         // nothing done, but reported as a success
 };
 
 class stub_boomstream
@@ -86,8 +85,6 @@ public:
     std::chrono::milliseconds latency{0};
     int peak_concurrency = 0;         // calls in flight for one (subscription, code)
     std::map<std::string, int> added; // addbuyer calls by subscription/code
-    // By subscription. The pause between lists is kept in the database, so these are times of the wall clock.
-    std::map<std::string, std::vector<std::chrono::system_clock::time_point>> listed;
     async::signal release;
     std::vector<std::string> unexpected;
     std::optional<int> shape;          // of lists: 0 array, 1 {"Item": …}
@@ -95,7 +92,6 @@ public:
     int activation = 20;               // what the subscriptions say
     bool refuses_info = false;
     bool keeps_old_code = false; // an existing email keeps its code, whatever is sent
-    bool replaces_code = false;  // an existing email gets the code that is sent instead of its own
     struct video
     {
         int seconds = 0;
@@ -179,9 +175,6 @@ private:
         const auto hash = label_of(sent, body.value("email", ""));
         const auto location = code + "/" + hash;
 
-        if (method == "listbuyers")
-            listed[code].push_back(std::chrono::system_clock::now());
-
         std::optional<failure_mode> how;
         auto& plan = method == "listbuyers" ? next_lists : next;
         if (!plan.empty()) {
@@ -197,8 +190,7 @@ private:
             co_await async::sleep_for(latency);
         const bool undone = how == failure_mode::refuse_failed || how == failure_mode::not_found ||
                             how == failure_mode::cut_before || how == failure_mode::silence_before ||
-                            how == failure_mode::too_many || how == failure_mode::leaks_secrets ||
-                            how == failure_mode::forgotten;
+                            how == failure_mode::too_many || how == failure_mode::leaks_secrets;
         if (how == failure_mode::late)
             co_await release.wait_for(std::chrono::seconds(60));
         auto kept_hash = hash;
@@ -206,9 +198,6 @@ private:
             for (const auto& [h, b] : buyers[code])
                 if (b.email == body.value("email", ""))
                     kept_hash = h;
-        if (replaces_code && method == "addbuyer" && !undone && !buyers[code].contains(hash))
-            std::erase_if(
-                buyers[code], [&](const auto& b) { return b.second.email == body.value("email", ""); });
         if (!undone && kept_hash == hash)
             apply_change(method, body, code, hash);
         --in_flight_[location]; // the buyer no longer changes, whenever the response arrives
@@ -216,7 +205,7 @@ private:
             co_await async::sleep_for(std::chrono::seconds(2));
         if (how == failure_mode::leaks_secrets)
             co_return failure_response("refused: key=" + key + "&hash=" + sent);
-        if (how && how != failure_mode::forgotten && how != failure_mode::late)
+        if (how && how != failure_mode::late)
             co_return faulty_response(*how);
 
         nlohmann::json j = {{"Status", "Success"}, {"Version", "1.2"},
@@ -304,7 +293,6 @@ private:
         case failure_mode::silence_before:
         case failure_mode::late:
         case failure_mode::leaks_secrets:
-        case failure_mode::forgotten:
             break;
         }
         return http::response::text(504, "");

@@ -28,7 +28,7 @@ constexpr auto replace_buyers = R"(
       where g.state in ('requested', 'failed') and exists (select from buyers b where {lost} and b.state <> 'gone'
         and b.user_id = g.user_id and b.subscription_code = g.subscription_code and b.scope = any (g.scopes));
     update buyers set state = 'gone', hash_hmac = null, boom_code_version = 0, due_at = null, request_deadline = null,
-      verify_after = null, migration_due_at = null, extend = false, renew = false, is_repeat = false, failures = 0,
+      extend = false, renew = false, is_repeat = false, failures = 0,
       unsent_count = 0, reason = null, settled_at = now(),
       hash_ciphertext = case when state in ('requested', 'live', 'closing') or state = 'pending' and is_uncertain
         then ''::bytea end

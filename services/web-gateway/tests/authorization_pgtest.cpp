@@ -312,8 +312,6 @@ struct authorization_fixture : classroom
             {"POST /admin/courses/{course_id}/subscription/type",
                 {"/admin/courses/5/subscription/type", resource_owner::course_5,
                     {{"code", "SINGLE"}, {"kind", "single"}}}},
-            {"POST /admin/courses/{course_id}/subscription/retry",
-                {"/admin/courses/5/subscription/retry", resource_owner::course_5}},
             {"GET /admin/courses/{course_id}/lessons/{lesson_id}/description",
                 {"/admin/courses/5/lessons/501/description", resource_owner::course_5}},
             {"POST /admin/courses/{course_id}/lessons/{lesson_id}/description",

@@ -189,12 +189,9 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     insert into fixture.v_external_buyers values
       ('00000000-0000-7000-8000-000000000001', 5, 'SAAAAAAAA', 'Anna@example.org', null, false, now()),
       ('00000000-0000-7000-8000-000000000002', 5, 'SBBBBBBBB', 'other@example.net', now(), false, now());
-    insert into fixture.v_audit_findings values (5, 'external_buyers', '', 2, '', now()),
-      (5, 'codes_shared', '', 7, 'Boomstream returned a different access code from the one sent.', now()))");
+    insert into fixture.v_audit_findings values (5, 'external_buyers', '', 2, '', now()))");
     c.sign_in();
     const auto trouble = c.b.get("/admin/problems");
-    CHECK(trouble.contains("still use one shared access code"));
-    CHECK(trouble.contains("returned a different access code"));
     CHECK(trouble.contains("Boomstream has 2 buyers created outside Coursegate."));
     const auto page = c.b.get("/admin/problems/external-buyers?course=5");
     CHECK(page.contains("1 of them matches an existing student."));

@@ -80,7 +80,6 @@ create table fixture.v_audit_findings (course_id bigint, kind text, subscription
 create table fixture.v_waiting_calls (course_id bigint, unlock_count int, lock_count int, update_count int);
 create table fixture.v_buyer_hashes (user_id uuid, subscription_code text, buyer_id uuid, hash_ciphertext bytea, boom_media text);
 create table fixture.v_media (course_id bigint, boom_media text, seconds int, poster_id uuid, title text);
-create table fixture.v_group_migrations (course_id bigint, students int, waiting int, is_stopped boolean);
 create table fixture.v_free_video_problems (course_id bigint, lesson_id bigint, boom_media text, position int,
     problem text, detail text);
 create table fixture.v_free_lessons (course_id bigint, lesson_id bigint);

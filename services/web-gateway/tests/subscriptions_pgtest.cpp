@@ -148,12 +148,6 @@ TEST_CASE("a course changes only to a single subscription that has all its video
     CHECK(c.g.count_events("lesson_media_changed") == reported + 1);
     CHECK(c.g.query_value("select default_subscription from catalog.courses") == "SINGLE");
     CHECK_FALSE(c.author.get("/admin/courses/5").contains(red));
-
-    c.g.sql("insert into fixture.v_group_migrations values (5, 3, 3, true)");
-    CHECK(c.author.get("/admin/courses/5/settings").contains("so the migration has stopped"));
-    const auto connected = c.g.count_events("course_connected");
-    CHECK(c.submit_course_form("subscription/retry").status == 303);
-    CHECK(c.g.count_events("course_connected") == connected + 1);
 }
 
 TEST_CASE("the API changes the subscription once under its Idempotency-Key")

@@ -1,34 +1,5 @@
 -- Views and functions over the tables of migrations/access/0002_boomstream.sql.
 
--- The buyers that students are about to get in a single subscription, while a group still serves them.
-create or replace view moving_buyers as
-    select b.buyer_id, b.course_id, m.course_id is null as is_untried,
-      exists (
-        select from group_migrations o
-        where o.course_id = b.course_id and o.is_stopped
-      ) as is_stopped
-    from grants g
-    join buyers b using (user_id, course_id, subscription_code)
-    left join group_migrations m using (course_id, subscription_code)
-    where g.is_migration
-      and g.state in ('pending', 'requested', 'failed')
-      and b.scope = any (g.scopes)
-      and b.state in ('pending', 'requested')
-      and b.priority = 'backfill';
-
--- The students whose code of a former group still works, and those of them who have not moved yet.
-create or replace view v_group_migrations as
-    select course_id,
-      count(distinct user_id)::int as students,
-      (count(distinct user_id) filter (where state = 'live'))::int as waiting,
-      exists (
-        select from group_migrations m
-        where m.course_id = b.course_id and m.is_stopped
-      ) as is_stopped
-    from buyers b
-    where needs_migration_from_group and state <> 'gone'
-    group by course_id;
-
 create or replace view v_provider_health as
     select h.course_id, h.ok, h.problem, h.last_ok_at, b.circuit, b.per_second as rate_per_second,
       coalesce(w.fresh, 0)::int as pending_new_grants,
@@ -105,17 +76,7 @@ create or replace view v_audit_findings as
     select course_id, 'external_buyers', '', count(*)::int, '', min(found_at)
     from external_buyers
     where not is_ignored
-    group by course_id
-    union all
-    select course_id, 'codes_shared', '',
-      (
-        select count(*)::int
-        from buyers
-        where migration_due_at is not null and state = 'live'
-      ),
-      detail, since
-    from code_migrations
-    where state = 'stopped';
+    group by course_id;
 
 -- Buyers whose code does not play until a call succeeds: new ones, and those that have expired at Boomstream
 -- but not here.
@@ -126,16 +87,14 @@ create or replace view v_waiting_buyers as
       and ends_at > now()
       and (state in ('pending', 'requested') or state = 'live' and end_date < now());
 
--- Pending writes to Boomstream. Excludes old buyers that are kept temporarily beside their replacements.
+-- Pending writes to Boomstream.
 create or replace view v_waiting_calls as
     select course_id,
       count(*) filter (where state = 'pending')::int as unlock_count,
       count(*) filter (where state = 'closing')::int as lock_count,
       count(*) filter (where state = 'live')::int as update_count
     from buyers
-    where due_at is not null
-      and request_deadline is null
-      and (state <> 'closing' or due_at < now() + interval '1 day')
+    where due_at is not null and request_deadline is null
     group by course_id;
 
 -- The code that unlocks one video to a student, or with a null video a group; encrypted for (access.buyers,

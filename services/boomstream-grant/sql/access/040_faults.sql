@@ -153,8 +153,8 @@ create or replace view v_problems as
     having not bool_and(renew) -- otherwise staff have already acted
     union all
     select kind, course_id, null, since, buyers,
-      case when kind in ('buyers_missing', 'codes_shared') then buyers end,
-      case when kind = 'codes_shared' then detail end,
+      case when kind = 'buyers_missing' then buyers end,
+      null,
       case when subscription_code <> '' then
         jsonb_build_array(jsonb_build_object(
           'text', 'The code of the subscription is {code}.',
@@ -174,10 +174,6 @@ create or replace view v_problems as
       and max(finished_at) > now() - interval '3 hours' -- else the course is no longer audited
       and coalesce(max(finished_at) filter (where state = 'done'),
         min(requested_at) - interval '1 day') < now() - interval '2 days'
-    union all
-    select 'migration_stopped', course_id, null, null, waiting, waiting, null, null
-    from v_group_migrations
-    where is_stopped and waiting > 0
     union all
     select 'free_lessons', course_id, null, null, count(*), null, max(nullif(detail, '')), null
     from v_free_video_problems

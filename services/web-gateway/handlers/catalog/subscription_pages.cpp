@@ -130,7 +130,6 @@ nlohmann::json subscription_card_json(db::transaction& tx, const page_translator
     data["sentence"] = subscription_summary(tr, status);
     data["lacks_key"] = !c.has_boomstream_key;
     data["is_exposed"] = status.exposed_video_count > 0;
-    data["migration_stopped"] = status.migration_stopped;
     data["offers_change"] = status.exposed_video_count > 0 || status.videos_without_subscription_count > 0;
     data["default_subscription"] = c.default_subscription.value_or("");
     data["subscription_code"] = "";
@@ -141,10 +140,6 @@ nlohmann::json subscription_card_json(db::transaction& tx, const page_translator
         if (!use.kind.empty() &&
             (use.videos > 0 || use.is_default || use.code == c.free_lessons_subscription_code))
             data["known"]["types"].push_back({{"code", use.code}, {"is_" + use.kind, true}});
-    if (status.unmigrated_student_count > 0)
-        data["former"] = tr.plural(say("The code of {n} student still unlocks the whole subscription."),
-            say("The codes of {n} students still unlock the whole subscription."),
-            status.unmigrated_student_count);
     return data;
 }
 
@@ -157,8 +152,6 @@ std::string subscription_summary(const page_translator& tr, const subscription_s
     if (status.exposed_video_count > 0)
         return tr.plural(say("Subscription: one code unlocks {n} video"),
             say("Subscription: one code unlocks {n} videos"), status.exposed_video_count);
-    if (status.migration_stopped)
-        return tr.text(say("Subscription: student migration has stopped"));
     return tr.text(say("Subscription: each new code unlocks only one lesson"));
 }
 
@@ -253,18 +246,6 @@ async::task<http::response> subscription_type_form(gateway& g, http::request& re
     co_return confirm_access_loss(g, request, who, edited, f, question);
 }
 
-// boomstream-grant resumes a stopped move on course_connected, which a sweep request emits. A crash before COMMIT
-// changes nothing.
-async::task<http::response> retry_migration_form(gateway& g, http::request& request, const visitor& who)
-{
-    const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
-    submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) { request_sweep(tx, by, id); });
-    co_return http::response::redirect(path_of_subscription(id));
-}
-
 async::task<http::response> subscription_route(gateway& g, api_call& c)
 {
     const auto id = path_id(c.request, "course_id");
@@ -274,9 +255,7 @@ async::task<http::response> subscription_route(gateway& g, api_call& c)
         const auto s = subscription_status_of(tx, id);
         return nlohmann::json{{"subscriptions_of_unknown_kind", s.subscriptions_of_unknown_kind},
             {"videos_without_subscription_count", s.videos_without_subscription_count},
-            {"exposed_video_count", s.exposed_video_count},
-            {"unmigrated_student_count", s.unmigrated_student_count},
-            {"migration_stopped", s.migration_stopped}};
+            {"exposed_video_count", s.exposed_video_count}};
     });
     co_return http::response::json(200, out);
 }

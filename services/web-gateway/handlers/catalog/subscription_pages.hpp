@@ -15,8 +15,6 @@ namespace coursegate::web_gateway {
 async::task<http::response> subscription_form(gateway& g, http::request& request, const visitor& who);
 // POST /admin/courses/{course_id}/subscription/type
 async::task<http::response> subscription_type_form(gateway& g, http::request& request, const visitor& who);
-// POST /admin/courses/{course_id}/subscription/retry
-async::task<http::response> retry_migration_form(gateway& g, http::request& request, const visitor& who);
 // GET, PUT /v1/courses/{course_id}/subscription
 async::task<http::response> subscription_route(gateway& g, api_call& c);
 async::task<http::response> change_subscription_route(gateway& g, api_call& c);

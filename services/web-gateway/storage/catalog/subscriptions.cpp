@@ -10,8 +10,7 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(subscription_status, (),
-    (subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count,
-        unmigrated_student_count, migration_stopped))
+    (subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count))
 BOOST_DESCRIBE_STRUCT(subscription_dependents, (), (code, has_free_lessons, has_other_courses, has_students))
 
 namespace {
@@ -22,9 +21,8 @@ constexpr db::statement select_subscription_status{"catalog.select_subscription_
       (select count(*)::int from catalog.lesson_media where course_id = $1
         and coalesce(subscription_code, c.default_subscription) is null) as videos_without_subscription_count,
       (select coalesce(max(videos), 0) from catalog.used_subscriptions where course_id = $1 and kind = 'group'
-        and lessons > 1) as exposed_video_count,
-      coalesce(m.students, 0) as unmigrated_student_count, coalesce(m.is_stopped, false) as migration_stopped
-    from catalog.courses c left join access.v_group_migrations m using (course_id) where c.course_id = $1)"};
+        and lessons > 1) as exposed_video_count
+    from catalog.courses c where c.course_id = $1)"};
 
 constexpr db::statement assign_videos{"catalog.assign_videos", R"(
     with changed as (

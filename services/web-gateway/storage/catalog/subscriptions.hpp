@@ -19,13 +19,11 @@ struct subscription_status
         subscriptions_of_unknown_kind{};       // codes of the subscriptions in use whose type is unknown
     int videos_without_subscription_count = 0; // videos without any subscription
     int exposed_video_count = 0; // the most videos of several lessons that a new student's code would unlock
-    int unmigrated_student_count = 0; // students whose old code still opens a whole group
-    bool migration_stopped = false;
 
     bool needs_attention() const
     {
         return !subscriptions_of_unknown_kind.empty() || videos_without_subscription_count > 0 ||
-               exposed_video_count > 0 || migration_stopped;
+               exposed_video_count > 0;
     }
 };
 

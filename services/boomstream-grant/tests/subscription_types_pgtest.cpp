@@ -1,0 +1,160 @@
+// How a course changes from a group to a single subscription, and in which order videos unlock there.
+#include "coursegate/events/device_reset_requested.hpp"
+#include "fixture.hpp"
+
+using namespace coursegate;
+using namespace coursegate::boomstream_grant;
+using namespace coursegate::boomstream_grant::test;
+
+namespace {
+
+// Lessons 11 to 14 in one group. The videos' codes sort against the course's order.
+struct grouped_course : world
+{
+    base::uuid ann, bob;
+
+    grouped_course()
+    {
+        add_course();
+        for (const int id : {11, 12, 13, 14}) {
+            add_lesson(id);
+            attach_video(id, "MEDIA0" + std::to_string(30 - id));
+        }
+        ann = add_user(101, "111111111");
+        bob = add_user(102, "222222222");
+        add_shop();
+    }
+
+    async::task<void> change_to_single()
+    {
+        sql(R"(
+    update catalog.courses set default_subscription = 'SINGLE';
+    insert into catalog.subscriptions (course_id, subscription_code, kind)
+    values (247644, 'SINGLE', 'single');
+    insert into access.duplicate_email_probes
+        (course_id, subscription_code, videos, allows_duplicate_email, due_at)
+    values (247644, 'SINGLE', '{MEDIA019}', true, null))");
+        co_await deliver_media_changed();
+        const std::function<bool()> looked_at = [this] {
+            return query_number("select count(*) from access.reconcile_queue") == 0;
+        };
+        co_await until("everybody was looked at", looked_at);
+    }
+
+    std::string granted_subscriptions(const base::uuid& user)
+    {
+        return query_value(
+            "select string_agg(subscription_code, ' ' order by requested_at, lesson_id) from access.v_grants"
+            " where state = 'confirmed' and user_id = '" +
+            base::to_string(user) + "'");
+    }
+    async::task<void> wait_until_granted_in(base::uuid user, std::string codes)
+    {
+        const std::function<bool()> reached = [this, user, codes] {
+            return granted_subscriptions(user) == codes;
+        };
+        co_await until("open in " + codes, reached);
+    }
+};
+
+} // namespace
+
+TEST_CASE("a group's code goes once the student's codes in the single subscription are confirmed")
+{
+    grouped_course c;
+    c.settings.budget.concurrency = 1;
+    c.run_scenario([&]() -> async::task<void> {
+        co_await c.record_and_deliver_pass(101, 11);
+        co_await c.record_and_deliver_pass(101, 12);
+        co_await c.wait_until_granted_in(c.ann, "SBXGROUP SBXGROUP");
+        c.hold_retries();
+        c.stub.next = {failure_mode::none, failure_mode::refuse_failed};
+        co_await c.change_to_single();
+        co_await c.wait_for_grant_state(c.ann, 11, "confirmed");
+        co_await c.wait_for_grant_state(c.ann, 12, "confirmed,failed");
+        CHECK(
+            c.query_value("select state from access.buyers where subscription_code = 'SBXGROUP'") == "live");
+
+        c.release_retries();
+        co_await c.until("the old buyer is gone", [&] { return c.stub.count_buyers("SBXGROUP") == 0; });
+    });
+    CHECK(c.granted_subscriptions(c.ann) == "SINGLE SINGLE");
+    CHECK(c.query_value("select string_agg(distinct priority, ' ') from access.buyers") == "backfill");
+    CHECK(c.count_events("grant_revoked") == 0);
+}
+
+TEST_CASE("one part of a lesson plays with the group's code until its own code is confirmed")
+{
+    grouped_course c;
+    c.attach_video(11, "MEDIA099", "SBXGROUP", 2);
+    const auto playing = [&] {
+        return c.query_value("select string_agg(subscription_code || '/' || video, ' ' order by video)"
+                             " from access.v_grants, unnest(videos) as video");
+    };
+    c.run_scenario([&]() -> async::task<void> {
+        co_await c.record_and_deliver_pass(101, 11);
+        co_await c.wait_until_granted_in(c.ann, "SBXGROUP");
+        c.stub.next = {failure_mode::late};
+        co_await c.change_to_single();
+        CHECK(playing() == "SBXGROUP/MEDIA019 SBXGROUP/MEDIA099");
+        c.stub.release.set();
+        co_await c.until("it has moved", [&] { return playing() == "SINGLE/MEDIA019 SBXGROUP/MEDIA099"; });
+    });
+}
+
+TEST_CASE("unlock order after a purchase: its first lesson, the lesson being viewed, other passes, then the "
+          "rest")
+{
+    grouped_course c;
+    c.settings.budget.concurrency = 1;
+    c.run_scenario([&]() -> async::task<void> {
+        co_await c.change_to_single();
+        c.stub.next = {failure_mode::late};
+        co_await c.set_purchase(c.ann, true);
+        co_await c.wait_for_grant_state(c.ann, 11, "requested");
+        co_await c.record_and_deliver_pass(102, 11);
+        co_await c.wait_for_grant_state(c.bob, 11, "pending");
+        events::device_reset_requested e;
+        e.request_id = base::new_uuid();
+        e.user_id = c.ann;
+        e.course_id = course_id;
+        e.lesson_id = 14;
+        e.actor = "anna";
+        co_await c.deliver(e, "boomstream-grant.requests");
+        c.stub.release.set();
+        co_await c.wait_until_granted_in(c.ann, "SINGLE SINGLE SINGLE SINGLE");
+        CHECK(c.query_value("select string_agg(stepik_user_id || '/' || lesson_id, ' ' order by requested_at)"
+                            " from access.grants") == "101/11 101/14 102/11 101/12 101/13");
+    });
+}
+
+TEST_CASE("a buyer who starts without devices gets some, even if the device limit cannot be fetched")
+{
+    grouped_course c;
+    c.stub.first_recovery = "0";
+    c.stub.refuses_info = true;
+    c.run_scenario([&]() -> async::task<void> {
+        co_await c.record_and_deliver_pass(101, 11);
+        const std::function<bool()> given = [&] {
+            return c.stub.has_buyer("SBXGROUP", "111111111") &&
+                   c.stub.buyers["SBXGROUP"]["111111111"].recovery == "20";
+        };
+        co_await c.until("devices", given);
+    });
+}
+
+TEST_CASE("a failed request for the device limit is repeated within half a minute")
+{
+    grouped_course c;
+    c.stub.first_recovery = "0";
+    c.stub.next = {failure_mode::none, failure_mode::bad_gateway_after};
+    c.run_scenario([&]() -> async::task<void> {
+        co_await c.record_and_deliver_pass(101, 11);
+        co_await c.until("the request has failed", [&] { return c.stub.next.empty(); });
+        c.sql("update access.subscription_lists"
+              " set fetch_activations_at = fetch_activations_at - interval '30 s'");
+        co_await c.until(
+            "devices", [&] { return c.stub.buyers["SBXGROUP"].at("111111111").recovery != "0"; });
+    });
+    CHECK(c.stub.calls["info"] == 2);
+}
