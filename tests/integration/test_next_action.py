@@ -132,7 +132,8 @@ def take_videos_away(school, student):
     if student.purchase == "lapsed":
         world.sql("update billing.entitlements set until = now() where user_id = %s", user.id)
         world.sql(
-            "insert into access.reconcile_queue values (%s, 'fresh') on conflict (user_id) do update set since = now()",
+            "insert into access.reconcile_queue (user_id, rank) values (%s, 'single_change')"
+            " on conflict (user_id) do update set since = now()",
             user.id,
         )
 

@@ -102,7 +102,7 @@ private:
         else {
             set_code(who.id, "");
             co_await daemons.at(0)->pool.transact(
-                [&](db::transaction& tx) { mark_user_dirty(tx, who.id, call_priority::fresh); });
+                [&](db::transaction& tx) { mark_user_dirty(tx, who.id, student_rank::single_change); });
             if (replaces_codes_)
                 co_await wait_until_idle(); // Boomstream itself ends a group's old code before we can know of it
         }

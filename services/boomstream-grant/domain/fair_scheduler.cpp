@@ -13,7 +13,7 @@ std::vector<std::size_t> fair_scheduler::round_robin_order(const std::vector<due
     for (const auto& c : due) {
         const auto last = last_served_.find(c.course_id);
         ranks.emplace_back(
-            c.is_deferred, earlier_calls[c.course_id]++, last == last_served_.end() ? 0 : last->second);
+            c.is_bulk, earlier_calls[c.course_id]++, last == last_served_.end() ? 0 : last->second);
     }
     std::vector<std::size_t> out(due.size());
     std::iota(out.begin(), out.end(), std::size_t{0});

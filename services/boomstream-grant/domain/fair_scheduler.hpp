@@ -14,7 +14,7 @@ public:
     struct due_call
     {
         std::int64_t course_id = 0;
-        bool is_deferred = false; // bulk work, which yields to all other calls
+        bool is_bulk = false; // bulk work, which yields to all other calls
     };
 
     // Returns the indexes of `due` in the order of service: one call of each course in turn, starting with the

@@ -22,8 +22,36 @@ using courses::grant_state; // grant_transitions.hpp has its transitions
 using courses::request_state;
 
 // Priority: a new pass goes before the old passes of a course that was just connected.
-// Column: access.reconcile_queue.priority, access.grants.priority, access.buyers.priority.
+// Column: access.grants.priority, access.buyers.priority.
 BOOST_DEFINE_ENUM_CLASS(call_priority, fresh, backfill)
+
+// Students are reconciled in this order, and within a rank in the order of their first marks. The SQL type has the same
+// name and values.
+enum class student_rank
+{
+    new_pass,
+    single_change, // a request, a purchase or an enrollment, for which one person waits
+    cohort,        // a date has come, usually for many students at once
+    backfill,      // the only rank in the backfill queue
+};
+BOOST_DESCRIBE_ENUM(student_rank, new_pass, single_change, cohort, backfill)
+
+// The calls of one course and priority go out in this order, and within a rank in the order in which they became due.
+// The SQL type has the same name and values.
+enum class call_rank
+{
+    awaited, // a student waits at the lesson, or their code expires within a day
+    normal,
+    first_lesson, // of a purchase among bulk work
+    bulk,         // a cohort's date, a purchase's later lessons, and what storage/bulk_calls.hpp defers
+};
+BOOST_DESCRIBE_ENUM(call_rank, awaited, normal, first_lesson, bulk)
+
+// The rank of a student whose own change belongs in this queue.
+constexpr student_rank rank_in(call_priority queue)
+{
+    return queue == call_priority::fresh ? student_rank::single_change : student_rank::backfill;
+}
 
 // What unlocked the lesson: one of the rules, a person, another slice's entitlement, or `backfill` (the pass is older
 // than the account, than the video, or than our first sync of the course).

@@ -281,13 +281,13 @@ void planner::sort_new_buyers()
                    other.covers.needs_scope(added.scope);
         };
         if (needing != new_grants_.end() && std::ranges::none_of(new_grants_, needs_it_now))
-            added.is_deferred = true;
+            added.rank = call_rank::bulk;
         const bool is_entitled = needing != new_grants_.end() && needing->grant_cause == cause::entitled;
         if (!is_entitled || added.priority != call_priority::fresh)
             continue;
         const auto first_lesson =
             first_lessons.try_emplace(added.course_id, needing->lesson_id).first->second;
-        added.is_deferred = first_lesson != needing->lesson_id;
+        added.rank = first_lesson == needing->lesson_id ? call_rank::normal : call_rank::bulk;
     }
 }
 

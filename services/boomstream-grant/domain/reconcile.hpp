@@ -123,7 +123,7 @@ struct new_buyer
     std::string scope = whole_group;
     call_priority priority = call_priority::fresh;
     base::time_point ends_at{};
-    bool is_deferred = false; // for a cohort's date, or a purchase's later lesson: yields to other calls
+    call_rank rank = call_rank::normal;
 };
 
 struct plan

@@ -43,7 +43,7 @@ struct on_lesson_finished
     {
         dirty_pass mark;
         mark.stepik_user_id = event.stepik_user_id;
-        mark.priority = event.backfill ? call_priority::backfill : call_priority::fresh;
+        mark.rank = event.backfill ? student_rank::backfill : student_rank::new_pass;
         co_await passes->add(mark);
         co_return events::verdict::ack();
     }
@@ -79,7 +79,7 @@ struct on_account_linked
     {
         dirty_student mark;
         mark.user_id = event.user_id;
-        mark.priority = call_priority::backfill;
+        mark.rank = student_rank::backfill;
         co_await students->add(mark);
         co_return events::verdict::ack();
     }

@@ -30,7 +30,7 @@ void handle_waiting_student(db::transaction& tx, const events::device_reset_requ
     const auto reason = load_lesson_request(tx, e.request_id);
     const auto priority =
         reason == lesson_request::automatic_repair ? call_priority::backfill : call_priority::fresh;
-    mark_user_dirty(tx, e.user_id, priority); // the grant may not be planned yet
+    mark_user_dirty(tx, e.user_id, rank_in(priority)); // the grant may not be planned yet
     if (reason == lesson_request::awaits_grant)
         finish_buyer_request(tx, e.request_id, true, "Boomstream requests for this lesson were prioritized.");
     else

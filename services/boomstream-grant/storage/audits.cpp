@@ -453,7 +453,7 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
         std::vector<base::uuid> without_buyer;
         for (const auto& row : rows)
             without_buyer.push_back(get<base::uuid>(row, "user_id"));
-        mark_users_dirty(tx, without_buyer, call_priority::backfill); // finds open grants without a buyer
+        mark_users_dirty(tx, without_buyer, student_rank::backfill); // finds open grants without a buyer
     }
     if (const auto ids = buyer_ids_of_kind(findings, finding_kind::wrong_expiry); !ids.empty())
         done += static_cast<int>(tx.exec(extend_buyers, ids, course.ends_at).affected_rows());

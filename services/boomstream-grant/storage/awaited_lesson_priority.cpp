@@ -7,12 +7,11 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
-// Calls go out in the order of due_at. A buyer that a worker holds is about to go out anyway.
+// A buyer that a worker holds is about to go out anyway.
 constexpr db::statement prioritize_awaited{"access.prioritize_awaited", R"(
     update buyers
-    set is_deferred = false,
-        priority = 'fresh',
-        due_at = 'epoch'
+    set priority = 'fresh',
+        rank = 'awaited'
     where buyer_id in (
       select b.buyer_id
       from accounts.v_requests r

@@ -24,16 +24,15 @@ constexpr db::statement select_bulk_courses{"access.select_bulk_courses", R"(
       ) head
     ))"};
 
-// The first lesson of a purchase is backdated, to stay ahead of the later lessons of other purchases.
+// The first lesson of a purchase stays ahead of the later lessons of other purchases.
 constexpr db::statement defer_calls{"access.defer_calls", R"(
     update buyers b
-    set is_deferred = true,
-        due_at = b.due_at - case when bulk.is_for_purchase then interval '1 day' else interval '0' end
+    set rank = case when bulk.is_for_purchase then 'first_lesson' else 'bulk' end::call_rank
     from (
       select buyer_id, is_for_purchase
       from undeferred_calls u
       join buyers locked using (buyer_id, due_at)
-      where u.course_id = $1 and not is_for_new_pass
+      where u.course_id = $1 and locked.rank = 'normal' and not is_for_new_pass
       for update of locked skip locked
     ) bulk
     where b.buyer_id = bulk.buyer_id)",

@@ -68,6 +68,7 @@ constexpr db::statement retire_replaced{"access.retire_replaced", R"(
     update buyers o
     set state = 'closing',
         priority = 'fresh',
+        rank = 'normal',
         due_at = now(),
         extend = false,
         failures = 0,
@@ -421,7 +422,7 @@ void settlement::record_rejections(
 settlement_result settlement::finish()
 {
     // A revoke may have waited for one of these calls, and a pending request needs its outcome.
-    mark_users_dirty(tx_, to_recheck_, call_priority::fresh);
+    mark_users_dirty(tx_, to_recheck_, student_rank::single_change);
     outbox::add_envelopes(tx_, envelopes_);
     return std::move(out);
 }

@@ -87,7 +87,7 @@ const std::string select_due_calls_sql = fmt::format(R"(
     from unnest($1::bigint[], $2::boolean[], $5::boolean[]) as c (course_id, connected, has_ended)
     cross join lateral (
       select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.scope, b.state,
-        b.call_number, b.due_at, b.is_deferred
+        b.call_number, b.rank, b.due_at, b.position
       from buyers b
       where b.course_id = c.course_id
         and b.priority = $3
@@ -97,10 +97,11 @@ const std::string select_due_calls_sql = fmt::format(R"(
         and {}
         and {}
         and {}
-      order by b.is_deferred, b.due_at
+      order by b.rank, b.due_at, b.position
       limit $4
       for update of b skip locked
-    ) d)",
+    ) d
+    order by rank, due_at, position)",
     course_allows_call, api_key_works, no_call_in_flight, code_awaits_no_deletion, email_is_decided);
 const db::statement select_due_calls{"access.select_due_calls", select_due_calls_sql, db::plan_each_call};
 
@@ -207,7 +208,7 @@ const std::string mark_in_flight_sql = fmt::format(R"(
     update buyers b
     set state = case when b.state = 'pending' then 'requested' else b.state end,
         due_at = null,
-        is_deferred = false,
+        rank = 'normal',
         is_repeat = false,
         call_number = b.call_number + 1,
         requested_at = clock_timestamp(),
@@ -294,40 +295,26 @@ call_kind call_kind_for(buyer_state state)
     return call_kind::grant;
 }
 
-// Keyed by whether a call is deferred, and by the time at which it became due.
-using due_order = std::multimap<std::pair<bool, base::time_point>, call>;
-
-due_order read_due_calls(const pqxx::result& rows, call_priority priority)
+// `rows` is the result of select_due_calls.
+std::vector<call> read_calls_in_turn(const pqxx::result& rows, const claim_options& options)
 {
-    due_order all;
-    for (const auto& row : rows) {
-        call due_call;
+    std::vector<fair_scheduler::due_call> due;
+    for (const auto& row : rows)
+        due.push_back({get<std::int64_t>(row, "course_id"), get<call_rank>(row, "rank") > call_rank::normal});
+    std::vector<call> out;
+    for (const auto i : options.scheduler.round_robin_order(due)) {
+        const auto row = rows[static_cast<pqxx::result::size_type>(i)];
+        auto& due_call = out.emplace_back();
         due_call.buyer_id = get<base::uuid>(row, "buyer_id");
         due_call.user_id = get<base::uuid>(row, "user_id");
         due_call.course_id = get<std::int64_t>(row, "course_id");
         due_call.call_number = get<int>(row, "call_number");
-        due_call.priority = priority;
+        due_call.priority = options.priority;
         due_call.request.subscription = get<std::string>(row, "subscription_code");
         due_call.scope = get<std::string>(row, "scope");
         due_call.request.media = get<std::string>(row, "boom_media");
         due_call.kind = call_kind_for(get<buyer_state>(row, "state"));
-        all.emplace(std::pair(get<bool>(row, "is_deferred"), get<base::time_point>(row, "due_at")),
-            std::move(due_call));
     }
-    return all;
-}
-
-std::vector<call> in_fair_order(const due_order& all, const fair_scheduler& scheduler)
-{
-    std::vector<fair_scheduler::due_call> due;
-    std::vector<const call*> calls;
-    for (const auto& [key, due_call] : all) {
-        due.push_back({due_call.course_id, key.first});
-        calls.push_back(&due_call);
-    }
-    std::vector<call> out;
-    for (const auto i : scheduler.round_robin_order(due))
-        out.push_back(*calls[i]);
     return out;
 }
 
@@ -432,7 +419,7 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys, cons
         std::vector<base::uuid> students;
         for (const auto& row : tx.exec(drop_buyers_without_code, codeless))
             students.push_back(get<base::uuid>(row, "user_id"));
-        mark_users_dirty(tx, students, priority);
+        mark_users_dirty(tx, students, rank_in(priority));
     }
     if (!postponed.empty())
         tx.exec(postpone_calls, postponed, unreadable_code);
@@ -462,13 +449,13 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
         connected.push_back(course.connected);
         ended.push_back(course.has_ended);
     }
-    const auto due = read_due_calls(
-        tx.exec(select_due_calls, course_ids, connected, priority, options.max_calls, ended), priority);
+    const auto due = read_calls_in_turn(
+        tx.exec(select_due_calls, course_ids, connected, priority, options.max_calls, ended), options);
     if (due.empty())
         return {};
 
     claimed_calls out;
-    auto chosen = choose_calls(in_fair_order(due, options.scheduler), options.max_calls, options.limiter);
+    auto chosen = choose_calls(due, options.max_calls, options.limiter);
     if (const auto attempts = prepare_calls(tx, keys, callable, priority, chosen); !attempts.empty())
         out.calls = mark_calls_claimed(tx, attempts, chosen, options);
     const bool has_backlog = std::ssize(due) >= options.max_calls;

@@ -1,6 +1,6 @@
-// Marks students dirty, to be reconciled again. Marking is idempotent, so
-// it needs no inbox row: a redelivered message costs one more reconciliation. Every function wakes this
-// process's workers after the commit and returns how many students were newly marked.
+// Marks students dirty, to be reconciled again. A student who is marked already only moves up to a more urgent rank.
+// Marking is idempotent, so it needs no inbox row: a redelivered message costs one more reconciliation. Every function
+// wakes this process's workers after the commit, and returns how many students it has added or moved up.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -25,24 +25,24 @@ constexpr const char* topic_of(call_priority queue)
 struct dirty_pass
 {
     std::int64_t stepik_user_id = 0;
-    call_priority priority = call_priority::fresh;
+    student_rank rank = student_rank::new_pass;
 };
 
 // Skips students without an account here; account_linked marks them later.
 int mark_passes_dirty(db::transaction& tx, const std::vector<dirty_pass>& passes);
 
-int mark_user_dirty(db::transaction& tx, const base::uuid& user_id, call_priority priority);
-int mark_users_dirty(db::transaction& tx, const std::vector<base::uuid>& user_ids, call_priority priority);
+int mark_user_dirty(db::transaction& tx, const base::uuid& user_id, student_rank rank);
+int mark_users_dirty(db::transaction& tx, const std::vector<base::uuid>& user_ids, student_rank rank);
 
 struct dirty_student // an account, or somebody's enrollment in a course
 {
     base::uuid user_id{}; // nil: an enrollment
-    call_priority priority = call_priority::fresh;
+    student_rank rank = student_rank::single_change;
     std::int64_t course_id = 0;
     std::int64_t stepik_user_id = 0;
 };
 
-// An enrollment is fresh unless the course's first sweep found it.
+// An enrollment is a single change unless the course's first sweep found it.
 int mark_students_dirty(db::transaction& tx, const std::vector<dirty_student>& students);
 
 // Marks all students affected by a course change, with backfill priority, and increments the course's version.

@@ -235,7 +235,7 @@ std::string import_external_buyer(
             r.at = base::now();
             add_grant_request(tx, t.user_id, r, std::nullopt);
         }
-    mark_user_dirty(tx, t.user_id, call_priority::fresh);
+    mark_user_dirty(tx, t.user_id, student_rank::single_change);
     return {};
 }
 

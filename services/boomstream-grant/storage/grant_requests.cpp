@@ -136,7 +136,7 @@ void add_grant_request(db::transaction& tx, const base::uuid& user_id, const gra
 {
     tx.exec(insert_grant_request, r.request_id, r.grant ? "grant" : "revoke", user_id, r.course_id,
         r.lesson_id, r.actor, r.reason, r.at, message_to_student);
-    mark_user_dirty(tx, user_id, call_priority::fresh);
+    mark_user_dirty(tx, user_id, student_rank::single_change);
     finish_resets(tx, {user_id}); // a later reset may have arrived first
 }
 
@@ -149,7 +149,7 @@ void recover_lost_requests(db::transaction& tx)
     if (people.empty())
         return;
     tx.exec(outdate_reset_courses, people);
-    mark_users_dirty(tx, people, call_priority::fresh);
+    mark_users_dirty(tx, people, student_rank::single_change);
     finish_resets(tx, people);
 }
 
@@ -158,7 +158,7 @@ void reset_lesson(db::transaction& tx, const base::uuid& user_id, const grant_re
     tx.exec(insert_grant_request, r.request_id, "reset", user_id, r.course_id, r.lesson_id, r.actor, r.reason,
         r.at, nullptr);
     tx.exec(outdate_reset_courses, std::vector{user_id});
-    mark_user_dirty(tx, user_id, call_priority::fresh);
+    mark_user_dirty(tx, user_id, student_rank::single_change);
     finish_resets(tx, {user_id});
 }
 
@@ -166,7 +166,7 @@ void undo_grant_request(db::transaction& tx, const base::uuid& user_id, const gr
 {
     tx.exec(undo_request, r.request_id, r.grant ? "undone_grant" : "undone_revoke", user_id, r.course_id,
         r.lesson_id, r.actor, r.at);
-    mark_user_dirty(tx, user_id, call_priority::fresh);
+    mark_user_dirty(tx, user_id, student_rank::single_change);
     finish_resets(tx, {user_id});
 }
 

@@ -226,25 +226,25 @@ constexpr db::statement reopen_grants{"access.reopen_grants", R"(
         updated_at = now()
     where grant_id = any($1::uuid[]) and closing)"};
 
-// The buyers are due a microsecond apart, so that their calls keep the order of the plan.
+// `position` keeps the order of the plan, and so of the course.
 // One element for each buyer: $1 buyer, $2 student, $3 course, $4 subscription, $5 video, $6 priority,
-// $7 code version, $8 the encrypted code, $9 its HMAC, $10 expiry, $11 its call is deferred, $12 scope,
+// $7 code version, $8 the encrypted code, $9 its HMAC, $10 expiry, $11 the rank of its call, $12 scope,
 // $13 the digest of the course's key
 constexpr db::statement insert_buyers{"access.insert_buyers", R"(
     insert into buyers (buyer_id, user_id, course_id, subscription_code, boom_media, priority,
-      boom_code_version, hash_ciphertext, hash_hmac, ends_at, is_deferred, scope, key_digest, state, due_at)
+      boom_code_version, hash_ciphertext, hash_hmac, ends_at, rank, scope, key_digest, position, state, due_at)
     select t.buyer_id, t.user_id, t.course_id, t.code, t.media, t.priority, t.boom_code_version,
-      t.hash_ciphertext, t.hash_hmac, t.ends_at, t.is_deferred, t.scope, t.key_digest, 'pending',
-      now() - (cardinality($1::uuid[]) - t.ordinal) * interval '1 microsecond'
+      t.hash_ciphertext, t.hash_hmac, t.ends_at, t.rank, t.scope, t.key_digest, t.position, 'pending', now()
     from unnest($1::uuid[], $2::uuid[], $3::bigint[], $4::text[], $5::text[], $6::text[], $7::bigint[],
-      $8::bytea[], $9::bytea[], $10::timestamptz[], $11::boolean[], $12::text[], $13::text[])
+      $8::bytea[], $9::bytea[], $10::timestamptz[], $11::call_rank[], $12::text[], $13::text[])
       with ordinality as t (buyer_id, user_id, course_id, code, media, priority, boom_code_version,
-        hash_ciphertext, hash_hmac, ends_at, is_deferred, scope, key_digest, ordinal))"};
+        hash_ciphertext, hash_hmac, ends_at, rank, scope, key_digest, position))"};
 
 constexpr db::statement close_buyers{"access.close_buyers", R"(
     update buyers
     set state = 'closing',
         priority = $2,
+        rank = 'normal',
         failures = 0,
         unsent_count = 0,
         due_at = now(),
@@ -285,19 +285,18 @@ constexpr db::statement change_buyer_courses{"access.change_buyer_courses", R"(
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, course_id)
     where b.buyer_id = t.buyer_id and b.state = 'live')"};
 
-// Buyers with the nearest end go first: the update is due 30 days before the end, so from that date it goes
-// before passes queued later. Earlier it is not urgent. If a call is in flight, another call follows it.
+// An update is urgent if the old or the new end is near. If a call is in flight, another call follows it.
 constexpr db::statement update_expiries{"access.update_expiries", R"(
     update buyers b
     set ends_at = t.ends_at,
         is_repeat = false,
         extend = b.state <> 'pending' or b.is_uncertain,
         priority = case when b.state = 'live' and not b.extend then 'backfill' else b.priority end,
-        due_at = case
-          when b.state = 'live' and b.request_deadline is null
-            then least(now(), least(b.ends_at, t.ends_at) - interval '30 days')
-          else b.due_at
-        end
+        rank = case
+          when b.state = 'live' and least(b.ends_at, t.ends_at) < now() + interval '1 day' then 'awaited'
+          else b.rank
+        end,
+        due_at = case when b.state = 'live' and b.request_deadline is null then now() else b.due_at end
     from unnest($1::uuid[], $2::timestamptz[]) as t (buyer_id, ends_at)
     where b.buyer_id = t.buyer_id and b.state in ('pending', 'requested', 'live'))"};
 
@@ -336,9 +335,8 @@ struct buyer_columns
 {
     std::vector<base::uuid> ids, users;
     std::vector<std::int64_t> courses, versions;
-    std::vector<std::string> codes, media, scopes, priorities, boxes, hmacs, key_digests;
+    std::vector<std::string> codes, media, scopes, priorities, boxes, hmacs, key_digests, ranks;
     std::vector<std::optional<base::time_point>> ends;
-    std::vector<bool> is_deferred;
 };
 
 struct decision_columns
@@ -496,7 +494,7 @@ private:
             new_buyers_.hmacs.push_back(code.hmac);
             new_buyers_.key_digests.push_back(code.key_digest);
             new_buyers_.ends.emplace_back(added.ends_at);
-            new_buyers_.is_deferred.push_back(added.is_deferred);
+            new_buyers_.ranks.emplace_back(base::name_of(added.rank));
             out_.queues_with_calls.insert(added.priority);
         }
     }
@@ -565,7 +563,7 @@ private:
             queue_statement(insert_buyers, new_buyers_.ids, new_buyers_.users, new_buyers_.courses,
                 new_buyers_.codes, new_buyers_.media, new_buyers_.priorities, new_buyers_.versions,
                 db::bytea_array_param(new_buyers_.boxes), db::bytea_array_param(new_buyers_.hmacs),
-                db::timestamp_array(new_buyers_.ends), new_buyers_.is_deferred, new_buyers_.scopes,
+                db::timestamp_array(new_buyers_.ends), new_buyers_.ranks, new_buyers_.scopes,
                 new_buyers_.key_digests);
     }
 

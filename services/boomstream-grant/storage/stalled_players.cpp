@@ -15,8 +15,8 @@ constexpr db::statement schedule_repeats{"access.schedule_repeats", R"(
     set extend = true,
         repeated_at = now(),
         priority = $4::text,
-        is_deferred = false,
-        due_at = 'epoch',
+        rank = 'awaited',
+        due_at = now(),
         is_repeat = not b.extend and not exists (
           select from audit_findings f
           where f.kind = 'repeats_stopped' and f.subscription_code = b.subscription_code

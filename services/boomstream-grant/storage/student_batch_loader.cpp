@@ -29,21 +29,21 @@ constexpr db::statement claim_dirty{"access.claim_dirty", R"(
         select ctid
         from reconcile_queue
         where priority = $1
-        order by since
+        order by rank, since
         limit $2
         for update skip locked
       ))
-      returning user_id, since
+      returning user_id, rank, since
     )
-    select user_id, since
+    select user_id, rank, since
     from taken
     -- Not a filter: this fills named_students (sql/access/010_grants.sql), which the next statements read.
     where (select set_config('coursegate.named', array_agg(user_id)::text, true) from taken) <> '')"};
 
 constexpr db::statement requeue_dirty{"access.requeue_dirty", R"(
-    insert into reconcile_queue (user_id, priority, since)
-    select user_id, $3, since
-    from unnest($1::uuid[], $2::timestamptz[]) as t (user_id, since))"};
+    insert into reconcile_queue (user_id, rank, since)
+    select user_id, rank, since
+    from unnest($1::uuid[], $2::student_rank[], $3::timestamptz[]) as t (user_id, rank, since))"};
 
 // Joins the current account; its columns are NULL if there is none. `at` is not now(): the transaction may be
 // older than the purchase that marked the student, and the purchase would then seem not to have begun.
@@ -247,11 +247,9 @@ private:
         for (const auto& q : reads)
             all.push_back(q);
         auto found = db::exec_by_key(tx_, "access.take_students", all);
-        std::unordered_map<base::uuid, base::time_point> since;
-        for (const auto& row : found[0]) {
+        const auto marks = found[0];
+        for (const auto& row : marks)
             out_.dirty_ids.push_back(get<base::uuid>(row, "user_id"));
-            since.emplace(out_.dirty_ids.back(), get<base::time_point>(row, "since"));
-        }
         found.erase(found.begin());
         out_.full = static_cast<int>(out_.dirty_ids.size()) == limit;
         if (static_cast<std::size_t>(found[0].size()) == out_.dirty_ids.size())
@@ -261,30 +259,32 @@ private:
         // stale.
         tx_.exec(insert_students, out_.dirty_ids);
         found = db::exec_by_key(tx_, "access.read_students", reads);
-        requeue_locked(found[0], since);
+        requeue_locked(found[0], marks);
         return found;
     }
 
     // Puts students whose row another transaction has locked back into access.reconcile_queue, unchanged.
-    void requeue_locked(
-        const pqxx::result& locked, const std::unordered_map<base::uuid, base::time_point>& since)
+    void requeue_locked(const pqxx::result& locked_here, const pqxx::result& marks)
     {
-        std::set<base::uuid> locked_here;
-        for (const auto& row : locked)
-            locked_here.insert(get<base::uuid>(row, "user_id"));
-        std::vector<base::uuid> busy;
-        std::vector<std::optional<base::time_point>> busy_since;
-        for (const auto& row : tx_.exec(select_known_students, out_.dirty_ids)) {
-            const auto id = get<base::uuid>(row, "user_id");
-            if (locked_here.contains(id))
-                continue;
-            busy.push_back(id);
-            busy_since.emplace_back(since.at(id));
-            std::erase(out_.dirty_ids, id);
-        }
-        out_.has_locked_students = !busy.empty();
-        if (out_.has_locked_students)
-            tx_.exec(requeue_dirty, busy, db::timestamp_array(busy_since), priority_);
+        std::set<base::uuid> busy;
+        for (const auto& row : tx_.exec(select_known_students, out_.dirty_ids))
+            busy.insert(get<base::uuid>(row, "user_id"));
+        for (const auto& row : locked_here)
+            busy.erase(get<base::uuid>(row, "user_id"));
+        if (busy.empty())
+            return;
+        std::vector<base::uuid> ids;
+        std::vector<std::string> ranks;
+        std::vector<std::optional<base::time_point>> since;
+        for (const auto& mark : marks)
+            if (const auto id = get<base::uuid>(mark, "user_id"); busy.contains(id)) {
+                ids.push_back(id);
+                ranks.push_back(get<std::string>(mark, "rank"));
+                since.push_back(optional_time(mark, "since"));
+                std::erase(out_.dirty_ids, id);
+            }
+        tx_.exec(requeue_dirty, ids, ranks, db::timestamp_array(since));
+        out_.has_locked_students = true;
     }
 
     void read_accounts(const pqxx::result& locked)

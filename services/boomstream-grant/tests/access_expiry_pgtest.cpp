@@ -255,7 +255,7 @@ TEST_CASE("a subscription that two courses use ends with the last of them")
     });
 }
 
-TEST_CASE("the earliest expiry is sent to Boomstream first")
+TEST_CASE("an expiry that is near is sent to Boomstream first")
 {
     constexpr std::int64_t other = 4711;
     world w;
@@ -266,7 +266,7 @@ TEST_CASE("the earliest expiry is sent to Boomstream first")
     w.settings.budget.concurrency = 1;
     w.settings.call_deadline = 30s; // the late call below is held until we have checked
     w.add_user(101);
-    w.sql("update catalog.courses set access_until = now() + interval '20 days' where course_id = 4711;"
+    w.sql("update catalog.courses set access_until = now() + interval '20 hours' where course_id = 4711;"
           "insert into catalog.access_rules (course_id, scope, scope_id, rule)"
           " values (4711, 'course', 4711, 'always')");
     w.run_scenario([&]() -> async::task<void> {
@@ -281,11 +281,17 @@ TEST_CASE("the earliest expiry is sent to Boomstream first")
         co_await set_access_expiry(w, "null", other);
         co_await w.until("planned",
             [&] { return w.query_number("select count(*) from access.buyers where extend") == 3; });
-        CHECK(w.query_value(
-                  "select course_id from access.buyers where due_at is not null order by due_at limit 1") ==
-              "4711");
+        CHECK(
+            w.query_value(
+                "select course_id from access.buyers where due_at is not null order by rank, due_at limit 1") ==
+            "4711");
         CHECK(w.query_value("select string_agg(course_id || ':' || waiting, ' ' order by course_id)"
                             " from access.v_pending_expiry_updates") == "4711:1 247644:2");
+        w.sql("insert into accounts.course_closures select id, 4711 from accounts.users");
+        co_await set_access_expiry(w, "null", other);
+        co_await w.until("a deletion, which is not as urgent as the update was", [&] {
+            return w.query_value("select rank from access.buyers where state = 'closing'") == "normal";
+        });
         w.stub.release.set();
         co_await w.until("told", [&] { return w.is_idle(); });
     });
@@ -302,7 +308,7 @@ TEST_CASE("an unsent grant is withdrawn when nothing unlocks its lesson any more
         co_await w.wait_for_grant_state(anna, 11, "pending");
         w.sql(
             "update learning.enrollments set left_at = now();"
-            "insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
+            "insert into access.reconcile_queue (user_id, rank) select id, 'single_change' from accounts.users");
         co_await w.until(
             "taken back", [&] { return w.grant_states_of(anna, 11) == "(none)" && w.is_idle(); });
         CHECK(w.decision_reason(anna, 11) == "left_course");

@@ -24,7 +24,8 @@ std::vector<base::uuid> set_up_course(world& w)
         users.push_back(w.add_user(101 + i, "11111111" + std::to_string(i)));
         w.write_pass(101 + i, 11);
     }
-    w.sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
+    w.sql(
+        "insert into access.reconcile_queue (user_id, rank) select id, 'single_change' from accounts.users");
     return users;
 }
 

@@ -26,7 +26,7 @@ struct school : world
 
     void mark_all_dirty()
     {
-        sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
+        sql("insert into access.reconcile_queue (user_id, rank) select id, 'single_change' from accounts.users");
     }
 
     async::task<void> unlock_lesson()

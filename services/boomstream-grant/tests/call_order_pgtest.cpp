@@ -26,8 +26,8 @@ struct backlog_world : world
 
     void mark_all_dirty()
     {
-        sql("insert into access.reconcile_queue (user_id, priority)"
-            " select id, 'fresh' from accounts.users on conflict do nothing");
+        sql("insert into access.reconcile_queue (user_id, rank)"
+            " select id, 'single_change' from accounts.users on conflict do nothing");
         db::session worker(instance::pool_settings(*this));
         settings_cache known;
         worker.transact([&](db::transaction& tx) { reconcile_round(tx, known, keys, 100, {}); });
@@ -99,6 +99,32 @@ TEST_CASE("a student who waits at a lesson goes before the backlog, even with an
           "backfill");
 }
 
+TEST_CASE("students are taken by rank and then by time, and a mark only moves a student up", "[queue]")
+{
+    world w;
+    add_small_course(w);
+    std::vector<base::uuid> students;
+    for (int stepik_id = 100; stepik_id < 105; ++stepik_id) {
+        students.push_back(w.add_user(stepik_id));
+        w.write_pass(stepik_id, 11);
+    }
+    db::session worker(instance::pool_settings(w));
+    using enum student_rank;
+    for (const auto& mark :
+        std::vector<std::pair<std::size_t, student_rank>>{{0, cohort}, {1, backfill}, {2, single_change},
+            {3, new_pass}, {4, single_change}, {3, cohort}, {1, cohort}, {2, single_change}})
+        worker.transact([&](db::transaction& tx) { mark_user_dirty(tx, students[mark.first], mark.second); });
+    CHECK(w.query_number("select count(*) from access.reconcile_queue"
+                         " where since between now() - interval '1 hour' and now()") == 5);
+
+    settings_cache known;
+    for (std::size_t i = 0; i < students.size(); ++i)
+        worker.transact([&](db::transaction& tx) { reconcile_round(tx, known, w.keys, 1, {}); });
+    CHECK(
+        w.query_value("select string_agg(stepik_user_id::text, ' ' order by queued_at) from access.grants") ==
+        "103 102 104 100 101");
+}
+
 TEST_CASE("the first call for a group names a video that works, also when the queue was empty", "[queue]")
 {
     world w;
@@ -109,7 +135,7 @@ TEST_CASE("the first call for a group names a video that works, also when the qu
           " (247644, 'MEDIA013', 'SBXGROUP', 'missing'), (247644, 'MEDIA014', 'SBXGROUP', 'ready')");
     settings_cache known;
     const auto round = db::session(instance::pool_settings(w)).transact([&](db::transaction& tx) {
-        mark_passes_dirty(tx, {{101, call_priority::fresh}});
+        mark_passes_dirty(tx, {{101, student_rank::new_pass}});
         return reconcile_round(tx, known, w.keys, 1, {.max_calls = 1, .duration = 1h});
     });
     CHECK(round.claimed.calls.at(0).request.media == "MEDIA014");
@@ -154,7 +180,8 @@ TEST_CASE("a cohort unlocks on its date, behind a new pass and a student who wai
         settings_cache known;
         worker.transact([&](db::transaction& tx) { reconcile_round(tx, known, w.keys, students, {}); });
     };
-    w.sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
+    w.sql(
+        "insert into access.reconcile_queue (user_id, rank) select id, 'single_change' from accounts.users");
     reconcile_next(100);
     CHECK(w.query_number("select count(*) from access.grants") == 0);
     CHECK(w.query_number("select count(*) from access.students, catalog.unlock_dates"
@@ -163,7 +190,7 @@ TEST_CASE("a cohort unlocks on its date, behind a new pass and a student who wai
     w.sql(
         "update catalog.unlock_dates set not_before = now(); update access.students set recheck_at = now()");
     worker.transact([&](db::transaction& tx) { mark_due_dirty(tx); });
-    worker.transact([&](db::transaction& tx) { mark_user_dirty(tx, waiting, call_priority::fresh); });
+    worker.transact([&](db::transaction& tx) { mark_user_dirty(tx, waiting, student_rank::single_change); });
     reconcile_next(1);
     CHECK(w.query_value("select user_id from access.grants") == base::to_string(waiting));
     reconcile_next(100);
@@ -172,7 +199,7 @@ TEST_CASE("a cohort unlocks on its date, behind a new pass and a student who wai
 
     const auto passer = w.add_user(201);
     w.write_pass(201, 12);
-    worker.transact([&](db::transaction& tx) { mark_user_dirty(tx, passer, call_priority::fresh); });
+    worker.transact([&](db::transaction& tx) { mark_user_dirty(tx, passer, student_rank::single_change); });
     reconcile_next(1);
     w.run_scenario(
         [&]() -> async::task<void> { co_await w.until("an empty queue", [&] { return w.is_idle(); }); });

@@ -78,7 +78,7 @@ TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a p
     sql("insert into access.provider_health (course_id, ok, last_ok_at) values (247644, true, now())");
     CHECK(fault_with("priority = 'backfill'").empty());
     CHECK(fault_with("priority = 'fresh'") == "calls_late");
-    CHECK(fault_with("priority = 'fresh', due_at = 'epoch'").empty());
+    CHECK(fault_with("priority = 'fresh', rank = 'awaited'").empty());
     CHECK(fault_with("priority = 'fresh', ends_at = created_at").empty());
     CHECK(fault_with("unsent_count = 1").empty());
     CHECK(fault_with("failures = 1, failing_since = now(), reason = 'Rate limit exceeded'").empty());

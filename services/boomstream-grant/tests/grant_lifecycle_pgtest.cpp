@@ -382,8 +382,8 @@ TEST_CASE("the rate of calls is shared by all instances")
     w.run_scenario(
         [&]() -> async::task<void> {
             const auto began = std::chrono::steady_clock::now();
-            w.sql("insert into access.reconcile_queue (user_id, priority)"
-                  " select id, 'fresh' from accounts.users");
+            w.sql("insert into access.reconcile_queue (user_id, rank)"
+                  " select id, 'single_change' from accounts.users");
             co_await w.until("all", [&] { return w.stub.count_buyers("SUB11") == 30; }, 60s);
             const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
             CHECK(took.count() > 1.2); // 30 calls at 20 a second, a few of them at once

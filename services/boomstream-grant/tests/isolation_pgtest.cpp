@@ -26,7 +26,7 @@ struct cohort_world : world
     {
         db::session(instance::pool_settings(*this)).transact([&](db::transaction& tx) {
             mark_course_dirty(tx, course_id);
-            mark_users_dirty(tx, cohort, call_priority::fresh);
+            mark_users_dirty(tx, cohort, student_rank::single_change);
         });
     }
 
@@ -104,7 +104,7 @@ TEST_CASE_METHOD(
     write_pass(201, 12);
     settings_cache cache;
     db::session(instance::pool_settings(*this)).transact([&](db::transaction& tx) {
-        mark_passes_dirty(tx, {{201, call_priority::fresh}});
+        mark_passes_dirty(tx, {{201, student_rank::new_pass}});
         reconcile_round(tx, cache, keys, 1, {});
     });
     CHECK(grant_states_of(anna, 12) == "pending");

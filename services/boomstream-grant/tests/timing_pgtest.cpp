@@ -27,7 +27,7 @@ TEST_CASE("a purchase that is committed after a worker's transaction has begun u
         w.sql(R"(
     insert into shop.v_entitlements (user_id, course_id, lesson_id, source, follows_unlock_rules)
       select id, 247644, 11, 'order 7', false from accounts.users;
-    insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users)");
+    insert into access.reconcile_queue (user_id, rank) select id, 'single_change' from accounts.users)");
         return reconcile_round(tx, known, w.keys, 1, {.max_calls = 1, .duration = 1h}).claimed.calls.size();
     });
     CHECK(calls == 1);
@@ -39,7 +39,8 @@ TEST_CASE("a key that is rejected after a worker has read the courses gets no fu
     add_small_course(w);
     w.add_user(101);
     w.write_pass(101, 11);
-    w.sql("insert into access.reconcile_queue (user_id, priority) select id, 'fresh' from accounts.users");
+    w.sql(
+        "insert into access.reconcile_queue (user_id, rank) select id, 'single_change' from accounts.users");
     db::session worker(instance::pool_settings(w));
     settings_cache known;
     worker.transact([&](db::transaction& tx) { reconcile_round(tx, known, w.keys, 1, {}); });
@@ -130,7 +131,7 @@ TEST_CASE("is_idle() is false while work moves from a call to a dirty student")
       end loop;
     end $$;
     update buyers set request_deadline = null;
-    insert into reconcile_queue (user_id, priority) select user_id, 'fresh' from buyers)");
+    insert into reconcile_queue (user_id, rank) select user_id, 'single_change' from buyers)");
         });
     });
     REQUIRE(is_locked.get_future().wait_for(30s) == std::future_status::ready);

@@ -22,8 +22,8 @@ constexpr auto lock_second_factors = R"(
 // The grants stay, so reconciliation adds new buyers. boomstream-grant's storage/lost_codes.hpp deletes the old ones.
 // No student has code version 0, so an old buyer is never reused.
 constexpr auto replace_buyers = R"(
-    insert into reconcile_queue (user_id, priority)
-      select distinct user_id, 'backfill' from buyers where {lost} and state <> 'gone' on conflict do nothing;
+    insert into reconcile_queue (user_id, rank)
+      select distinct user_id, 'backfill'::student_rank from buyers where {lost} and state <> 'gone' on conflict do nothing;
     update grants g set state = 'pending', request_deadline = null, next_attempt_at = null, updated_at = now()
       where g.state in ('requested', 'failed') and exists (select from buyers b where {lost} and b.state <> 'gone'
         and b.user_id = g.user_id and b.subscription_code = g.subscription_code and b.scope = any (g.scopes));

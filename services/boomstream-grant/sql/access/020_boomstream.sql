@@ -104,9 +104,9 @@ create or replace view v_buyer_hashes as
     from buyers
     where state = 'live';
 
--- Due calls that may turn out to be bulk work (storage/bulk_calls.hpp). A waiting student's call is due at
--- 'epoch'. A rule change or a merge also creates grants for passes, but long after they were seen. OFFSET
--- keeps the planner from hashing all grants instead of looking up one student's.
+-- Due calls that may turn out to be bulk work (storage/bulk_calls.hpp). A rule change or a merge also creates
+-- grants for passes, but long after they were seen. OFFSET keeps the planner from hashing all grants instead
+-- of looking up one student's.
 create or replace view undeferred_calls as
     select buyer_id, course_id, due_at,
       exists (
@@ -128,4 +128,4 @@ create or replace view undeferred_calls as
         offset 0
       ) as is_for_purchase
     from buyers b
-    where priority = 'fresh' and not is_deferred and due_at > 'epoch' and due_at <= now();
+    where priority = 'fresh' and rank = 'normal' and due_at <= now();

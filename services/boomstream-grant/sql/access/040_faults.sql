@@ -50,9 +50,8 @@ create or replace view failing_calls as
         where last_ok_at > now() - interval '3 minutes'
       );
 
--- Calls that have been due for three minutes without an attempt, whatever holds them up. Backfill may take
--- longer while Boomstream responds. 'epoch' marks a call that was moved to the front
--- (storage/awaited_lesson_priority.hpp).
+-- Calls that have been due for three minutes without an attempt, whatever holds them up. Backfill and bulk work
+-- may take longer while Boomstream responds, and an awaited call may have been either.
 create or replace view late_calls as
     select 'calls_late' as kind, course_id, user_id,
       greatest(due_at, created_at) as since,
@@ -64,7 +63,7 @@ create or replace view late_calls as
       and failures + unsent_count = 0
       and (state <> 'pending' or ends_at > now())
       and (
-        priority = 'fresh' and not is_deferred and due_at > 'epoch'
+        priority = 'fresh' and rank = 'normal'
         or not exists (
           select from provider_health
           where last_ok_at > now() - interval '3 minutes'
