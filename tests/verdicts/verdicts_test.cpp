@@ -227,11 +227,11 @@ private:
             if (terms[i].is_removed || there.manual == false || course_.has_ended(now_))
                 continue;
             if (has(false))
-                RC_ASSERT(bought[i].allowed_by.has_value());
-            else if (has(true) && by_rules[i].allowed_by == courses::reason::passed)
-                RC_ASSERT(bought[i].allowed_by.has_value());
-            else if (!has(true) && !there.lent && bought[i].allowed_by)
-                RC_ASSERT(unbought[i].allowed_by.has_value());
+                RC_ASSERT(bought[i].basis.has_value());
+            else if (has(true) && by_rules[i].basis == courses::reason::passed)
+                RC_ASSERT(bought[i].basis.has_value());
+            else if (!has(true) && !there.is_held_by_entitlement && bought[i].basis)
+                RC_ASSERT(unbought[i].basis.has_value());
         }
     }
 
@@ -366,9 +366,9 @@ private:
                     g.has_lapsed = held.has_lapsed();
                 }
             const auto& published = boomstream_.student.decisions.at({course_.id, l.id});
-            if (published.why.ends_with("_manually")) {
+            if (published.reason.ends_with("_manually")) {
                 there.decision.emplace().open = published.open;
-                there.decision->reason = published.why;
+                there.decision->reason = published.reason;
             }
         }
         syllabus->terms = unlock_conditions_of(structure_, rules_, media_);

@@ -354,7 +354,7 @@ access_explanation explain_expired_access(const texts::localizer& tr, const expi
 std::string unlock_date_note(const texts::localizer& tr, const access_trail& t)
 {
     const auto& ruling = t.current_verdict;
-    if (!ruling.not_before || ruling.why == reason::scheduled || t.course.archived_at)
+    if (!ruling.not_before || ruling.reason == reason::scheduled || t.course.archived_at)
         return {};
     return tr.text(say("The video will not unlock before {time}."), {{"time", format_unlock_date(tr, t)}});
 }

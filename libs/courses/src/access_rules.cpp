@@ -1,7 +1,8 @@
-#include "coursegate/courses/course.hpp"
+#include "coursegate/courses/access_verdict.hpp"
 
 #include <algorithm>
 #include <string_view>
+#include <unordered_map>
 
 namespace coursegate::courses {
 
@@ -32,6 +33,36 @@ governing_rule rule_for(const lesson& l, const std::vector<access_rule>& rules)
     out.scope = found->scope;
     out.scope_id = found->scope_id;
     out.days = found->days;
+    return out;
+}
+
+std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& structure,
+    const std::vector<access_rule>& rules, const std::vector<media_part>& media)
+{
+    std::vector<unlock_conditions> out;
+    std::unordered_map<std::int64_t, std::size_t> positions;
+    for (const auto& l : structure) {
+        const auto rule = rule_for(l, rules);
+        unlock_conditions t;
+        t.lesson_id = l.id;
+        t.is_removed = l.is_removed;
+        t.has_tasks = l.gradable_steps > 0;
+        t.rule = rule.rule;
+        t.days = rule.days.value_or(0);
+        t.passes_too = rule.scope == "default";
+        if (t.rule == rule_kind::with_previous && !t.has_tasks)
+            t.begins_at = l.begins_at;
+        t.not_before = l.not_before();
+        positions.emplace(l.id, out.size());
+        out.push_back(t);
+    }
+    for (const auto& m : media)
+        if (const auto position = positions.find(m.lesson_id); position != positions.end()) {
+            out[position->second].has_video = true;
+            std::ranges::copy(
+                m.former_lesson_ids, std::back_inserter(out[position->second].former_lesson_ids));
+            out[position->second].names_subscription |= m.subscription_code.has_value();
+        }
     return out;
 }
 

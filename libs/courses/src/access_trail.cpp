@@ -170,7 +170,7 @@ bool trail_student::is_unchecked(std::int64_t course_id) const
 
 bool access_trail::has_entitlement_ended() const
 {
-    return current_verdict.has_lapsed && std::ranges::none_of(grants, &trail_grant::is_reset);
+    return current_verdict.has_lost_access && std::ranges::none_of(grants, &trail_grant::is_reset);
 }
 
 std::string_view to_string(stage s)
@@ -231,7 +231,7 @@ std::string describe_decision(const access_trail& t, const trail_decision& d)
         about.by = t.entitlement ? t.entitlement->slice : "?";
         about.because = t.entitlement ? t.entitlement->source : "";
     }
-    about.has_lapsed = !d.open && t.has_entitlement_ended();
+    about.has_lost_access = !d.open && t.has_entitlement_ended();
     return describe_decision(*why, about);
 }
 
@@ -241,15 +241,15 @@ stage stage_of(const access_trail& t)
         return stage::course_closed;
     // A manual close, the end of access or the lesson's removal from the course overrides everything else
     // until it is undone.
-    if (t.current_verdict.why == reason::locked_manually || t.current_verdict.why == reason::access_ended ||
-        t.current_verdict.why == reason::not_in_course)
-        return stage_of_reason(t.current_verdict.why, t);
+    if (t.current_verdict.reason == reason::locked_manually ||
+        t.current_verdict.reason == reason::access_ended || t.current_verdict.reason == reason::not_in_course)
+        return stage_of_reason(t.current_verdict.reason, t);
     if (t.media.empty())
         return t.lesson.is_removed ? stage::not_in_course : stage::no_video;
     // A grant that has not been requested from Boomstream yet counts only while the current verdict is open;
     // otherwise it is withdrawn. The same holds for a lent grant, however far Boomstream is with closing it.
     const bool is_requested =
-        !t.current_verdict.has_lapsed &&
+        !t.current_verdict.has_lost_access &&
         std::any_of(t.grants.begin(), t.grants.end(), [](const trail_grant& g) {
             return g.state == grant_state::requested || g.state == grant_state::confirmed;
         });
@@ -261,10 +261,10 @@ stage stage_of(const access_trail& t)
             [&](const media_part& part) { return !subscription_of(t, part); }))
         return stage::no_subscription;
     // A student who has left, teaches or has to buy is told so, whatever else is missing.
-    if (t.current_verdict.why == reason::left_course || t.current_verdict.why == reason::teaches ||
-        t.current_verdict.why == reason::purchase_required)
-        return stage_of_reason(t.current_verdict.why, t);
-    return stage_of_reason(t.current_verdict.missing.value_or(t.current_verdict.why), t);
+    if (t.current_verdict.reason == reason::left_course || t.current_verdict.reason == reason::teaches ||
+        t.current_verdict.reason == reason::purchase_required)
+        return stage_of_reason(t.current_verdict.reason, t);
+    return stage_of_reason(t.current_verdict.missing.value_or(t.current_verdict.reason), t);
 }
 
 bool is_blocked_by_tasks(stage s)

@@ -98,7 +98,7 @@ std::string explain_access_to_staff(const texts::localizer& tr, access_trail t, 
     std::string out;
     if (!t.closure && t.has_entitlement_ended())
         out = tr.text(say("The student’s access has ended.")) + " ";
-    t.current_verdict.has_lapsed = false; // else explain_access() says so again, to the student
+    t.current_verdict.has_lost_access = false; // else explain_access() says so again, to the student
     const auto sentence = staff_sentence_for_stage(s, t);
     if (sentence.empty())
         return out +

@@ -72,7 +72,7 @@ void apply_verdict(access_trail& t, const student_course& c, const verdict& deci
 // By the verdict, not the stage, because a lesson without a video holds the next one back too.
 bool is_blocked(const access_trail& t)
 {
-    const auto why = t.current_verdict.why;
+    const auto why = t.current_verdict.reason;
     return why == reason::module_not_open || why == reason::cannot_be_passed ||
            (why == reason::previous_not_open && t.is_previous_blocked) ||
            (why == reason::not_passed && next_task_of(t).state != task_state::unsolved);
@@ -211,7 +211,7 @@ student_status student_status_of(const trail_student& who, const student_course&
         // A manual grant waits for the end of the pause. Its lesson's grants remain from before an earlier lock.
         const bool is_held_back = l.decision && l.decision->reason == to_string(reason::course_paused);
         for (const auto& g : l.grants) {
-            there.lapsed = there.lapsed || g.has_lapsed;
+            there.has_lost_access = there.has_lost_access || g.has_lapsed;
             if (g.has_lapsed || is_held_back)
                 continue;
             revoked = revoked || g.state == grant_state::revoked;
@@ -219,16 +219,16 @@ student_status student_status_of(const trail_student& who, const student_course&
             waits = waits || awaits_call;
             if (g.state == grant_state::requested || g.state == grant_state::confirmed) {
                 is_requested = true;
-                (g.is_lent ? there.lent : there.granted) = true;
+                (g.is_lent ? there.is_held_by_entitlement : there.is_held_permanently) = true;
             }
             else if (g.is_lent && awaits_call) // a bought video may have moved to this lesson
-                there.lent = true;
+                there.is_held_by_entitlement = true;
             there.confirmed = there.confirmed || g.state == grant_state::confirmed;
         }
         // Only boomstream-grant knows that a waiting grant continues an earlier one, which no pause or date holds up.
         there.has_moved = l.stays_open && waits;
         if (there.has_moved && !is_requested)
-            there.granted = true;
+            there.is_held_permanently = true;
         if (l.decision)
             there.manual = l.decision->reason != to_string(reason::locked_manually);
         else if (revoked && !is_requested && !waits)
@@ -292,7 +292,7 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& t)
     t.closure = there.closure;
     t.expired = find_expired_access(there, base::now());
     apply_verdict(t, there, verdicts.at(there.syllabus->index_by_lesson.at(t.lesson.id)));
-    if (t.current_verdict.why != reason::previous_not_open)
+    if (t.current_verdict.reason != reason::previous_not_open)
         return;
     student_snapshot view;
     view.student = who;
@@ -321,7 +321,7 @@ void for_each_lesson(const student_snapshot& v, const student_course& c,
         t.watching = c.lessons[i].watching;
         const auto at = stage_of(t);
         // The student only has to wait: the lesson unlocks with the previous lesson, which is unlocked or unlocking.
-        const bool follows = at == stage::waits_for_previous && t.current_verdict.allowed_by;
+        const bool follows = at == stage::waits_for_previous && t.current_verdict.basis;
         const auto seen = follows ? display_state::unlocking : display_state_of(at);
         if (l.lesson.is_removed && seen == display_state::locked && at != stage::video_unavailable &&
             l.lesson.id != named)

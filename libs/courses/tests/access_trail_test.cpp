@@ -88,8 +88,8 @@ void evaluate_trail(access_trail& t)
     there.passed = t.progress && t.progress->passed;
     there.in_review = t.progress && t.progress->in_review;
     for (const auto& g : t.grants) {
-        there.granted =
-            there.granted || g.state == grant_state::requested || g.state == grant_state::confirmed;
+        there.is_held_permanently = there.is_held_permanently || g.state == grant_state::requested ||
+                                    g.state == grant_state::confirmed;
         there.confirmed = there.confirmed || g.state == grant_state::confirmed;
     }
     if (t.decision && t.decision->reason.ends_with("_manually"))
@@ -656,7 +656,7 @@ TEST_CASE("a lesson without tasks is decided again when its module begins")
 TEST_CASE("a video is not promised for a date after the end of access")
 {
     auto t = make_trail();
-    t.current_verdict.why = reason::scheduled;
+    t.current_verdict.reason = reason::scheduled;
     t.current_verdict.not_before = noon + 48h;
     t.course.access_until = noon + 49h;
     CHECK(explain("en", t, stage::scheduled).action == "It will unlock automatically.");

@@ -27,7 +27,7 @@ void carry(access_history& history, std::int64_t lesson_id, carry_over terms, ba
     if (terms == carry_over::none)
         return;
     auto& access = history.access_to(lesson_id, since);
-    (terms == carry_over::earned ? access.is_granted : access.is_entitlement_only) = true;
+    (terms == carry_over::earned ? access.is_held_permanently : access.is_held_by_entitlement) = true;
     history.carried[lesson_id] = std::max(history.carried[lesson_id], terms);
 }
 
@@ -86,7 +86,7 @@ bool planner::has_confirmed_grant(const lesson_key& key, carry_over at_least) co
 void planner::remember_carry_over(const course_settings& course, const lesson_decision& decision,
     const access_history& history, published_verdict& verdict) const
 {
-    if (!student_.who.has_code || decision.has_lapsed)
+    if (!student_.who.has_code || decision.has_lost_access)
         return;
     const lesson_key key{course.id, decision.lesson_id};
     const auto carried = history.carried.find(decision.lesson_id);

@@ -51,12 +51,12 @@ public:
             lesson_decision decision;
             decision.lesson_id = terms.lesson_id;
             decision.open = ruling.open;
-            decision.why = ruling.why;
+            decision.reason = ruling.reason;
             decision.detail = verdict_detail_text(ruling, terms);
             decision.opens_at = ruling.opens_at;
-            decision.has_lapsed = ruling.has_lapsed;
+            decision.has_lost_access = ruling.has_lost_access;
             decision.ends_at = ruling.ends_at;
-            if (ruling.allowed_by) {
+            if (ruling.basis) {
                 origins[i] =
                     access_origin_of(ruling, terms, ruling.previous ? &origins[*ruling.previous] : nullptr);
                 decision.lacks = ruling.missing;
@@ -117,9 +117,9 @@ private:
             status.has_moved = done_.moved_lessons.contains(lesson.lesson_id);
             status.in_review = done_.in_review_since.contains(lesson.lesson_id);
             if (const auto h = held_.find(lesson.lesson_id); h != held_.end()) {
-                status.granted = h->second.is_granted;
-                status.lent = h->second.is_entitlement_only;
-                status.lapsed = h->second.has_lapsed;
+                status.is_held_permanently = h->second.is_held_permanently;
+                status.is_held_by_entitlement = h->second.is_held_by_entitlement;
+                status.has_lost_access = h->second.has_lost_access;
                 status.confirmed = h->second.confirmed;
             }
             if (const auto m = manual_.find(lesson.lesson_id); m != manual_.end())
@@ -146,8 +146,8 @@ private:
             about.by = done_.entitlements[*ruling.entitlement].slice;
             about.because = done_.entitlements[*ruling.entitlement].source;
         }
-        about.has_lapsed = ruling.has_lapsed && !held_.at(lesson.lesson_id).is_reset;
-        return describe_decision(ruling.why, about);
+        about.has_lost_access = ruling.has_lost_access && !held_.at(lesson.lesson_id).is_reset;
+        return describe_decision(ruling.reason, about);
     }
 
     origin access_origin_of(
@@ -167,7 +167,7 @@ private:
 
     origin unlock_origin(const verdict& ruling, const unlock_conditions& lesson, const origin* previous) const
     {
-        switch (*ruling.allowed_by) {
+        switch (*ruling.basis) {
         case reason::passed: {
             const auto& p = done_.passed.at(lesson.lesson_id);
             return {cause::on_pass, p.seen_at, p.backfill, p};

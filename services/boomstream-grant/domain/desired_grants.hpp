@@ -109,10 +109,10 @@ struct existing_access
 {
     bool confirmed = false;
     base::time_point since{};
-    bool is_granted = true;           // confirmed, or a request to Boomstream is in flight
-    bool is_entitlement_only = false; // like is_granted, but only through an entitlement
-    bool has_lapsed = false;          // closed because the entitlement ended
-    bool is_reset = false;            // it has lapsed because it was reset to follow the rules
+    bool is_held_permanently = true;     // confirmed, or a request to Boomstream is in flight
+    bool is_held_by_entitlement = false; // like is_held_permanently, but only through an entitlement
+    bool has_lost_access = false;        // closed because the entitlement ended
+    bool is_reset = false;               // it has lapsed because it was reset to follow the rules
 };
 
 // The last manual request for a lesson. A revoked grant also yields one, because a revoke is sticky.
@@ -134,7 +134,7 @@ struct access_history
     // The entry of `lesson_id`. A new one unlocks nothing, and dates from `since`.
     existing_access& access_to(std::int64_t lesson_id, base::time_point since)
     {
-        const existing_access nothing{.since = since, .is_granted = false};
+        const existing_access nothing{.since = since, .is_held_permanently = false};
         return held.try_emplace(lesson_id, nothing).first->second;
     }
 };
@@ -156,15 +156,15 @@ struct lesson_decision
 {
     std::int64_t lesson_id = 0;
     bool open = false; // should be unlocked, and nothing is missing for it
-    reason why = reason::not_passed;
+    courses::reason reason = courses::reason::not_passed;
     std::string detail;                        // a message
-    std::optional<reason> lacks;               // what is missing for a lesson that should be unlocked
+    std::optional<courses::reason> lacks;      // what is missing for a lesson that should be unlocked
     std::vector<desired_grant> desired;        // none while a prerequisite is missing
     cause grant_cause = cause::on_pass;        // set even while a prerequisite is missing
     std::string entitled_by;                   // as in `desired`
     std::optional<pass> clocks;                // of the pass that unlocked it
     std::optional<base::time_point> opens_at;  // too_early, scheduled: when to recheck
-    bool has_lapsed = false;                   // an entitlement had unlocked it, and has ended
+    bool has_lost_access = false;              // an entitlement had unlocked it, and has ended
     std::optional<base::time_point> ends_at{}; // the access expiry for this student
 };
 

@@ -42,9 +42,9 @@ void add_existing_access(existing_access& access, const grant& stored, bool is_r
     access.confirmed = access.confirmed || stored.state == grant_state::confirmed;
     access.since = std::min(access.since, stored.queued_at);
     if (stored.entitled_by == rules_source)
-        access.has_lapsed = access.is_reset = true;
+        access.has_lost_access = access.is_reset = true;
     else if (is_revoke_undone || is_sent(stored.state))
-        (stored.entitled_by.empty() ? access.is_granted : access.is_entitlement_only) = true;
+        (stored.entitled_by.empty() ? access.is_held_permanently : access.is_held_by_entitlement) = true;
 }
 
 // The last request for each lesson, by the time the person made it. `undone` selects the undone requests or
@@ -125,7 +125,7 @@ void planner::review_stored_grant(const grant& stored, planned_grant& planned, a
 {
     if (stored.has_lapsed()) {
         auto& access = history.access_to(stored.lesson_id, stored.queued_at);
-        access.has_lapsed = true;
+        access.has_lost_access = true;
         access.is_reset = access.is_reset || stored.entitled_by == rules_source;
         return;
     }
@@ -177,9 +177,9 @@ void planner::plan_lesson(
     record_decision(course, decision, history);
     schedule_recheck(decision.opens_at.value_or(now_));
     const auto manual = history.manual.find(decision.lesson_id);
-    if (decision.why == reason::locked_manually)
+    if (decision.reason == reason::locked_manually)
         lock_lesson(course_id, manual->second, decision);
-    else if (decision.has_lapsed)
+    else if (decision.has_lost_access)
         revoke_lapsed_grants(course_id, decision);
     else
         unlock_lesson(course_id, manual == history.manual.end() ? nullptr : &manual->second, decision);
@@ -242,7 +242,7 @@ void planner::undo_manual_unlock(
 void planner::record_decision(
     const course_settings& course, const lesson_decision& decision, const access_history& history)
 {
-    published_verdict now{decision.open, std::string(to_string(decision.why)), decision.detail};
+    published_verdict now{decision.open, std::string(to_string(decision.reason)), decision.detail};
     remember_carry_over(course, decision, history, now);
     const auto before = student_.decisions.find({course.id, decision.lesson_id});
     if (before != student_.decisions.end() && before->second == now)
@@ -372,7 +372,7 @@ bool planner::has_waited_for_date(std::int64_t course_id, const lesson_decision&
     const auto before = student_.decisions.find({course_id, decision.lesson_id});
     if (before == student_.decisions.end())
         return false;
-    const auto why = courses::parse_reason(before->second.why);
+    const auto why = courses::parse_reason(before->second.reason);
     return (why == reason::scheduled || why == reason::module_not_open) &&
            decision.grant_cause != cause::manual && decision.grant_cause != cause::entitled;
 }
@@ -535,8 +535,8 @@ void planner::respond_to_grant(const grant_request& request, const lesson_key& k
     const auto decision = decided_.find(key);
     if (decision == decided_.end())
         return add_response(request, request_state::pending, "");
-    if (decision->second.lacks || decision->second.why == reason::access_ended ||
-        decision->second.why == reason::course_closed)
+    if (decision->second.lacks || decision->second.reason == reason::access_ended ||
+        decision->second.reason == reason::course_closed)
         return add_response(
             request, request_state::pending, "Saved; it takes effect later. " + decision->second.detail);
     bool is_done = !decision->second.open ||

@@ -77,7 +77,7 @@ struct grant_request
 struct published_verdict
 {
     bool open = false;
-    std::string why;
+    std::string reason;
     std::string detail;
     carry_over carried = carry_over::none; // none again once a grant is confirmed
     std::vector<std::string>

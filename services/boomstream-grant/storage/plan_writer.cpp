@@ -393,7 +393,7 @@ public:
             decisions_.courses.push_back(d.course_id);
             decisions_.lessons.push_back(d.lesson_id);
             decisions_.open.push_back(d.verdict.open);
-            decisions_.reasons.push_back(d.verdict.why);
+            decisions_.reasons.push_back(d.verdict.reason);
             decisions_.details.push_back(d.verdict.detail);
             decisions_.carried.emplace_back(base::name_of(d.verdict.carried));
             decisions_.awaited_videos.push_back(fmt::to_string(fmt::join(d.verdict.awaited_videos, ",")));

@@ -487,9 +487,9 @@ TEST_CASE("the rules, case by case")
         world w;
         row.given(w);
         const auto d = w.decision_for(row.lesson);
-        CAPTURE(row.name, to_string(d.why), d.detail);
+        CAPTURE(row.name, to_string(d.reason), d.detail);
         CHECK(d.open == row.open);
-        CHECK(to_string(d.why) == to_string(row.why));
+        CHECK(to_string(d.reason) == to_string(row.why));
         CHECK_FALSE(d.detail.empty());
         CHECK(d.desired.empty() == !(d.open && !d.lacks));
     }

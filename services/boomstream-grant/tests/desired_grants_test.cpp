@@ -35,7 +35,7 @@ TEST_CASE("a purchased grant names its entitling slice, and ends only with that 
 
     w.done.entitlements.clear();
     w.held[12] = {true, t0 - 1h, false, true};
-    CHECK(w.decision_for(12).has_lapsed);
+    CHECK(w.decision_for(12).has_lost_access);
     CHECK(w.decision_for(12).detail ==
           "The entitlement that granted access has ended. Unlocks when all tasks in the lesson are passed "
           "on Stepik.");
@@ -43,7 +43,7 @@ TEST_CASE("a purchased grant names its entitling slice, and ends only with that 
     CHECK(w.decision_for(12).detail == "Unlocks when all tasks in the lesson are passed on Stepik.");
     pass_lesson(w, 12);
     CHECK(w.decision_for(12).desired.at(0).entitled_by.empty());
-    CHECK_FALSE(w.decision_for(12).has_lapsed);
+    CHECK_FALSE(w.decision_for(12).has_lost_access);
 }
 
 TEST_CASE("a closure outweighs passes, purchases and manual grants, but locks and lapses still revoke")
@@ -53,12 +53,12 @@ TEST_CASE("a closure outweighs passes, purchases and manual grants, but locks an
     pass_lesson(w, 12);
     w.done.entitlements = {gift_entitlement(12)};
     w.manual[12] = make_manual_decision(true);
-    CHECK(w.decision_for(12).why == reason::course_closed);
+    CHECK(w.decision_for(12).reason == reason::course_closed);
     CHECK(w.decision_for(12).desired.empty());
     w.manual[12] = make_manual_decision(false);
-    CHECK(w.decision_for(12).why == reason::locked_manually);
+    CHECK(w.decision_for(12).reason == reason::locked_manually);
     w.held[13] = {true, t0 - 1h, false, true};
-    CHECK(w.decision_for(13).has_lapsed);
+    CHECK(w.decision_for(13).has_lost_access);
 }
 
 TEST_CASE("in a paid course a pass keeps its timestamps, and its grant ends with the purchase")
@@ -85,8 +85,8 @@ TEST_CASE("in a paid course a pass keeps its timestamps, and its grant ends with
     w.manual.clear();
     w.done.entitlements.clear();
     w.held[12] = {true, t0 - 1h, false, true};
-    CHECK(w.decision_for(12).has_lapsed);
-    CHECK(w.decision_for(12).why == reason::purchase_required);
+    CHECK(w.decision_for(12).has_lost_access);
+    CHECK(w.decision_for(12).reason == reason::purchase_required);
 }
 
 TEST_CASE("a lesson has one desired grant per subscription, however many parts it has")
@@ -173,17 +173,17 @@ TEST_CASE("a date delays the rule of its lesson and of the lessons that follow i
     world w;
     const auto date = t0 + 48h;
     std::ranges::find(w.course.lessons, 13, &courses::lesson::id)->module_date = date;
-    CHECK(w.decision_for(13).why == reason::not_passed);
+    CHECK(w.decision_for(13).reason == reason::not_passed);
     pass_lesson(w, 13);
     for (const std::int64_t lesson_id : {13, 21, 22}) {
-        CHECK(w.decision_for(lesson_id).why == reason::scheduled);
+        CHECK(w.decision_for(lesson_id).reason == reason::scheduled);
         CHECK(w.decision_for(lesson_id).opens_at == date);
     }
     SECTION("a purchase that follows the rules waits, too")
     {
         require_purchase_since(w);
         w.done.entitlements.push_back(purchase_entitlement(0));
-        CHECK(w.decision_for(13).why == reason::scheduled);
+        CHECK(w.decision_for(13).reason == reason::scheduled);
         w.done.entitlements = {gift_entitlement(0)};
     }
     SECTION("the date comes")

@@ -141,7 +141,7 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
           lessons{2});
 
     auto held = student;
-    held.lessons[1].granted = true;
+    held.lessons[1].is_held_permanently = true;
     CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_pass)}, held) ==
           lessons{2, 3}); // stays, and takes the next along
     auto closed = student;

@@ -200,7 +200,7 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
         panel["any_missing"] = !panel["missing"].empty();
         panel["is_closed"] = l.seen == display_state::locked && l.at != stage::video_unavailable;
         panel["can_reset"] = l.t.decision || l.at == stage::revoked ||
-                             l.t.current_verdict.allowed_by == courses::reason::stays_open;
+                             l.t.current_verdict.basis == courses::reason::stays_open;
     });
     if (progress.passable > 0)
         out["pace"] = {{"passed", progress.passed}, {"lessons", progress.passable},

@@ -129,11 +129,11 @@ student_status read_student_status(
     };
     each("passed", [](lesson_status& l) { l.passed = true; });
     each("in_review", [](lesson_status& l) { l.in_review = true; });
-    each("held", [](lesson_status& l) { l.granted = true; });
-    each("lent", [](lesson_status& l) { l.lent = true; });
+    each("held", [](lesson_status& l) { l.is_held_permanently = true; });
+    each("lent", [](lesson_status& l) { l.is_held_by_entitlement = true; });
     // A lesson that is closed in one subscription and open in another was opened again manually.
     each("revoked", [](lesson_status& l) {
-        if (!l.granted && !l.lent)
+        if (!l.is_held_permanently && !l.is_held_by_entitlement)
             l.manual = false;
     });
     each("granted_manually", [](lesson_status& l) { l.manual = true; });

@@ -172,7 +172,7 @@ struct access_trail
     // The lesson is locked because a purchase or a gift has ended, and not because staff have taken it back.
     bool has_entitlement_ended() const;
     // Unlocked by an entitlement alone: the student has done nothing for it.
-    bool is_entitlement_only() const { return entitlement && current_verdict.allowed_by == reason::entitled; }
+    bool is_entitlement_only() const { return entitlement && current_verdict.basis == reason::entitled; }
 };
 
 // The stage of one student's access to one lesson.

@@ -1,5 +1,6 @@
 // Decides whether a lesson may be unlocked, and is the only code that does. boomstream-grant unlocks lessons by this
 // verdict, pages and the bot explain it, and authors use it to preview which students a new rule would benefit.
+// access_verdict.cpp has its two tables.
 //
 // Rules, structure and leaving the course never close an unlocked lesson. Only three things do: a person, the end of
 // access, and the end of an entitlement (bought, given or won) if nothing else has unlocked the lesson. A grant that
@@ -77,13 +78,13 @@ struct entitlement
 struct lesson_status
 {
     bool passed = false;
-    bool granted = false;         // unlocked or requested from Boomstream, and permanent
-    bool lent = false;            // unlocked or requested only through an entitlement, and ends with it
-    bool lapsed = false;          // was lent, and has been closed since
-    bool confirmed = false;       // unlocked
-    std::optional<bool> manual{}; // the last manual decision: true for open, false for closed
-    bool has_moved = false;       // was unlocked in the account from which the student has come
-    bool in_review = false;       // every task that is not solved waits for its review
+    bool is_held_permanently = false;    // unlocked, or requested from Boomstream
+    bool is_held_by_entitlement = false; // the same, but it ends with an entitlement
+    bool has_lost_access = false;        // was held by an entitlement, and has been closed since
+    bool confirmed = false;              // unlocked
+    std::optional<bool> manual{};        // the last manual decision: true for open, false for closed
+    bool has_moved = false;              // was unlocked in the account from which the student has come
+    bool in_review = false;              // every task that is not solved waits for its review
 };
 
 // The facts about one student in one course that affect the verdict.
@@ -150,30 +151,34 @@ std::optional<reason> parse_reason(std::string_view word);
 struct verdict
 {
     bool open = false; // the lesson is unlocked, or all conditions for unlocking it are met
-    reason why = reason::not_passed;
-    std::optional<reason> allowed_by{}; // what unlocks the lesson as soon as nothing is missing
-    std::optional<reason>
-        missing{}; // the first missing prerequisite, whether or not anything would unlock it
-    std::optional<std::size_t> previous{};      // index of the previous lesson, skipping vanished lessons
+    courses::reason reason = courses::reason::not_passed; // of that status; pages explain it
+
+    // While something unlocks the lesson:
+    std::optional<courses::reason> basis{};   // what does so, as soon as no prerequisite is missing
+    std::optional<std::size_t> entitlement{}; // index of the entitlement with which the access ends
+
+    // While nothing does:
+    bool has_lost_access = false; // an entitlement had unlocked it and has ended, or its grant was reset
+    bool once_bought = false;     // purchase_required, and the rule would unlock the lesson after a purchase
     std::optional<base::time_point> opens_at{}; // the future day that this lesson or its predecessor awaits
-    std::optional<std::size_t> entitlement{}; // index of the entitlement that unlocks the lesson and ends it
-    // An entitlement had unlocked the lesson and has ended, or its grant was reset; `why` says what unlocks it now.
-    bool has_lapsed = false;
-    bool once_bought = false; // purchase_required, and the rule would unlock the lesson after a purchase
-    std::optional<base::time_point> ends_at{}; // end_of_access() of the lesson
     // The date ahead in the author's calendar, if the student waits for it or can meet the rule before it.
     std::optional<base::time_point> not_before{};
+
+    // In every case:
+    std::optional<courses::reason> missing{};  // the first missing prerequisite
+    std::optional<std::size_t> previous{};     // index of the previous lesson, skipping vanished lessons
+    std::optional<base::time_point> ends_at{}; // end_of_access() of the lesson
 };
 
 // When access to a lesson ends for a student; empty: never. That is the course's end, or `own_end` if that is
 // earlier. Entitlements to the lesson put `own_end` off for as long as they follow each other without a gap.
 // `lesson_id` 0 stands for a lesson that only entitlements to the whole course cover.
-std::optional<base::time_point> end_of_access(const course& c, std::optional<base::time_point> own_end,
+std::optional<base::time_point> end_of_access(const course& course, std::optional<base::time_point> own_end,
     const std::vector<entitlement>& entitlements, std::int64_t lesson_id, base::time_point now);
 
 // One verdict for each of `lessons`.
-std::vector<verdict> evaluate_access(const course& c, const std::vector<unlock_conditions>& lessons,
-    const student_status& who, base::time_point now);
+std::vector<verdict> evaluate_access(const course& course, const std::vector<unlock_conditions>& lessons,
+    const student_status& student, base::time_point now);
 
 // When after_days unlocks a lesson to a student who joined at `joined_at`.
 inline base::time_point add_days(base::time_point joined_at, int days)
@@ -191,10 +196,10 @@ struct reason_details
     std::optional<base::time_point> opens_at{};
     std::string by{}; // the person who granted or closed the lesson, or the slice that unlocked it
     std::string because{};
-    bool has_lapsed = false;
+    bool has_lost_access = false;
 };
 
 // One English sentence. Students get more detail, in their language: access_explanation.hpp.
-std::string describe_decision(reason why, const reason_details& d);
+std::string describe_decision(reason status, const reason_details& details);
 
 } // namespace coursegate::courses

@@ -1,0 +1,127 @@
+#include "lesson_rule.hpp"
+
+#include <stdexcept>
+
+namespace coursegate::courses {
+namespace {
+
+ruling rule_met(reason basis)
+{
+    return {.unlocks = true, .reason = basis, .unlocks_next = true};
+}
+
+ruling scheduled_for(base::time_point date)
+{
+    return {.reason = reason::scheduled, .opens_at = date, .not_before = date};
+}
+
+ruling apply_on_pass(const lesson_context& context)
+{
+    if (context.facts.passed)
+        return rule_met(reason::passed);
+    if (context.facts.in_review && context.course.unlock_on_review)
+        return rule_met(reason::sent_for_review);
+    return {.reason = context.lesson.has_tasks ? reason::not_passed : reason::cannot_be_passed};
+}
+
+ruling apply_on_enrollment(const student_status& student)
+{
+    return student.joined_at ? rule_met(reason::enrolled) : ruling{.reason = reason::not_enrolled};
+}
+
+ruling apply_with_previous(const lesson_context& context, const ruling* previous)
+{
+    const auto& [course, lesson, student, facts, now] = context;
+    if (lesson.passes_too && facts.passed)
+        return rule_met(reason::passed);
+    // Stepik's date takes no video away, also when the student changes accounts.
+    if (lesson.begins_at > now && !facts.has_moved && (previous != nullptr || student.joined_at))
+        return {.reason = reason::module_not_open, .opens_at = lesson.begins_at};
+    if (previous == nullptr)
+        return apply_on_enrollment(student); // the first lesson needs only the enrollment
+    if (previous->reason == reason::scheduled)
+        return scheduled_for(*previous->not_before);
+    if (previous->unlocks_next)
+        return rule_met(reason::with_previous);
+    return {.reason = reason::previous_not_open,
+        .opens_at = previous->opens_at,
+        .not_before = previous->not_before};
+}
+
+ruling apply_after_days(const lesson_context& context)
+{
+    if (!context.student.joined_at)
+        return {.reason = reason::not_enrolled};
+    const auto day = add_days(*context.student.joined_at, context.lesson.days);
+    return day > context.now ? ruling{.reason = reason::too_early, .opens_at = day}
+                             : rule_met(reason::days_passed);
+}
+
+// Stepik keeps no progress for an account that is not linked, or for a teacher. Their lessons unlock only by a rule
+// that needs none, or by a pass from before they taught.
+std::optional<reason> why_without_progress(const lesson_context& context, const ruling* previous)
+{
+    const auto& [course, lesson, student, facts, now] = context;
+    const bool follows_previous =
+        lesson.rule == rule_kind::with_previous && previous != nullptr && previous->unlocks_next;
+    if (lesson.rule == rule_kind::always || lesson.rule == rule_kind::manual || follows_previous)
+        return std::nullopt;
+    if (student.has_account && !student.has_stepik)
+        return reason::no_stepik_account;
+    if (student.teaches && !(facts.passed && (lesson.rule == rule_kind::on_pass || lesson.passes_too)))
+        return reason::teaches;
+    return std::nullopt;
+}
+
+ruling apply_rule(const lesson_context& context, const ruling* previous)
+{
+    if (context.lesson.is_removed)
+        return {.reason = reason::not_in_course};
+    if (context.student.has_left)
+        return {.reason = reason::left_course};
+    if (const auto denial = why_without_progress(context, previous))
+        return {.reason = *denial};
+    switch (context.lesson.rule) {
+    case rule_kind::always:
+        return rule_met(reason::always);
+    case rule_kind::manual:
+        return {.reason = reason::waits_for_author};
+    case rule_kind::on_pass:
+        return apply_on_pass(context);
+    case rule_kind::on_enrollment:
+        return apply_on_enrollment(context.student);
+    case rule_kind::with_previous:
+        return apply_with_previous(context, previous);
+    case rule_kind::after_days:
+        return apply_after_days(context);
+    }
+    throw std::logic_error("courses: unhandled rule type");
+}
+
+// Whether the student can remove this obstacle, or will see it go, and so should know of a date behind it.
+bool is_temporary_denial(reason denial)
+{
+    return denial == reason::not_passed || denial == reason::previous_not_open ||
+           denial == reason::module_not_open || denial == reason::not_enrolled ||
+           denial == reason::no_stepik_account;
+}
+
+} // namespace
+
+ruling apply_rule_and_date(const lesson_context& context, const ruling* previous)
+{
+    const auto rule = apply_rule(context, previous);
+    const auto& date = context.lesson.not_before;
+    // A date closes nothing, also when the student changes accounts. Of two dates, the later one counts.
+    if (date <= context.now || context.facts.has_moved || date <= rule.not_before)
+        return rule;
+    const bool only_waits =
+        rule.reason == reason::scheduled || (rule.reason == reason::too_early && rule.opens_at <= date);
+    if (rule.unlocks || only_waits)
+        return scheduled_for(*date);
+    if (is_temporary_denial(rule.reason))
+        return {.reason = rule.reason, .opens_at = rule.opens_at, .not_before = date};
+    return rule;
+}
+
+} // namespace coursegate::courses
