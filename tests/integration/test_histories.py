@@ -481,9 +481,10 @@ def test_a_new_history(number):
     seed = int(os.environ.get("TEST_SEED") or random.randrange(10**6)) + number
     # Half of them poll at production's intervals, and the others at a fixed one, as an operator may set it.
     settings = {"stepik_sync": {"STEPIK_SWEEP_SECONDS": "120" if seed // 2 % 2 else "0"}}
-    print("seed", seed, settings)
+    is_focused = bool(seed // 4 % 2)
+    print("seed", seed, settings, "focused" if is_focused else "broad")
     with history(f"history-{number}", "AB"[seed % 2], settings) as running:
-        running.draw(seed, steps=50)
+        running.draw(seed, 50, is_focused)
 
 
 @pytest.mark.long("histories")

@@ -6,6 +6,7 @@ import time
 
 from support.histories import actions
 from support.histories.actions import ACTIONS, NotApplicable
+from support.histories.model import Course, Lesson, Student
 from support.histories.school import School
 from support.histories.verdict import FinalVerdict, Verdict
 from support.simulated_time import world_with_clock
@@ -17,6 +18,8 @@ DEADLINE_STEPS = (0, 15, 15, 30, 30, 30, 30, 30, 30, 30, 30)
 REAL_SECONDS = 30
 # No date passes within this many seconds of a step, because the model does not say what comes first.
 DATE_MARGIN = 1800
+FOCUSED_ACTIONS = 12
+MAX_MISSES = 200  # draws in a row that do not apply; then a focused history gets another action
 
 
 class History:
@@ -72,12 +75,33 @@ class History:
         for line in text.strip().splitlines():
             self.perform(line.strip())
 
-    def draw(self, seed, steps):
-        dice = random.Random(seed)
+    def draw(self, seed, steps, is_focused):
+        """A focused history has one student, one course and a random part of the actions. Its steps meet in the same
+        lesson far more often, and most faults need several steps that do."""
+        dice, school = random.Random(seed), self.school
+        unused = dice.sample(sorted(ACTIONS.keys() - {"solve"}), len(ACTIONS) - 1)
+        names = ["solve", *(unused.pop() for _ in range(FOCUSED_ACTIONS if is_focused else len(unused)))]
+        student, course = school.students[0], dice.choice(school.courses)
+        misses = 0
+
+        def is_in_focus(one):
+            if isinstance(one, Student):
+                return one is student
+            return not isinstance(one, (Course, Lesson)) or getattr(one, "course", one) in school.sharing(course)
+
         while len(self.lines) < steps:
-            (name,) = dice.choices(list(ACTIONS), [action.weight for action in ACTIONS.values()])
-            with contextlib.suppress(NotApplicable):
-                self.perform(" ".join([name, *(dice.choice(choices)[0] for choices in self._choices(ACTIONS[name]))]))
+            (name,) = dice.choices(names, [ACTIONS[name].weight for name in names])
+            words = [
+                dice.choice([word for word, one in choices if not is_focused or is_in_focus(one)])
+                for choices in self._choices(ACTIONS[name])
+            ]
+            try:
+                self.perform(" ".join([name, *words]))
+                misses = 0
+            except NotApplicable:
+                misses += 1
+                if misses % MAX_MISSES == 0 and unused:
+                    names.append(unused.pop())
 
     def remove_causes(self):
         school = self.school
