@@ -58,19 +58,19 @@ boomstream_client::boomstream_client(http::client& web, boomstream_settings s)
 {}
 
 template <class T>
-async::task<call_result<T>> boomstream_client::call_api(const std::string& method, const nlohmann::json& body,
-    const base::secret& api_key, const base::secret& hash, reader<T> read, std::size_t max_response_bytes,
-    std::string_view object)
+async::task<call_result<T>> boomstream_client::call_api(endpoint target, const nlohmann::json& body,
+    const base::secret& api_key, const base::secret& hash, reader<T> read)
 {
+    const std::string method(target.method);
     http::client_request request;
     request.method = "POST";
-    request.url = settings_.url + "/api/" + std::string(object) + "/" + method;
+    request.url = settings_.url + "/api/" + std::string(target.object) + "/" + method;
     request.headers.set("Authorization", "Bearer " + api_key.expose());
     request.headers.set("Content-Type", "application/json");
     request.headers.set("Accept", "application/json");
     request.body = serialize_body(body);
     request.deadline = settings_.deadline;
-    request.max_response_bytes = max_response_bytes;
+    request.max_response_bytes = target.max_response_bytes;
     if (method == "listbuyers") {
         request.deadline = settings_.deadline * buyer_list_deadline_factor;
         request.upstream =
@@ -105,7 +105,7 @@ async::task<call_result<granted>> boomstream_client::put_buyer(std::string metho
     body["access_expire"] = format_moscow_time(a.ends_at);
     if (a.activations)
         body["activation"] = *a.activations;
-    co_return co_await call_api(method, body, a.api_key, a.hash, answers::parse_grant, max_response_size);
+    co_return co_await call_api({method, max_response_size}, body, a.api_key, a.hash, answers::parse_grant);
 }
 
 async::task<call_result<granted>> boomstream_client::grant(access a)
@@ -134,7 +134,7 @@ async::task<call_result<void>> boomstream_client::revoke(
     auto body = common_parameters(settings_);
     body["code"] = subscription;
     body["hash"] = hash.expose();
-    co_return co_await call_api(method, body, api_key, hash, answers::parse_revoke, max_response_size);
+    co_return co_await call_api({method, max_response_size}, body, api_key, hash, answers::parse_revoke);
 }
 
 async::task<call_result<std::vector<listed_buyer>>> boomstream_client::list_buyers(
@@ -142,7 +142,7 @@ async::task<call_result<std::vector<listed_buyer>>> boomstream_client::list_buye
 {
     const std::string method = "listbuyers";
     const auto body = list_parameters(settings_, subscription);
-    co_return co_await call_api(method, body, api_key, no_hash, answers::parse_buyer_list, list_limit);
+    co_return co_await call_api({method, list_limit}, body, api_key, no_hash, answers::parse_buyer_list);
 }
 
 async::task<call_result<int>> boomstream_client::fetch_activations(access buyer)
@@ -154,7 +154,7 @@ async::task<call_result<int>> boomstream_client::fetch_activations(access buyer)
     body["email"] = buyer.email;
     body["hash"] = buyer.hash.expose();
     co_return co_await call_api(
-        method, body, buyer.api_key, buyer.hash, answers::parse_activations, max_response_size);
+        {method, max_response_size}, body, buyer.api_key, buyer.hash, answers::parse_activations);
 }
 
 async::task<call_result<std::vector<listed_subscription>>> boomstream_client::list_subscriptions(
@@ -163,7 +163,7 @@ async::task<call_result<std::vector<listed_subscription>>> boomstream_client::li
     const std::string method = "list";
     auto body = common_parameters(settings_);
     co_return co_await call_api(
-        method, body, api_key, no_hash, answers::parse_subscriptions, max_catalog_size);
+        {method, max_catalog_size}, body, api_key, no_hash, answers::parse_subscriptions);
 }
 
 async::task<call_result<std::string>> boomstream_client::create_subscription(
@@ -179,7 +179,7 @@ async::task<call_result<std::string>> boomstream_client::create_subscription(
     body["device_ban"] = 0;
     body["ip_recovery"] = 0; // else a neighbour behind the same address would watch, too
     co_return co_await call_api(
-        method, body, api_key, no_hash, answers::parse_created_code, max_response_size);
+        {method, max_response_size}, body, api_key, no_hash, answers::parse_created_code);
 }
 
 async::task<call_result<void>> boomstream_client::delete_subscription(
@@ -188,7 +188,7 @@ async::task<call_result<void>> boomstream_client::delete_subscription(
     const std::string method = "delete";
     auto body = common_parameters(settings_);
     body["code"] = subscription;
-    co_return co_await call_api(method, body, api_key, no_hash, answers::parse_success, max_response_size);
+    co_return co_await call_api({method, max_response_size}, body, api_key, no_hash, answers::parse_success);
 }
 
 async::task<call_result<void>> boomstream_client::add_video(
@@ -198,7 +198,7 @@ async::task<call_result<void>> boomstream_client::add_video(
     auto body = common_parameters(settings_);
     body["code"] = subscription;
     body["media"] = media;
-    co_return co_await call_api(method, body, api_key, no_hash, answers::parse_success, max_response_size);
+    co_return co_await call_api({method, max_response_size}, body, api_key, no_hash, answers::parse_success);
 }
 
 async::task<call_result<std::vector<video_info>>> boomstream_client::list_videos(
@@ -207,7 +207,7 @@ async::task<call_result<std::vector<video_info>>> boomstream_client::list_videos
     const std::string method = "listmedia";
     const auto body = list_parameters(settings_, subscription);
     co_return co_await call_api(
-        method, body, api_key, no_hash, answers::parse_video_details, max_catalog_size);
+        {method, max_catalog_size}, body, api_key, no_hash, answers::parse_video_details);
 }
 
 async::task<call_result<std::vector<video_info>>> boomstream_client::video_details(
@@ -217,7 +217,7 @@ async::task<call_result<std::vector<video_info>>> boomstream_client::video_detai
     auto body = common_parameters(settings_);
     body["code"] = media;
     co_return co_await call_api(
-        method, body, api_key, no_hash, answers::parse_video_details, max_response_size, "media");
+        {method, max_response_size, "media"}, body, api_key, no_hash, answers::parse_video_details);
 }
 
 async::task<call_result<bool>> boomstream_client::has_video(base::secret api_key, std::string media)
@@ -225,8 +225,8 @@ async::task<call_result<bool>> boomstream_client::has_video(base::secret api_key
     const std::string method = "info";
     auto body = common_parameters(settings_);
     body["code"] = media;
-    const auto found =
-        co_await call_api(method, body, api_key, no_hash, answers::parse_success, max_response_size, "media");
+    const auto found = co_await call_api(
+        {method, max_response_size, "media"}, body, api_key, no_hash, answers::parse_success);
     if (!found.has_value() && !found.error().needs_person)
         co_return found.error();
     co_return found.has_value();
@@ -242,7 +242,7 @@ async::task<call_result<void>> boomstream_client::check_buyer_permissions(base::
             body.update({{"ver", settings_.version}, {"media", "00000000"}, {"hash", "000000000"},
                 {"email", std::string("key-check@") + default_placeholder_domain}, {"notification", 0}});
         const auto result =
-            co_await call_api(method, body, api_key, no_hash, answers::parse_success, max_response_size);
+            co_await call_api({method, max_response_size}, body, api_key, no_hash, answers::parse_success);
         if (!result.has_value() &&
             !(result.error().code == outcome::rejected && is_parameter_error(result.error().message)))
             co_return result;
@@ -256,7 +256,7 @@ async::task<call_result<std::vector<video_info>>> boomstream_client::list_newest
     auto body = common_parameters(settings_);
     body.update({{"limit", 100}, {"sortfield", "added"}, {"sortdirection", "desc"}});
     co_return co_await call_api(
-        method, body, api_key, no_hash, answers::parse_video_details, max_catalog_size, "media");
+        {method, max_catalog_size, "media"}, body, api_key, no_hash, answers::parse_video_details);
 }
 
 async::task<call_result<std::string>> boomstream_client::create_upload_url(
@@ -266,7 +266,7 @@ async::task<call_result<std::string>> boomstream_client::create_upload_url(
     auto body = common_parameters(settings_);
     body["title"] = title;
     co_return co_await call_api(
-        method, body, api_key, no_hash, answers::parse_upload_url, max_response_size, "media");
+        {method, max_response_size, "media"}, body, api_key, no_hash, answers::parse_upload_url);
 }
 
 // Posters are on other servers than the API and use their own upstream: an outage of one says nothing about

@@ -345,9 +345,8 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::attempt_ca
 }
 
 template <class T>
-async::task<base::result<T>> stepik_client::call_with_retries(const application& app, std::string path,
-    const char* name, call_priority priority, std::function<base::result<T>(raw_response&)> parse,
-    int attempt_count, const student_access* student)
+async::task<base::result<T>> stepik_client::call_with_retries(const application& app, api_request request,
+    std::function<base::result<T>(raw_response&)> parse, int attempt_count, const student_access* student)
 {
     attempt_state state;
     state.student = student;
@@ -359,10 +358,10 @@ async::task<base::result<T>> stepik_client::call_with_retries(const application&
     for (int n = 1;; ++n) {
         std::optional<base::error> failure;
         {
-            auto reply = co_await attempt_call(app, path, name, priority, state);
+            auto reply = co_await attempt_call(app, request.path, request.name, request.priority, state);
             if (reply.has_value()) {
                 auto parsed = parse(*reply);
-                count_call(name, parsed.has_value() ? "ok" : "bad_answer");
+                count_call(request.name, parsed.has_value() ? "ok" : "bad_answer");
                 if (parsed.has_value())
                     co_return parsed;
                 failure = parsed.error();
@@ -403,14 +402,14 @@ async::task<base::result<grades_response>> stepik_client::fetch_grades_page(
     if (!order.empty())
         path += "&order=" + base::percent_encode(order);
     co_return co_await call_with_retries<grades_response>(
-        app, std::move(path), "course-grades", call_priority::scheduled, parse, settings_.max_attempts);
+        app, {std::move(path), "course-grades", call_priority::scheduled}, parse, settings_.max_attempts);
 }
 
 async::task<base::result<grades_response>> stepik_client::fetch_first_grade_row(const application& app)
 {
     std::string path = "/api/course-grades?course=" + std::to_string(app.course_id) + "&page_size=1";
     co_return co_await call_with_retries<grades_response>(
-        app, std::move(path), "course-grades", call_priority::urgent, read_grades, settings_.max_attempts);
+        app, {std::move(path), "course-grades", call_priority::urgent}, read_grades, settings_.max_attempts);
 }
 
 async::task<base::result<grades_response>> stepik_client::fetch_student_grades(
@@ -420,7 +419,7 @@ async::task<base::result<grades_response>> stepik_client::fetch_student_grades(
     std::string path =
         "/api/course-grades?course=" + std::to_string(app.course_id) + "&user=" + std::to_string(user);
     co_return co_await call_with_retries<grades_response>(
-        app, std::move(path), "course-grades-of-user", priority, parse, settings_.max_attempts);
+        app, {std::move(path), "course-grades-of-user", priority}, parse, settings_.max_attempts);
 }
 
 async::task<base::result<std::vector<std::int64_t>>> stepik_client::find_students_by_email(
@@ -435,7 +434,7 @@ async::task<base::result<std::vector<std::int64_t>>> stepik_client::find_student
     };
     std::string path = stepik::student_search_path(learners_group, email);
     co_return co_await call_with_retries<ids>(
-        app, std::move(path), "members", call_priority::scheduled, parse, settings_.max_attempts);
+        app, {std::move(path), "members", call_priority::scheduled}, parse, settings_.max_attempts);
 }
 
 async::task<base::result<bool>> stepik_client::is_exact_match(
@@ -458,7 +457,7 @@ async::task<base::result<bool>> stepik_client::is_exact_match(
     };
     std::string path = "/api/users/" + std::to_string(learner);
     auto is_exact = co_await call_with_retries<bool>(
-        app, std::move(path), "users", call_priority::scheduled, parse, settings_.max_attempts);
+        app, {std::move(path), "users", call_priority::scheduled}, parse, settings_.max_attempts);
     if (!is_exact.has_value() &&
         (is_exact.error().code == stepik_errc::not_found || is_exact.error().code == stepik_errc::forbidden))
         co_return false; // a hidden profile proves nothing
@@ -473,7 +472,7 @@ async::task<base::result<course_response>> stepik_client::fetch_course(const app
     };
     std::string path = "/api/courses/" + std::to_string(id);
     auto reply = co_await call_with_retries<course_response>(
-        app, std::move(path), "courses", call_priority::structure, parse, settings_.max_attempts);
+        app, {std::move(path), "courses", call_priority::structure}, parse, settings_.max_attempts);
     if (!reply.has_value() && reply.error().code == stepik_errc::forbidden)
         // For the author, a course that is hidden from us is the same as a missing course.
         co_return base::fail(stepik_errc::not_found, reply.error().detail);
@@ -533,7 +532,7 @@ async::task<base::result<objects<T>>> stepik_client::fetch_by_ids(const applicat
             // After a batch has failed, a part that fails again is split further instead of retried.
             const int attempt_count = isolating == 0 ? settings_.max_attempts : batch.size() > 1 ? 1 : 2;
             auto reply = co_await call_with_retries<list_response<T>>(
-                app, std::move(path), name, call_priority::structure, parse_body, attempt_count);
+                app, {std::move(path), name, call_priority::structure}, parse_body, attempt_count);
             if (!reply.has_value()) {
                 const auto code = reply.error().code;
                 const bool is_about_an_object =
@@ -618,7 +617,7 @@ async::task<base::result<std::optional<base::time_point>>> stepik_client::fetch_
         std::string path = "/api/members?group=" + std::to_string(learners_group) +
                            "&user=" + std::to_string(user) + "&page=" + std::to_string(page);
         const auto response = co_await call_with_retries<members>(
-            app, std::move(path), "members", priority, parse, settings_.max_attempts);
+            app, {std::move(path), "members", priority}, parse, settings_.max_attempts);
         if (!response.has_value())
             co_return response.error();
         for (const auto& member : response->items)
@@ -635,9 +634,9 @@ async::task<base::result<list_response<submission>>> stepik_client::fetch_submis
 {
     return call_with_retries<list_response<submission>>(
         app,
-        "/api/submissions?step=" + std::to_string(step_id) +
-            "&status=correct&order=desc&page=" + std::to_string(page),
-        "submissions", call_priority::scheduled,
+        {"/api/submissions?step=" + std::to_string(step_id) +
+                "&status=correct&order=desc&page=" + std::to_string(page),
+            "submissions", call_priority::scheduled},
         [](raw_response& raw) { return parse_submissions(raw.body); }, 1);
 }
 
@@ -645,7 +644,7 @@ async::task<base::result<list_response<submission_attempt>>> stepik_client::fetc
     const application& app, std::vector<std::int64_t> ids)
 {
     return call_with_retries<list_response<submission_attempt>>(
-        app, "/api/attempts" + query_of_ids(ids), "attempts", call_priority::scheduled,
+        app, {"/api/attempts" + query_of_ids(ids), "attempts", call_priority::scheduled},
         [](raw_response& raw) { return parse_attempts(raw.body); }, 1);
 }
 
@@ -658,7 +657,7 @@ async::task<base::result<course_response>> stepik_client::course_of_student(
     const application none;
     std::string path = "/api/courses/" + std::to_string(student.course_id);
     co_return co_await call_with_retries<course_response>(
-        none, std::move(path), "course-of-student", priority, parse, settings_.max_attempts, &student);
+        none, {std::move(path), "course-of-student", priority}, parse, settings_.max_attempts, &student);
 }
 
 async::task<base::result<list_response<step_progress>>> stepik_client::fetch_progresses(
@@ -674,7 +673,7 @@ async::task<base::result<list_response<step_progress>>> stepik_client::fetch_pro
     for (std::size_t page = 1; page <= step_ids.size(); ++page) {
         std::string path = page == 1 ? first_page : first_page + "&page=" + std::to_string(page);
         const auto response = co_await call_with_retries<list>(
-            none, std::move(path), "progresses", priority, parse, settings_.max_attempts, &student);
+            none, {std::move(path), "progresses", priority}, parse, settings_.max_attempts, &student);
         if (!response.has_value())
             co_return response.error();
         all.items.insert(all.items.end(), response->items.begin(), response->items.end());
@@ -697,7 +696,7 @@ async::task<base::result<bool>> stepik_client::is_token_of(
     };
     const application none;
     co_return co_await call_with_retries<bool>(
-        none, "/api/stepics/1", "stepics", priority, parse, settings_.max_attempts, &student);
+        none, {"/api/stepics/1", "stepics", priority}, parse, settings_.max_attempts, &student);
 }
 
 async::task<base::result<issued_tokens>> stepik_client::refresh_tokens(

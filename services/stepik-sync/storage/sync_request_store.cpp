@@ -56,13 +56,18 @@ constexpr db::statement finish_request{"learning.finish_request", R"(
     where request_id = $1::uuid and finished_at is null
     returning finished_at)"};
 
+struct sync_response
+{
+    sync_outcome outcome;
+    std::optional<std::string> detail;
+    std::vector<std::int64_t> newly_passed_lesson_ids{};
+};
+
 // Publishes `envelopes`, and then the response unless the request is already answered.
 void finish_and_publish_response(db::transaction& tx, const events::sync_requested& request,
-    sync_outcome outcome, std::vector<std::int64_t> newly_passed_lesson_ids,
-    const std::optional<std::string>& detail, const events::cause& cause,
-    std::vector<events::envelope> envelopes = {})
+    sync_response response, const events::cause& cause, std::vector<events::envelope> envelopes = {})
 {
-    const auto rows = tx.exec(finish_request, request.request_id, outcome, detail);
+    const auto rows = tx.exec(finish_request, request.request_id, response.outcome, response.detail);
     if (rows.empty()) {
         outbox::add_envelopes(tx, envelopes);
         return;
@@ -71,9 +76,9 @@ void finish_and_publish_response(db::transaction& tx, const events::sync_request
     completed.request_id = request.request_id;
     completed.course_id = request.course_id;
     completed.stepik_user_id = request.stepik_user_id;
-    completed.outcome = base::name_of(outcome);
-    completed.newly_passed_lesson_ids = std::move(newly_passed_lesson_ids);
-    completed.detail = detail;
+    completed.outcome = base::name_of(response.outcome);
+    completed.newly_passed_lesson_ids = std::move(response.newly_passed_lesson_ids);
+    completed.detail = response.detail;
     completed.checked_at = db::get<base::time_point>(rows[0], "finished_at");
     envelopes.push_back(events::wrap("stepik-sync", completed, cause));
     outbox::add_envelopes(tx, envelopes);
@@ -101,8 +106,10 @@ async::task<request_claim> request_store::begin_request(
         {
             const auto left = tx.exec(read_check, request.course_id, request.stepik_user_id, cooldown);
             const int seconds = left.empty() ? 0 : std::max(0, db::get<int>(left[0], "seconds_left"));
-            finish_and_publish_response(tx, request, sync_outcome::cooldown, {},
-                "Progress was just refreshed. Try again in " + std::to_string(seconds) + " s.", cause);
+            finish_and_publish_response(tx, request,
+                {sync_outcome::cooldown,
+                    "Progress was just refreshed. Try again in " + std::to_string(seconds) + " s."},
+                cause);
             return out;
         }
         out.is_answered = false;
@@ -128,8 +135,9 @@ async::task<rows_saved> request_store::complete_request(
         if (!snapshot.row)
             detail = "This Stepik account is not enrolled in the course.";
         finish_and_publish_response(tx, request,
-            saved.teachers > 0 || !snapshot.row ? sync_outcome::not_enrolled : sync_outcome::checked,
-            std::move(lessons), detail, cause, std::move(saved.events));
+            {saved.teachers > 0 || !snapshot.row ? sync_outcome::not_enrolled : sync_outcome::checked, detail,
+                std::move(lessons)},
+            cause, std::move(saved.events));
         return saved;
     });
 }
@@ -140,7 +148,7 @@ async::task<void> request_store::fail_request(
     co_await pool_.transact([&](db::transaction& tx) {
         request_reads(tx, request.course_id, {request.stepik_user_id});
         tx.exec(delete_check, request.course_id, request.stepik_user_id, request.request_id);
-        finish_and_publish_response(tx, request, sync_outcome::failed, {}, detail, cause);
+        finish_and_publish_response(tx, request, {sync_outcome::failed, detail}, cause);
     });
 }
 

@@ -77,12 +77,17 @@ public:
 private:
     template <class T>
     using reader = call_result<T> (*)(const answers::raw_response&, const answers::redacted_secrets&);
+    struct endpoint // /api/OBJECT/METHOD
+    {
+        std::string_view method;
+        std::size_t max_response_bytes = 0;
+        std::string_view object = "ppv";
+    };
     // One POST, read by `read` and counted. No refusal repeats `api_key` or `hash`. Await it at once: it keeps
     // the references.
     template <class T>
-    async::task<call_result<T>> call_api(const std::string& method, const nlohmann::json& body,
-        const base::secret& api_key, const base::secret& hash, reader<T> read, std::size_t max_response_bytes,
-        std::string_view object = "ppv");
+    async::task<call_result<T>> call_api(endpoint target, const nlohmann::json& body,
+        const base::secret& api_key, const base::secret& hash, reader<T> read);
     async::task<call_result<granted>> put_buyer(std::string method, access a);
 
     http::client& web_;

@@ -166,6 +166,12 @@ private:
     struct token_entry;
     struct raw_response;
     struct attempt_state;
+    struct api_request
+    {
+        std::string path;
+        const char* name; // labels the call in metrics
+        call_priority priority;
+    };
 
     static base::result<grades_response> read_grades(raw_response& raw);
     async::task<base::result<budget::permit>> acquire_permit(caller who, call_priority priority);
@@ -180,8 +186,8 @@ private:
         const char* name, call_priority priority, attempt_state& state);
 
     template <class T>
-    async::task<base::result<T>> call_with_retries(const application& app, std::string path, const char* name,
-        call_priority priority, std::function<base::result<T>(raw_response&)> parse, int attempt_count,
+    async::task<base::result<T>> call_with_retries(const application& app, api_request request,
+        std::function<base::result<T>(raw_response&)> parse, int attempt_count,
         const student_access* student = nullptr);
 
     template <class T>
