@@ -9,7 +9,7 @@ import pytest
 
 from integration.test_dead_letters import QUEUE, count_audit_rows, count_dead_letters, publish_dead_letters
 from integration.test_upgrade import lasting_tables, primary_keys
-from support import box_office
+from support import box_office, subscriptions
 from support.external_commands import run
 from support.probe import send
 from support.second_course import SECOND_COURSE, add_second_course, enrol_in
@@ -28,11 +28,15 @@ RESET_COLUMNS = [
     "learning.courses.structure_due_at",
     "learning.enrollments.results_digest",
 ]
+# Migrations drop these.
+DROPPED_COLUMNS = r"""access\.(code_migrations\..*|group_migrations\..*|grants\.is_migration|buyers\.(verify_after
+    |migration_due_at|replaced_buyer_id|needs_migration_from_group|is_selected_for_migration|is_deferred))"""
 SELECT_COLUMNS = """
     select c.oid::regclass::text, string_agg(quote_ident(attname), ', ')
     from pg_class c join pg_attribute on attrelid = c.oid and attnum > 0 and not attisdropped
     where relkind = 'r' and relnamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)
-        and relname <> 'schema_migrations' and c.oid::regclass || '.' || attname <> all (%s) group by c.oid"""
+        and relname <> 'schema_migrations' and c.oid::regclass || '.' || attname <> all (%s)
+        and c.oid::regclass || '.' || attname !~ ('(?x)' || %s) group by c.oid"""
 SELECT_UNLOCKED = """
     select u.email, course_id, lesson_id from access.v_grants g join accounts.users u on u.id = g.user_id
     where state = 'confirmed'"""
@@ -48,13 +52,13 @@ class LenientWorld(World):
         )
 
 
-def build_earlier_programs():
+def build_earlier_programs(commit, preset, target):
     """Needs the repository's history. The build stays under .local for the next run."""
-    tree = ROOT / ".local" / COMMIT
+    tree = ROOT / ".local" / commit
     if not tree.exists():
         run("git", "clone", "--no-checkout", ROOT, tree)
-    run("git", "checkout", COMMIT, cwd=tree)
-    run("deploy/local/build", "build", "programs", cwd=tree, timeout=3600)
+    run("git", "checkout", commit, cwd=tree)
+    run("deploy/local/build", preset, target, cwd=tree, timeout=3600)
     return tree / "build/bin"
 
 
@@ -122,7 +126,7 @@ def read_rows(world, tables):
 
 def upgrade(world, daemons):
     """Migrates a stopped school, which must keep every value of every row."""
-    tables = world.sql(SELECT_COLUMNS, RESET_COLUMNS)
+    tables = world.sql(SELECT_COLUMNS, RESET_COLUMNS, DROPPED_COLUMNS)
     rows = read_rows(world, tables)
     world.bin = None
     assert "0012_playback_attempts.sql" in world.ctl("upgrade", "--check", "--skip-backup-check").stdout
@@ -147,14 +151,15 @@ def live_buyers(world):
 
 
 def test_a_school_keeps_its_data_and_its_videos():
-    with LenientWorld("prerelease", build_earlier_programs()) as world:
+    with LenientWorld("prerelease", build_earlier_programs(COMMIT, "build", "programs")) as world:
         school = SmallSchool(world)
         paths = fill(school)
         unlocked = world.sql(SELECT_UNLOCKED)
         sessions = {email: world.visitor(email) for email, *_ in unlocked}
         sessions |= {school.people[role]["email"]: school.sign_in(role) for role in ROLES}
         codes = {one: watch(sessions[one[0]], *one[1:]) for one in unlocked}
-        buyers, tables = live_buyers(world), lasting_tables(world)
+        buyers = live_buyers(world)
+        tables = [one for one in lasting_tables(world) if not re.fullmatch(DROPPED_COLUMNS, f"{one[0]}.", re.X)]
         keys = primary_keys(world, tables)
 
         # One pass waits in a queue. Another pass and a payment happen while nothing runs.
@@ -197,3 +202,30 @@ def test_a_school_keeps_its_data_and_its_videos():
         with World("prerelease-fresh") as fresh:
             assert world.dump_schema() == fresh.dump_schema()
     print(f"{len(codes)} videos play with their codes")
+
+
+def test_a_gradual_move_from_a_group_goes_on():
+    """One student has moved and still has the old code. The others have yet to move."""
+    with World("prerelease-move", build_earlier_programs("d3cebf46", "debug", "core_programs"), modules=()) as world:
+        world.start_all()
+        lessons = [lesson for lesson, steps in world.connect_course() if steps > 0][:2]
+        world.attach_videos(lessons, single=False)
+        users = subscriptions.pass_lessons(world, lessons, students=3)
+        subscriptions.change_to_single(world)
+        eventually(120, "one student has moved", lambda: world.sql("select from access.buyers where state = 'closing'"))
+        daemons = [daemon for daemon in world.started if daemon != "sandbox"]
+        assert not [daemon for daemon in daemons if world.stop(daemon)]
+        assert len(subscriptions.live_buyers(world, "SBXVIDEO")) == len(lessons)
+        assert len(subscriptions.live_buyers(world, "SBXGROUP")) == len(users)
+
+        world.bin = None
+        world.ctl("upgrade", "--skip-backup-check")
+        for daemon in daemons:
+            world.start(daemon, **world.started[daemon][1])
+
+        eventually(120, "nobody is left in the group", lambda: subscriptions.former_buyers(world) == 0)
+        assert not subscriptions.live_buyers(world, "SBXGROUP")
+        subscriptions.assert_moved_once(world, len(users), len(lessons))
+        world.assert_no_errors_logged()
+        with World("prerelease-move-fresh", modules=()) as fresh:
+            assert world.dump_schema() == fresh.dump_schema()
