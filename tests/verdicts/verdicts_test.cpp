@@ -224,7 +224,8 @@ private:
                 });
             };
             const auto& there = buyer.lessons[i];
-            if (terms[i].is_removed || there.manual == false || course_.has_ended(now_))
+            if (terms[i].is_removed || there.manual == courses::manual_override::locked ||
+                course_.has_ended(now_))
                 continue;
             if (has(false))
                 RC_ASSERT(bought[i].basis.has_value());

@@ -78,16 +78,17 @@ std::optional<reason> missing_prerequisite(const lesson_context& context, bool h
 
 // Whether a pause or a date would hold the lesson back if the student had not had it already. boomstream-grant sends a
 // paused course's calls only for the reason stays_open, and pages must not name the date while the grant waits.
-bool is_only_kept(const lesson_context& context, const ruling& basis)
+bool is_only_kept(const lesson_context& context, const ruling& found)
 {
     const auto& [course, lesson, student, facts, now] = context;
-    const bool is_early = lesson.not_before > now || lesson.begins_at > now;
-    const bool ignores_dates = basis.entitlement || basis.reason == reason::granted_manually;
+    const bool is_early = is_after(lesson.not_before, now) || is_after(lesson.begins_at, now);
+    const bool ignores_dates = found.entitlement || found.reason == reason::granted_manually;
     return course.state == course_state::paused || (facts.has_moved && is_early && !ignores_dates);
 }
 
 // --- The first table: what unlocks the lesson ---
 
+// A lesson that only an entitlement unlocks does not unlock the next one, or buying it would give both.
 ruling find_basis(const lesson_context& context, const ruling* previous)
 {
     const auto& facts = context.facts;
@@ -97,9 +98,9 @@ ruling find_basis(const lesson_context& context, const ruling* previous)
         immediate ? immediate : find_entitlement(context, entitlement_kind::follows_rules);
     const bool needs_purchase = is_purchase_required(context);
     // A manual grant is not announced until its video can play, so the next lesson waits as long.
-    const bool can_play = facts.confirmed || !missing_prerequisite(context, true);
+    const bool can_play = facts.confirmed || !missing_prerequisite(context, /*has_basis=*/true);
 
-    if (facts.manual == false)
+    if (facts.manual == manual_override::locked)
         return {.reason = reason::locked_manually};
     if (rule.unlocks && !needs_purchase)
         return rule;
@@ -109,7 +110,7 @@ ruling find_basis(const lesson_context& context, const ruling* previous)
         return {.unlocks = true, .reason = reason::entitled, .entitlement = immediate};
     if (facts.is_held_by_entitlement && entitlement)
         return {.unlocks = true, .reason = reason::stays_open, .entitlement = entitlement};
-    if (facts.manual == true)
+    if (facts.manual == manual_override::granted)
         return {.unlocks = true, .reason = reason::granted_manually, .unlocks_next = can_play};
     if (facts.is_held_permanently)
         return {.unlocks = true, .reason = reason::stays_open, .unlocks_next = true};
@@ -135,7 +136,6 @@ verdict decide_status(
     if (!found.unlocks)
         return {.reason = found.reason,
             .has_lost_access = has_lost_access,
-            .once_bought = found.unlocks_next,
             .opens_at = found.opens_at,
             .not_before = found.not_before};
     if (missing && !facts.confirmed)

@@ -35,7 +35,7 @@ ruling apply_with_previous(const lesson_context& context, const ruling* previous
     if (lesson.passes_too && facts.passed)
         return rule_met(reason::passed);
     // Stepik's date takes no video away, also when the student changes accounts.
-    if (lesson.begins_at > now && !facts.has_moved && (previous != nullptr || student.joined_at))
+    if (is_after(lesson.begins_at, now) && !facts.has_moved && (previous != nullptr || student.joined_at))
         return {.reason = reason::module_not_open, .opens_at = lesson.begins_at};
     if (previous == nullptr)
         return apply_on_enrollment(student); // the first lesson needs only the enrollment
@@ -113,7 +113,7 @@ ruling apply_rule_and_date(const lesson_context& context, const ruling* previous
     const auto rule = apply_rule(context, previous);
     const auto& date = context.lesson.not_before;
     // A date closes nothing, also when the student changes accounts. Of two dates, the later one counts.
-    if (date <= context.now || context.facts.has_moved || date <= rule.not_before)
+    if (context.facts.has_moved || !is_after(date, context.now) || !is_after(date, rule.not_before))
         return rule;
     const bool only_waits =
         rule.reason == reason::scheduled || (rule.reason == reason::too_early && rule.opens_at <= date);

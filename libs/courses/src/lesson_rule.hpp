@@ -27,6 +27,12 @@ struct ruling
     std::optional<base::time_point> not_before{};
 };
 
+// A missing date is after nothing, and every date is after a missing one.
+inline bool is_after(std::optional<base::time_point> date, std::optional<base::time_point> other)
+{
+    return date > other;
+}
+
 // `previous` is the ruling of the lesson before this one, and null for the first.
 ruling apply_rule_and_date(const lesson_context& context, const ruling* previous);
 

@@ -230,9 +230,11 @@ student_status student_status_of(const trail_student& who, const student_course&
         if (there.has_moved && !is_requested)
             there.is_held_permanently = true;
         if (l.decision)
-            there.manual = l.decision->reason != to_string(reason::locked_manually);
+            there.manual = l.decision->reason == to_string(reason::locked_manually)
+                               ? manual_override::locked
+                               : manual_override::granted;
         else if (revoked && !is_requested && !waits)
-            there.manual = false;
+            there.manual = manual_override::locked;
         out.lessons.push_back(there);
     }
     out.entitlements = c.entitlements;

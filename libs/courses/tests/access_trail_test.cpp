@@ -93,9 +93,9 @@ void evaluate_trail(access_trail& t)
         there.confirmed = there.confirmed || g.state == grant_state::confirmed;
     }
     if (t.decision && t.decision->reason.ends_with("_manually"))
-        there.manual = t.decision->open;
+        there.manual = t.decision->open ? manual_override::granted : manual_override::locked;
     else if (!t.grants.empty() && t.grants.back().state == grant_state::revoked)
-        there.manual = false;
+        there.manual = manual_override::locked;
     t.current_verdict =
         evaluate_access(t.course, unlock_conditions_of(structure, rules, t.media), who, t.now).back();
 }

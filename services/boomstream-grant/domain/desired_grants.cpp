@@ -123,7 +123,8 @@ private:
                 status.confirmed = h->second.confirmed;
             }
             if (const auto m = manual_.find(lesson.lesson_id); m != manual_.end())
-                status.manual = m->second.open;
+                status.manual =
+                    m->second.open ? courses::manual_override::granted : courses::manual_override::locked;
             out.lessons.push_back(status);
         }
         out.entitlements = done_.entitlements;

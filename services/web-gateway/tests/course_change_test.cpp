@@ -145,7 +145,7 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
     CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_pass)}, held) ==
           lessons{2, 3}); // stays, and takes the next along
     auto closed = student;
-    closed.lessons[1].manual = false;
+    closed.lessons[1].manual = courses::manual_override::locked;
     CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always)}, closed) ==
           lessons{1, 3, 4});
     CHECK(is_outside_course(nobody));

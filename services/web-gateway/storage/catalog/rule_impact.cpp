@@ -134,10 +134,10 @@ student_status read_student_status(
     // A lesson that is closed in one subscription and open in another was opened again manually.
     each("revoked", [](lesson_status& l) {
         if (!l.is_held_permanently && !l.is_held_by_entitlement)
-            l.manual = false;
+            l.manual = courses::manual_override::locked;
     });
-    each("granted_manually", [](lesson_status& l) { l.manual = true; });
-    each("closed", [](lesson_status& l) { l.manual = false; });
+    each("granted_manually", [](lesson_status& l) { l.manual = courses::manual_override::granted; });
+    each("closed", [](lesson_status& l) { l.manual = courses::manual_override::locked; });
     if (const auto all = db::get_optional<std::string>(r, "entitlements"))
         out.entitlements = courses::parse_entitlements(*all);
     return out;

@@ -74,17 +74,25 @@ struct entitlement
     bool is_active_at(base::time_point now) const { return since <= now && (!until || *until > now); }
 };
 
+// The last decision of staff about one student and lesson.
+enum class manual_override
+{
+    none,
+    granted,
+    locked,
+};
+
 // The facts about one student in one lesson that affect the verdict.
 struct lesson_status
 {
     bool passed = false;
     bool is_held_permanently = false;    // unlocked, or requested from Boomstream
     bool is_held_by_entitlement = false; // the same, but it ends with an entitlement
-    bool has_lost_access = false;        // was held by an entitlement, and has been closed since
+    bool has_lost_access = false;        // its grant has ended with an entitlement, or by a reset
     bool confirmed = false;              // unlocked
-    std::optional<bool> manual{};        // the last manual decision: true for open, false for closed
-    bool has_moved = false;              // was unlocked in the account from which the student has come
-    bool in_review = false;              // every task that is not solved waits for its review
+    manual_override manual = manual_override::none;
+    bool has_moved = false; // was unlocked in the account from which the student has come
+    bool in_review = false; // every task that is not solved waits for its review
 };
 
 // The facts about one student in one course that affect the verdict.
@@ -159,7 +167,6 @@ struct verdict
 
     // While nothing does:
     bool has_lost_access = false; // an entitlement had unlocked it and has ended, or its grant was reset
-    bool once_bought = false;     // purchase_required, and the rule would unlock the lesson after a purchase
     std::optional<base::time_point> opens_at{}; // the future day that this lesson or its predecessor awaits
     // The date ahead in the author's calendar, if the student waits for it or can meet the rule before it.
     std::optional<base::time_point> not_before{};
