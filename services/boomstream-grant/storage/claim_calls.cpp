@@ -1,3 +1,4 @@
+#include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/log/log.hpp"
 #include "domain/synthetic_emails.hpp"
@@ -153,7 +154,7 @@ constexpr db::statement select_call_parameters{"access.select_call_parameters", 
         from seen_subscriptions s
         where s.course_id = b.course_id and s.subscription_code = b.subscription_code
       ) as seen_by_key,
-      case when b.scope = '*' and b.state = 'pending' and not b.is_uncertain then b.key_digest end as key_of_code,
+      case when b.scope = '*' and b.state = 'pending' then b.key_digest end as key_of_code,
       -- A call for a group may name any of its videos, so one that is missing or replaced must not hold up
       -- the others. That includes the videos of other courses that wait for this buyer.
       case
@@ -243,11 +244,20 @@ const std::string mark_in_flight_sql = fmt::format(R"(
     no_call_in_flight, code_awaits_no_deletion);
 const db::statement mark_in_flight{"access.mark_in_flight", mark_in_flight_sql};
 
-// Drops buyers whose code can't be decrypted, or was chosen under another key (access_codes.hpp). Boomstream does not
-// know them, so the student is reconciled again and gets a new buyer.
+// Drops buyers whose code can't be decrypted, or that never had one (rows from before this daemon made
+// codes). Boomstream does not know them, so the student is reconciled again and gets a new buyer.
 constexpr db::statement drop_buyers_without_code{"access.drop_buyers_without_code", R"(
     delete from buyers
     where buyer_id = any($1::uuid[]) and state = 'pending' and request_deadline is null
+    returning user_id)"};
+
+// For buyers whose code was chosen under another key (access_codes.hpp). No student has code version 0, so the planner
+// replaces them.
+constexpr db::statement outdate_codes{"access.outdate_codes", R"(
+    update buyers
+    set boom_code_version = 0,
+        due_at = null
+    where buyer_id = any($1::uuid[])
     returning user_id)"};
 
 // Postpones calls that can't be made with the stored data.
@@ -388,7 +398,7 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys, cons
         locked.insert(get<base::uuid>(row, "user_id"));
 
     call_attempts attempts;
-    std::vector<base::uuid> codeless, postponed;
+    std::vector<base::uuid> outdated, codeless, postponed;
     for (const auto& row : tx.exec(select_call_parameters, buyer_ids)) {
         auto& due_call = chosen.at(get<base::uuid>(row, "buyer_id"));
         if (!locked.contains(due_call.user_id))
@@ -399,7 +409,7 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys, cons
         if (get_optional<std::string>(row, "seen_by_key") != course.key_digest)
             due_call.unproven_key = course.key_digest;
         if (get_optional<std::string>(row, "key_of_code").value_or(course.key_digest) != course.key_digest) {
-            codeless.push_back(due_call.buyer_id);
+            outdated.push_back(due_call.buyer_id);
             continue;
         }
         base::result<base::secret> hash = base::secret();
@@ -415,12 +425,13 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys, cons
         due_call.request.hash = std::move(*hash);
         attempts.add(due_call.buyer_id, due_call.call_number);
     }
-    if (!codeless.empty()) {
-        std::vector<base::uuid> students;
-        for (const auto& row : tx.exec(drop_buyers_without_code, codeless))
-            students.push_back(get<base::uuid>(row, "user_id"));
-        mark_users_dirty(tx, students, rank_in(priority));
-    }
+    const auto replace = [&](const db::statement& discard, const std::vector<base::uuid>& buyers) {
+        if (!buyers.empty())
+            mark_users_dirty(
+                tx, db::column<base::uuid>(tx.exec(discard, buyers), "user_id"), rank_in(priority));
+    };
+    replace(outdate_codes, outdated);
+    replace(drop_buyers_without_code, codeless);
     if (!postponed.empty())
         tx.exec(postpone_calls, postponed, unreadable_code);
     return attempts;

@@ -89,7 +89,7 @@ TEST_CASE("a student has one code per Boomstream project, shared by all its subs
 // A transfer changes the key, too. Imported codes are never sent, so this is how a code could reach a second project.
 TEST_CASE("a course that gets the key of another project takes no code of the former project there")
 {
-    const std::string order = GENERATE("key first", "together", "subscription first");
+    const std::string order = GENERATE("key first", "together", "subscription first", "unknown outcome");
     CAPTURE(order);
     two_authors w;
     w.set_api_key("stub-key", other);
@@ -116,7 +116,14 @@ TEST_CASE("a course that gets the key of another project takes no code of the fo
             co_await announce();
             co_await w.wait_for_grant_state(w.anna, 21, "failed,confirmed");
         }
+        else if (order == "unknown outcome") {
+            w.stub.next = {failure_mode::cut_before};
+            change_subscription();
+            co_await announce();
+            co_await w.wait_for_unknown_outcome();
+        }
         w.set_api_key("next-key", other);
+        w.expire_call_claims();
         if (order == "key first")
             co_await announce();
         change_subscription();
