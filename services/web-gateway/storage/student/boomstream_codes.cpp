@@ -8,6 +8,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
+// A video's own buyer goes before that of its group. $4 is empty if the grant plays through the group alone: the
+// video's own buyer then belongs to another course, whose access may have ended.
 constexpr db::statement select_boomstream_codes{"access.select_boomstream_codes", R"(
     select distinct on (p.part) p.part, h.buyer_id, h.hash_ciphertext
     from unnest($2::bigint[], $3::text[], $4::text[]) as p(part, subscription_code, boom_media)
@@ -35,7 +37,7 @@ std::map<int, base::secret> load_boomstream_codes(
             continue;
         parts.push_back(m.part);
         subscriptions.push_back(courses::subscription_of(t, m).value_or(""));
-        videos.push_back(courses::playing_video(t, m));
+        videos.push_back(courses::playing_grant(t, m)->has_group_code ? "" : courses::playing_video(t, m));
     }
     if (parts.empty())
         return {};
