@@ -75,6 +75,11 @@ const std::string insert_dirty_course_sql = marking(R"(
           select e.user_id
           from v_entitlements e
           where e.course_id = $1
+          -- A manual grant may still wait for its lesson's video.
+          union
+          select r.user_id
+          from requests r
+          where r.course_id = $1 and r.kind = 'grant'
           -- A lesson that is open to all concerns accounts that are not enrolled.
           union
           select u.user_id
