@@ -55,6 +55,12 @@ bool planner::is_paused(std::int64_t course_id) const
     return course != courses_.end() && course->second->state == courses::course_state::paused;
 }
 
+bool planner::has_ended(std::int64_t course_id) const
+{
+    const auto course = courses_.find(course_id);
+    return course != courses_.end() && course->second->has_ended(now_);
+}
+
 bool planner::is_in_running_course(const planned_grant& planned) const
 {
     const auto end = lesson_expiry(planned);
@@ -90,8 +96,9 @@ void planner::reuse_buyer(buyer_slot& slot)
         return;
     if (slot.awaits_call() && slot.pending->boom_code_version != who.boom_code_version)
         discard_pending_buyer(slot);
-    // A paused course may not need the buyer, and must not hold up another course that has the same video.
-    if (slot.awaits_call() && is_paused(slot.pending->course_id) && serves_running_course(slot))
+    // A course that is paused or has ended may never make the call, and must not hold up another with the same video.
+    if (slot.awaits_call() && (is_paused(slot.pending->course_id) || has_ended(slot.pending->course_id)) &&
+        serves_running_course(slot))
         discard_pending_buyer(slot);
     if (slot.live || (slot.pending && (!slot.awaits_call() || slot.pending->is_uncertain)))
         return;

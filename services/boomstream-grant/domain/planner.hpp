@@ -178,6 +178,7 @@ private:
     void reuse_buyer(buyer_slot& slot);
     void discard_pending_buyer(buyer_slot& slot);
     bool is_paused(std::int64_t course_id) const;
+    bool has_ended(std::int64_t course_id) const;
     bool is_in_running_course(const planned_grant& planned) const;
     // Nobody maintains the key of a paused or ended course, so its live buyer goes to a running course that needs it.
     void move_to_running_course(const buyer_slot& slot);
