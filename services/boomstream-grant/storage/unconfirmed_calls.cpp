@@ -3,6 +3,7 @@
 #include "coursegate/log/log.hpp"
 #include "storage/api_key_health.hpp"
 #include "storage/call_settlement.hpp"
+#include "storage/dirty_students.hpp"
 #include "storage/secret_encryption.hpp"
 
 namespace coursegate::boomstream_grant {
@@ -139,6 +140,8 @@ requeued_calls requeue_unknown_outcome_calls(
     s.lock_and_confirm(users, repeated.ids, {});
     fail_undecryptable_calls(s, unreadable);
     tx.exec(repeat_calls, repeated.ids, repeated.numbers);
+    // Plans leave a call in flight alone, so whatever has changed meanwhile is planned now.
+    mark_users_dirty(tx, users, student_rank::single_change);
     s.out.has_due_calls = true;
     return {static_cast<int>(repeated.ids.size()), s.finish()};
 }
