@@ -1,0 +1,122 @@
+#include "checks.hpp"
+
+#include "coursegate/events/event.hpp"
+#include "coursegate/events/grant_issued.hpp"
+#include "coursegate/events/grant_revoked.hpp"
+#include "identifiers.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace coursegate::histories {
+namespace {
+
+std::string describe(const model& school, account_id account, lesson_name lesson, const std::string& video)
+{
+    std::string owner = "an earlier account";
+    for (const auto& [name, id] : school.named)
+        if (id == account)
+            owner = word_of(name);
+    return fmt::format("{} in {}, for {}", video, word_of(lesson), owner);
+}
+
+std::string describe(const model& school, const shown_video& shown)
+{
+    return describe(school, shown.account, shown.lesson, shown.video);
+}
+
+// Closures and the end of a course need no daemon. Everything else needs it, but does not wait for Boomstream.
+void check_is_earned(const model& school, const shown_video& shown)
+{
+    if (school.is_daemon_running ? school.expect(shown.account, shown.lesson) == expectation::locked
+                                 : school.is_shut_out(shown.account, course_of(shown.lesson)))
+        throw failure{symptom::unearned_video_shown, describe(school, shown)};
+}
+
+// Such a lesson keeps its group's code, which will play the lesson's next video, too.
+bool has_unlocked_lesson_without_video(const model& school)
+{
+    for (account_id account = 0; account < school.accounts.size(); ++account)
+        for (const auto& [lesson, facts] : school.lessons)
+            if (facts.parts.empty() && std::ranges::count(school.unlocks, lesson, &unlock::lesson) > 0 &&
+                school.expect(account, lesson) != expectation::locked)
+                return true;
+    return false;
+}
+
+} // namespace
+
+void checker::check_pages(const model& school, const step& last, const std::vector<shown_video>& shown)
+{
+    std::map<place, shown_video> by_place;
+    for (const auto& video : shown) {
+        check_is_earned(school, video);
+        if (school.is_settled() && !announced_.contains({video.user, video.lesson}))
+            throw failure{symptom::wrong_event, "no grant_issued for " + describe(school, video)};
+        by_place[{video.account, video.lesson, video.part}] = video;
+    }
+
+    const auto played_before = std::exchange(playing_, {});
+    const auto check_part = [&](const place& where, const video_part& part) {
+        const auto& [account, lesson, number] = where;
+        const auto name = [&] { return describe(school, get<0>(where), get<1>(where), code_of(part.video)); };
+        const auto found = by_place.find(where);
+        const bool is_shown = found != by_place.end();
+        const auto subscription =
+            part.subscription.value_or(school.courses.at(course_of(lesson)).subscription);
+        if (school.is_settled() && !(is_shown && found->second.video == code_of(part.video) &&
+                                       found->second.subscription == word_of(subscription)))
+            throw failure{symptom::earned_video_missing, name()};
+        // Neither a replacement nor a change of subscription or code takes anything away, however long it takes.
+        if (!is_shown && played_before.contains(where) && last.what != action::stop_replaced_video)
+            throw failure{symptom::video_interrupted, name()};
+        if (is_shown && (school.is_daemon_running || played_before.contains(where)))
+            playing_.insert(where);
+    };
+    for (account_id account = 0; account < school.accounts.size(); ++account)
+        for (const auto& [lesson, facts] : school.lessons)
+            if (school.expect(account, lesson) == expectation::plays)
+                for (const auto& [number, part] : facts.parts)
+                    check_part({account, lesson, number}, part);
+}
+
+void checker::check_events(const std::vector<events::envelope>& published)
+{
+    for (const auto& event : published) {
+        if (event.type == events::grant_revoked::type)
+            issued_.erase(events::unwrap<events::grant_revoked>(event).value().grant_id);
+        if (event.type != events::grant_issued::type)
+            continue;
+        const auto issued = events::unwrap<events::grant_issued>(event).value();
+        announced_.emplace(issued.user_id, lesson_with_id(issued.lesson_id));
+        if (!issued_.insert(issued.grant_id).second)
+            throw failure{symptom::wrong_event, "a second grant_issued for one confirmation: " + event.data};
+    }
+}
+
+void check_boomstream(
+    const model& school, const std::vector<shown_video>& shown, simulated_boomstream& boomstream)
+{
+    // A later end reaches Boomstream only through the daemon. If Boomstream replaces codes, it ends the old one
+    // before its response tells us of the new one.
+    const bool may_lag = !school.is_daemon_running ||
+                         (school.boomstream_outage && school.same_email == same_email_rule::replaced);
+    for (const auto& video : shown)
+        if (!may_lag && !video.awaits_call && !boomstream.plays(video.video, video.code))
+            throw failure{symptom::shown_code_refused, describe(school, video)};
+    if (!school.is_settled())
+        return;
+    // A group's code plays all of its videos, so there only our pages keep the others locked.
+    for (const auto& working : boomstream.working_codes())
+        if (!(working.video.empty() && has_unlocked_lesson_without_video(school)) &&
+            std::ranges::none_of(shown, [&](const shown_video& video) {
+                return video.code == working.code && video.subscription == working.subscription &&
+                       (working.video.empty() || video.video == working.video);
+            }))
+            throw failure{symptom::stray_code_works,
+                fmt::format("no page gives out the code for {} in {}",
+                    working.video.empty() ? "the group" : working.video, working.subscription)};
+}
+
+} // namespace coursegate::histories

@@ -1,0 +1,39 @@
+// What must hold after each step. The checks see only what others see: pages, events and Boomstream.
+#pragma once
+
+#include "gateway.hpp"
+#include "simulated_boomstream.hpp"
+
+#include <tuple>
+
+namespace coursegate::histories {
+
+BOOST_DEFINE_ENUM_CLASS(symptom, earned_video_missing, unearned_video_shown, video_interrupted,
+    shown_code_refused, stray_code_works, wrong_event, sweep_finds_work, exception)
+
+// The checks throw it.
+struct failure
+{
+    symptom what{};
+    std::string detail;
+};
+
+// Lives for one history.
+class checker
+{
+public:
+    void check_pages(const model& school, const step& last, const std::vector<shown_video>& shown);
+    void check_events(const std::vector<events::envelope>& published);
+
+private:
+    using place = std::tuple<account_id, lesson_name, int>; // of a part
+
+    std::set<place> playing_;                                // earned, and shown after the previous step
+    std::set<base::uuid> issued_;                            // grants whose last event is grant_issued
+    std::set<std::pair<base::uuid, lesson_name>> announced_; // by a grant_issued for this user
+};
+
+void check_boomstream(
+    const model& school, const std::vector<shown_video>& shown, simulated_boomstream& boomstream);
+
+} // namespace coursegate::histories

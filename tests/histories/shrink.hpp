@@ -1,0 +1,10 @@
+#pragma once
+
+#include "player.hpp"
+
+namespace coursegate::histories {
+
+// Returns a history with the same symptom, from which neither one step nor two neighbours can be left out.
+playback shrink(player& school, playback failed);
+
+} // namespace coursegate::histories
