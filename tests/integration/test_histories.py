@@ -397,7 +397,7 @@ SWEEP_SECONDS = {"idle-student": "120", "failing-page": "120"}
 
 
 @pytest.mark.parametrize(
-    "name", [*HISTORIES, *(pytest.param(name, marks=pytest.mark.long("histories")) for name in LONG_HISTORIES)]
+    "name", [*HISTORIES, *(pytest.param(name, marks=pytest.mark.long("daemon-histories")) for name in LONG_HISTORIES)]
 )
 def test_a_fixed_history(name):
     single, actions = (HISTORIES | LONG_HISTORIES)[name]
@@ -419,7 +419,7 @@ def test_taking_a_rule_back_keeps_a_moved_video():
             assert watching == ["ann"]
 
 
-@pytest.mark.long("histories")
+@pytest.mark.long("daemon-histories")
 def test_a_video_follows_a_merge_and_a_move_while_boomstream_grant_is_down():
     with history("history-down", "A") as running:
         world = running.school.world
@@ -434,7 +434,7 @@ def test_a_video_follows_a_merge_and_a_move_while_boomstream_grant_is_down():
         running.replay("decide ann A3 reset\nremove_video A2\nmove_video A3 A2")
 
 
-@pytest.mark.long("histories")
+@pytest.mark.long("daemon-histories")
 def test_a_failing_page_does_not_end_the_use_of_tokens():
     with history("history-tokens", "A") as running:
         school = running.school
@@ -465,7 +465,7 @@ def test_copied_links_do_not_follow_moved_videos():
         check_links()
 
 
-@pytest.mark.long("histories")
+@pytest.mark.long("daemon-histories")
 def test_a_slow_repair_is_confirmed_in_spite_of_empty_lists():
     with history("history-slow-repair", "B") as running:
         running.replay("fail boomstream empty_lists\nbreak_player")
@@ -475,7 +475,7 @@ def test_a_slow_repair_is_confirmed_in_spite_of_empty_lists():
         running.school.world.control("DELETE", f"/faults/{fault_id}")
 
 
-@pytest.mark.long("histories")
+@pytest.mark.long("daemon-histories")
 @pytest.mark.parametrize("number", range(20))
 def test_a_new_history(number):
     seed = int(os.environ.get("TEST_SEED") or random.randrange(10**6)) + number
@@ -487,7 +487,7 @@ def test_a_new_history(number):
         running.draw(seed, 50, is_focused)
 
 
-@pytest.mark.long("histories")
+@pytest.mark.long("daemon-histories")
 @pytest.mark.parametrize(
     "actions, seconds_until_known",
     [
