@@ -100,7 +100,7 @@ def database_test_programs():
     """The largest first. The names come from the sources, so that a program which was not built is not overlooked."""
     sources = [*ROOT.glob("libs/*/tests/*_pgtest.cpp"), *ROOT.glob("services/*/tests/*_pgtest.cpp")]
     names = {f"{path.parents[1].name}_pgtest" for path in sources}
-    names.add("playback_pgtest")  # tests/verdicts builds it from two services
+    names |= {"playback_pgtest", "histories_pgtest"}  # tests/ builds them from several services
     names = os.environ.get("STEADY_PROGRAMS", "").split() or names
     return sorted(map(built_program, names), key=lambda path: -path.stat().st_size)
 

@@ -10,7 +10,7 @@ target_link_libraries(verdicts_test PRIVATE coursegate_boomstream coursegate_cou
 coursegate_test_program(verdicts_test unit)
 
 # The whole of boomstream-grant against the sandbox's Boomstream, in one process.
-set(sources playback_pgtest.cpp single_subscriptions_pgtest.cpp free_lessons_pgtest.cpp)
+set(sources single_subscriptions_pgtest.cpp free_lessons_pgtest.cpp)
 add_executable(playback_pgtest ${sources})
 target_link_libraries(playback_pgtest PRIVATE boomstream-grant-lib sandbox-lib)
 coursegate_unity_build(playback_pgtest ${sources})

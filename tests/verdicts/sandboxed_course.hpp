@@ -18,7 +18,6 @@ namespace coursegate::boomstream_grant::test {
 enum class injected_fault
 {
     nothing,
-    refusal,
     lost_request,
     lost_response,
 };
@@ -190,8 +189,6 @@ private:
         const auto method = r.path_parameters.at("item");
         ++calls[method];
         const auto how = inject(method);
-        if (how == injected_fault::refusal)
-            co_return http::response::json(200, {{"Status", "Failed"}, {"Message", "Temporary error"}});
         sandbox::response_info notes;
         if (how == injected_fault::nothing)
             co_return api_.handle_request(r, notes);

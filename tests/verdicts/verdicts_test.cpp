@@ -5,7 +5,7 @@
 // must play there.
 //
 // GET /v1/access-explanation returns stage_of() of the verdict that evaluate_access() gives. for_each_lesson() calls the same two
-// functions for the pages, so shown_as_unlocked() stands for both. playback_pgtest.cpp adds the database, faults and
+// functions for the pages, so shown_as_unlocked() stands for both. tests/histories adds the database, faults and
 // the sandbox's player.
 #include "coursegate/courses/student_snapshot.hpp"
 #include "domain/catalog/rule_impact.hpp"
