@@ -19,6 +19,8 @@ inline constexpr kept_history kept_histories[]{
         "break_boomstream lost_request all; solve A1; solve B1; end_course A yesterday; repair_boomstream"},
     {"a buyer whose call had no response is deleted when its course ends",
         "break_boomstream lost_response all; solve A1; end_course A yesterday; repair_boomstream"},
+    {"a group's code goes when the type changes in a course without videos",
+        "change_subscription_type S1; solve B1; remove_video B1; remove_video B2; change_subscription_type S1"},
     {"a bought lesson unlocks no other", "buy_lesson ann A1 for_a_day; wait_a_day"},
     {"what a rule unlocks in a reserved course ends with the purchase",
         "reserve A; buy_course ann A by_rules; solve A1; refund ann"},

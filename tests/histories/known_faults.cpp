@@ -103,10 +103,6 @@ const std::vector<known_fault> known_faults{
         "Undoing a lock in a paused course does not bring back a lesson that staff had unlocked before.",
         "unlock ann A4; lock ann A4; pause A; undo", symptom::earned_video_missing,
         {" unlock .* lock .* undo ", " pause "}},
-    {"type-change-is-not-announced",
-        "In a course without any video, a change of type publishes no event, so a group's code stays until the sweep.",
-        "change_subscription_type S1; solve B1; remove_video B1; remove_video B2; change_subscription_type S1",
-        symptom::stray_code_works, {"( remove_video .*){2} change_subscription_type \\w+ =>"}},
 };
 
 const known_fault* classify(const playback& shrunk)

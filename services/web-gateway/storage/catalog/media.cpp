@@ -212,11 +212,17 @@ bool put_subscription(
     if (!is_new && before->second == kind)
         return false;
     tx.exec(upsert_subscription, c.id, code, kind);
+    const bool had_type = !is_new && !before->second.empty();
     write_audit(tx, by, "subscription.set", "course/" + std::to_string(c.id) + "/subscription/" + code,
-        is_new || before->second.empty() ? nlohmann::json() : nlohmann::json{{"kind", before->second}},
+        had_type ? nlohmann::json{{"kind", before->second}} : nlohmann::json(),
         nlohmann::json{{"kind", kind}});
-    publish_media_changed(tx, by, c.id,
-        db::column<std::int64_t>(tx.exec(select_lessons_in_subscription, c.id, code), "lesson_id"));
+    events::lesson_media_changed changed;
+    changed.course_id = c.id;
+    changed.lesson_ids =
+        db::column<std::int64_t>(tx.exec(select_lessons_in_subscription, c.id, code), "lesson_id");
+    if (had_type ||
+        !changed.lesson_ids.empty()) // students may have codes in it even if no lesson has a video there
+        outbox::add(tx, service_name, changed, cause_of(by));
     return is_new;
 }
 
