@@ -11,7 +11,8 @@ namespace {
 constexpr std::size_t history_length = 22;
 // States that random steps seldom reach in time. The other seeds begin with nothing.
 constexpr std::array openings{"reserve A", "reserve B", "treat_same_email replaced", "treat_same_email kept",
-    "solve A1; buy_lesson other A4 for_good; end_access other A tomorrow"};
+    "solve A1; buy_lesson other A4 for_good; end_access other A tomorrow",
+    "solve A1; end_access ann A yesterday; link_to_new_account; end_access ann A tomorrow"};
 constexpr std::size_t seeds_per_cycle = 10;
 // It shows what a history has left hidden: the terms of each unlock, and locks of lessons that nobody has earned.
 constexpr auto ending = "wait_a_day; buy_course ann A for_good; buy_course ann B for_good";
