@@ -96,9 +96,10 @@ void planner::reuse_buyer(buyer_slot& slot)
         return;
     if (slot.awaits_call() && slot.pending->boom_code_version != who.boom_code_version)
         discard_pending_buyer(slot);
-    // A course that is paused or has ended may never make the call, and must not hold up another with the same video.
-    if (slot.awaits_call() && (is_paused(slot.pending->course_id) || has_ended(slot.pending->course_id)) &&
-        serves_running_course(slot))
+    // A course that has ended makes no call, not even to tell Boomstream of its end. A paused one may never make it, and
+    // must not hold up another course with the same video.
+    if (slot.awaits_call() && (has_ended(slot.pending->course_id) ||
+                                  (is_paused(slot.pending->course_id) && serves_running_course(slot))))
         discard_pending_buyer(slot);
     if (slot.live || (slot.pending && (!slot.awaits_call() || slot.pending->is_uncertain)))
         return;
