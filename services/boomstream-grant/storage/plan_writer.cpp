@@ -289,6 +289,11 @@ constexpr db::statement change_buyer_courses{"access.change_buyer_courses", R"(
 constexpr db::statement update_expiries{"access.update_expiries", R"(
     update buyers b
     set ends_at = t.ends_at,
+        -- An end that has passed may have reached Boomstream without a response, so the code may not play yet.
+        end_date = case
+          when b.state = 'live' and b.ends_at < now() and t.ends_at > now() then least(b.end_date, b.ends_at)
+          else b.end_date
+        end,
         is_repeat = false,
         extend = b.state <> 'pending' or b.is_uncertain,
         priority = case when b.state = 'live' and not b.extend then 'backfill' else b.priority end,
