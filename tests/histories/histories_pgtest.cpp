@@ -139,6 +139,7 @@ TEST_CASE("the history in HISTORY passes", "[.replay]")
     const char* text = std::getenv("HISTORY");
     REQUIRE(text != nullptr);
     const auto played = player().play(parse_history(text));
-    INFO(describe(played));
+    const auto* known = played.failure ? classify(played) : nullptr;
+    INFO((known ? "the known fault " + known->name + ": " : "") + describe(played));
     CHECK_FALSE(played.failure.has_value());
 }

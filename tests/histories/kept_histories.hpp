@@ -19,6 +19,13 @@ inline constexpr kept_history kept_histories[]{
         "break_boomstream lost_request all; solve A1; solve B1; end_course A yesterday; repair_boomstream"},
     {"a buyer whose call had no response is deleted when its course ends",
         "break_boomstream lost_response all; solve A1; end_course A yesterday; repair_boomstream"},
+    {"so is one that was to restore a confirmed grant",
+        "solve A4; close_course ann A; break_boomstream lost_response all; reopen_course ann A;"
+        "end_course A yesterday; repair_boomstream"},
+    {"a page knows that an end may have reached Boomstream without a response",
+        "solve A1; end_access ann A yesterday; merge_into other; set_rule A4 always;"
+        "break_boomstream lost_response all; merge_into ann; wait_a_day; buy_course ann A for_good;"
+        "repair_boomstream"},
     {"a group's code goes when the type changes in a course without videos",
         "change_subscription_type S1; solve B1; remove_video B1; remove_video B2; change_subscription_type S1"},
     {"a bought lesson unlocks no other", "buy_lesson ann A1 for_a_day; wait_a_day"},
