@@ -25,7 +25,9 @@ constexpr auto schema_sql = R"(
       from pg_class c join pg_attribute on attrelid = c.oid and attnum > 0 and not attisdropped and attgenerated = ''
       where relkind = 'r' and relnamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)
       group by 1;
-    create view test.used_tables as select * from test.tables where pg_relation_size(name) > 0;
+    -- Autovacuum may truncate a table that a history has emptied.
+    create view test.used_tables as
+      select * from test.tables where saved_rows is not null or pg_relation_size(name) > 0;
 
     create procedure test.save_rows() language plpgsql as $$
     declare used record;
