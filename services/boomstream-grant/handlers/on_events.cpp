@@ -103,8 +103,8 @@ struct on_account_changed
 // The jobs read the catalog themselves.
 void wake_jobs(db::transaction& tx)
 {
-    tx.wake_after_commit(email_probes_topic);
-    tx.wake_after_commit(free_videos_topic);
+    wake_email_probes(tx);
+    wake_free_videos(tx);
 }
 
 // Media, rules, structure and the access expiry concern everybody in the course.

@@ -45,7 +45,7 @@ round_result reconcile_round(db::transaction& tx, settings_cache& cache, const b
         prioritize_awaited_lessons(tx, loaded.dirty_ids);
         for (const auto queue : written.queues_with_calls)
             if (queue != options.priority) // this round claims its own queue's calls
-                tx.wake_after_commit(topic_of(queue));
+                wake_queue(tx, queue);
         out.confirmed = std::move(written.confirmed);
         out.settings = std::move(loaded.settings.fresh);
     }

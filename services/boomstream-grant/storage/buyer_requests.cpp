@@ -4,8 +4,6 @@
 
 namespace coursegate::boomstream_grant {
 
-using db::get;
-
 namespace {
 
 // $1 request, $2 kind, $3 course, $4 student or null, $5 who requested it, $6 the lesson of a playback

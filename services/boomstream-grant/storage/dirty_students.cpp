@@ -233,4 +233,9 @@ std::pair<int, int> count_dirty(db::transaction& tx)
     return {db::get<int>(rows[0], "fresh"), db::get<int>(rows[0], "backfill")};
 }
 
+void wake_queue(db::transaction& tx, call_priority queue)
+{
+    tx.wake_after_commit(topic_of(queue));
+}
+
 } // namespace coursegate::boomstream_grant

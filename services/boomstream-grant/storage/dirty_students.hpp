@@ -66,4 +66,7 @@ std::pair<int, int> count_dirty(db::transaction& tx);
 
 extern const db::due_condition student_is_due;
 
+// Wakes this process's worker of that queue after the commit.
+void wake_queue(db::transaction& tx, call_priority queue);
+
 } // namespace coursegate::boomstream_grant

@@ -140,4 +140,9 @@ void release_email_probe(
     tx.exec(end_attempt, t.course_id, t.subscription_code, t.claim_count, t.failures, ms);
 }
 
+void wake_email_probes(db::transaction& tx)
+{
+    tx.wake_after_commit(email_probes_topic);
+}
+
 } // namespace coursegate::boomstream_grant

@@ -45,4 +45,7 @@ void save_email_probe_result(db::transaction& tx, const email_probe& t, bool all
 void release_email_probe(
     db::transaction& tx, const email_probe& t, std::optional<std::chrono::milliseconds> again);
 
+// Wakes this process's loop for them after the commit.
+void wake_email_probes(db::transaction& tx);
+
 } // namespace coursegate::boomstream_grant

@@ -183,4 +183,9 @@ void record_free_video_failed(db::transaction& tx, const free_video& v, const st
     tx.exec(record_failure, v.free_video_id, v.claim_count, problem, detail, std::int64_t{again.count()});
 }
 
+void wake_free_videos(db::transaction& tx)
+{
+    tx.wake_after_commit(free_videos_topic);
+}
+
 } // namespace coursegate::boomstream_grant

@@ -64,4 +64,7 @@ void record_free_video_done(db::transaction& tx, const free_video& v);
 void record_free_video_failed(db::transaction& tx, const free_video& v, const std::string& problem,
     const std::string& detail, std::chrono::milliseconds again);
 
+// Wakes this process's loop for them after the commit.
+void wake_free_videos(db::transaction& tx);
+
 } // namespace coursegate::boomstream_grant
