@@ -141,6 +141,10 @@ const std::vector<known_fault> known_faults{
         "A change of subscription copies a bought lesson without its permanent unlock, so it ends with the purchase.",
         "solve A1; unlink_stepik; buy_lesson ann A1 for_good; set_subscription A G1; refund ann",
         symptom::earned_video_missing, {" buy_.* set_(video_)?subscription .* (refund|wait_a_day) "}},
+    {"pages-miss-waiting-unlock",
+        "Pages read a manual unlock from the daemon's copy, so while it is down a refund hides the lesson.",
+        "buy_course other A for_good; stop_daemon; unlock other A4; refund other", symptom::video_interrupted,
+        {" stop_daemon (.* )?unlock .* (refund|wait_a_day) "}},
 };
 
 const known_fault* classify(const playback& shrunk)
