@@ -46,7 +46,7 @@ const std::vector<known_fault> known_faults{
         "A video that has moved to another lesson does not follow the Stepik ID.",
         "solve A1; move_video A1 A3; link_to_new_account", symptom::earned_video_missing,
         {" move_video .* link_"}},
-    {"new-account-is-judged-anew",
+    {"new-account-gets-todays-rules",
         "A new account gets only what the rules unlock today, and not all that its Stepik ID had.",
         "solve A1; set_rule A1 manual; link_to_new_account", symptom::earned_video_missing,
         {" link_",
