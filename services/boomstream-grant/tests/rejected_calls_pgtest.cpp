@@ -102,7 +102,7 @@ TEST_CASE("a call whose code cannot be decrypted does not stay in flight forever
               std::string::npos);
         CHECK(w.query_value("select next_attempt_at from access.v_grants") == "(none)");
         CHECK(w.count_events("grant_failed") == 1);
-        CHECK(w.is_idle());
+        co_await w.until("no work is left", [&] { return w.is_idle(); });
     });
 }
 
