@@ -45,6 +45,13 @@ bool has_unlocked_lesson_without_video(const model& school)
     return false;
 }
 
+// A replaced video that is attached again belongs to its new place alone.
+bool stops_replaced_video(const step& last, const std::string& video)
+{
+    const bool attaches = last.what == action::attach_video || last.what == action::replace_video;
+    return last.what == action::stop_replaced_video || (attaches && code_of(last.video) == video);
+}
+
 } // namespace
 
 void checker::check_pages(const model& school, const step& last, const std::vector<shown_video>& shown)
@@ -69,10 +76,11 @@ void checker::check_pages(const model& school, const step& last, const std::vect
                                        found->second.subscription == word_of(subscription)))
             throw failure{symptom::earned_video_missing, name()};
         // Neither a replacement nor a change of subscription or code takes anything away, however long it takes.
-        if (!is_shown && played_before.contains(where) && last.what != action::stop_replaced_video)
+        const auto before = played_before.find(where);
+        if (!is_shown && before != played_before.end() && !stops_replaced_video(last, before->second))
             throw failure{symptom::video_interrupted, name()};
         if (is_shown && (school.is_daemon_running || played_before.contains(where)))
-            playing_.insert(where);
+            playing_[where] = found->second.video;
     };
     for (account_id account = 0; account < school.accounts.size(); ++account)
         for (const auto& [lesson, facts] : school.lessons)

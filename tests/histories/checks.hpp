@@ -28,8 +28,8 @@ public:
 private:
     using place = std::tuple<account_id, lesson_name, int>; // of a part
 
-    std::set<place> playing_;                                // earned, and shown after the previous step
-    std::set<base::uuid> issued_;                            // grants whose last event is grant_issued
+    std::map<place, std::string> playing_; // the videos that were shown and earned after the last step
+    std::set<base::uuid> issued_;          // grants whose last event is grant_issued
     std::set<std::pair<base::uuid, lesson_name>> announced_; // by a grant_issued for this user
 };
 

@@ -1,7 +1,6 @@
 // Histories of one student's access, played against web-gateway, boomstream-grant and PostgreSQL in one process.
 // docs/development/testing.md explains the method, and how to start a run or replay a failure.
 #include "kept_histories.hpp"
-#include "known_faults.hpp"
 #include "random_history.hpp"
 #include "shrink.hpp"
 
@@ -48,26 +47,21 @@ struct search
         if (!played.failure)
             return;
         const auto shrunk = shrink(school, played);
-        const auto* known = classify(shrunk);
-        if (known && expected_failures[known->name]++ == 0)
-            std::cout << fmt::format("after {} steps, seed {}: the known fault {}", steps, seed, known->name)
-                      << std::endl;
-        if (!known && unexpected_failures.insert(describe(shrunk)).second)
-            std::cout << fmt::format("after {} steps, seed {}: unexpected {}", steps, seed, describe(shrunk))
+        if (failures.insert(describe(shrunk)).second)
+            std::cout << fmt::format("after {} steps, seed {}: failure {}", steps, seed, describe(shrunk))
                       << std::endl;
     }
 
-    void require_no_unexpected_failure() const
+    void require_no_failure() const
     {
-        for (const auto& text : unexpected_failures)
+        for (const auto& text : failures)
             FAIL_CHECK(text);
     }
 
     player school;
     std::int64_t steps = 0; // without those of shrinking
     std::map<action, int> steps_by_action;
-    std::map<std::string, int> expected_failures; // by name
-    std::set<std::string> unexpected_failures;
+    std::set<std::string> failures;
 };
 
 } // namespace
@@ -84,25 +78,15 @@ TEST_CASE("the kept histories pass")
     }
 }
 
-TEST_CASE("each known fault still fails, and is recognised", "[slow]")
-{
-    player school;
-    for (const auto& fault : known_faults) {
-        const auto played = school.play(parse_history(fault.shortest_history));
-        INFO(fault.name << ": " << describe(played));
-        CHECK((played.failure && classify(played) == &fault));
-    }
-}
-
-TEST_CASE("the random histories of fixed seeds have no unexpected failure", "[slow]")
+TEST_CASE("the random histories of fixed seeds have no failure", "[slow]")
 {
     search fixed;
     for (std::uint64_t seed = 1; seed <= fixed_seeds; ++seed)
         fixed.play_seed(seed);
-    fixed.require_no_unexpected_failure();
+    fixed.require_no_failure();
 }
 
-TEST_CASE("a run of new histories has no unexpected failure", "[.long]")
+TEST_CASE("a run of new histories has no failure", "[.long]")
 {
     using clock = std::chrono::steady_clock;
     const auto first_seed = number_from_environment("TEST_SEED", std::random_device()());
@@ -120,11 +104,8 @@ TEST_CASE("a run of new histories has no unexpected failure", "[.long]")
         first_seed, run.steps, static_cast<double>(run.steps) / elapsed.count());
     for (const auto what : every<action>())
         std::cout << fmt::format("{:6} {}\n", run.steps_by_action[what], word_of(what));
-    std::cout << "expected failures:\n";
-    for (const auto& fault : known_faults)
-        std::cout << fmt::format("{:6} {}\n", run.expected_failures[fault.name], fault.name);
 
-    run.require_no_unexpected_failure();
+    run.require_no_failure();
     if (minutes < default_run_minutes)
         return;
     CHECK(run.steps >= min_steps);
@@ -139,7 +120,6 @@ TEST_CASE("the history in HISTORY passes", "[.replay]")
     const char* text = std::getenv("HISTORY");
     REQUIRE(text != nullptr);
     const auto played = player().play(parse_history(text));
-    const auto* known = played.failure ? classify(played) : nullptr;
-    INFO((known ? "the known fault " + known->name + ": " : "") + describe(played));
+    INFO(describe(played));
     CHECK_FALSE(played.failure.has_value());
 }

@@ -87,10 +87,13 @@ struct unlock
     lesson_name lesson{};
     bool follows_stepik_id = false;
     std::optional<lesson_name> bought_as{}; // it lasts while a purchase covers that lesson
+    bool was_bought_at_once = false;        // then that purchase must unlock at once, too
     std::optional<request_id> granted_by{}; // it lasts unless that request is undone
     std::set<request_id> cleared_by{};      // it returns if all of these locks and resets are undone
     bool is_certain = true;                 // otherwise the documents allow both outcomes
-    bool has_left_account = false;          // with the Stepik ID
+    std::set<lesson_name> moved_from{};
+    bool is_inherited = false;     // from an account that had the Stepik ID
+    bool has_left_account = false; // with the Stepik ID
 
     auto operator<=>(const unlock&) const = default;
 };

@@ -58,6 +58,7 @@ struct judge
         for (auto& reason : out) {
             reason.lesson = lesson;
             reason.cleared_by.clear();
+            reason.moved_from.clear();
         }
         return out;
     }
@@ -82,7 +83,8 @@ struct judge
                 out.clear();
         }
         if (std::ranges::count(purchases_of(lesson), false, &purchase::follows_rules) > 0)
-            out.push_back({.account = account, .lesson = lesson, .bought_as = lesson});
+            out.push_back(
+                {.account = account, .lesson = lesson, .bought_as = lesson, .was_bought_at_once = true});
         const auto decision = manual_decision(lesson);
         if (decision && school.requests[*decision].what == action::unlock)
             out.push_back({.account = account, .lesson = lesson, .granted_by = decision});
@@ -97,10 +99,16 @@ struct judge
         std::ranges::copy_if(school.unlocks, std::back_inserter(out), [&](const unlock& reason) {
             return reason.account == account && reason.lesson == lesson && !reason.has_left_account &&
                    (reason.is_certain || is_generous) && std::ranges::all_of(reason.cleared_by, is_undone) &&
-                   !(reason.granted_by && is_undone(*reason.granted_by)) &&
-                   !(reason.bought_as && purchases_of(*reason.bought_as).empty());
+                   !(reason.granted_by && is_undone(*reason.granted_by)) && !has_ended(reason);
         });
         return out;
+    }
+
+    bool has_ended(const unlock& reason) const
+    {
+        return reason.bought_as &&
+               std::ranges::all_of(purchases_of(*reason.bought_as),
+                   [&](const purchase& bought) { return reason.was_bought_at_once && bought.follows_rules; });
     }
 
     unlock_list reasons(lesson_name lesson) const
@@ -187,10 +195,6 @@ void record_lesson(model& school, account_id account, lesson_name lesson)
 
 void record_unlocks(model& school)
 {
-    // The documents do not say whether a second purchase brings back what only the first had unlocked.
-    for (auto& reason : school.unlocks)
-        if (reason.bought_as && judge{school, reason.account, false}.purchases_of(*reason.bought_as).empty())
-            reason.is_certain = false;
     for (account_id account = 0; account < school.accounts.size(); ++account)
         for (const auto& [lesson, facts] : school.lessons)
             if (!facts.parts.empty())

@@ -108,9 +108,11 @@ bool move_video(model& school, lesson_name from, lesson_name to)
         std::ranges::any_of(parts, [](const auto& part) { return part.second.awaits_check; }))
         return false;
     std::swap(parts, school.lessons[to].parts);
-    for (auto copy : std::vector(school.unlocks))
+    for (auto copy : std::vector(school.unlocks)) {
+        copy.moved_from.insert(from);
         if (std::exchange(copy.lesson, to) == from && std::ranges::count(school.unlocks, copy) == 0)
             school.unlocks.push_back(copy);
+    }
     return true;
 }
 
@@ -162,12 +164,20 @@ account_id sign_up(model& school, account_name name)
     return school.named[name] = school.accounts.size() - 1;
 }
 
-// Closures and end dates follow the person. Of two dates, the later one stays (decision 14).
+// Closures and end dates follow the person, but an account's own date stays (decision 14).
 void inherit_restrictions(account_facts& heir, const account_facts& former)
 {
     heir.closed_courses.insert(former.closed_courses.begin(), former.closed_courses.end());
-    for (const auto& [course, end] : former.ends)
-        heir.ends[course] = heir.ends.contains(course) ? std::max(heir.ends[course], end) : end;
+    heir.ends.insert(former.ends.begin(), former.ends.end());
+}
+
+// The documents do not say whether a lock or a reset of one account clears what another had then, once the two meet.
+void doubt_if_decided(const model& school, unlock& reason, account_id other)
+{
+    for (const auto& decision : school.requests)
+        if (decision.account == other && decision.what != action::unlock &&
+            (decision.lesson == reason.lesson || reason.moved_from.contains(decision.lesson)))
+            reason.is_certain = false;
 }
 
 // A lock of the last owner follows the Stepik ID, and one that staff have lifted does not return. The documents do not
@@ -203,7 +213,10 @@ bool link_stepik(model& school, account_id heir)
     std::vector<unlock> moved;
     for (auto& reason : school.unlocks)
         if (reason.follows_stepik_id && reason.account == former && !reason.has_left_account) {
-            moved.emplace_back(reason).account = heir;
+            auto& inherited = moved.emplace_back(reason);
+            inherited.account = heir;
+            inherited.is_inherited = true;
+            doubt_if_decided(school, inherited, heir);
             // The documents do not say who keeps what needed both the Stepik ID and a purchase.
             reason.has_left_account = !reason.bought_as;
             reason.is_certain = false;
@@ -221,7 +234,16 @@ bool erase(model& school, account_name name)
     const auto account = school.named[name];
     school.accounts[account].is_deleted = true;
     school.accounts[account].purchases.clear();
-    std::erase_if(school.unlocks, [&](const unlock& reason) { return reason.account == account; });
+    // An unlock that another account has recorded stays with that account, and so with its Stepik ID. The others are
+    // deleted by the daemon.
+    for (auto& reason : school.unlocks)
+        if (reason.account == account) {
+            reason.is_certain = false;
+            reason.cleared_by.clear();
+        }
+    std::erase_if(school.unlocks, [&](const unlock& reason) {
+        return reason.account == account && !reason.is_inherited && school.is_daemon_running;
+    });
     if (school.stepik_owner == account)
         school.stepik_owner.reset();
     sign_up(school, name);
@@ -234,7 +256,10 @@ bool merge_into(model& school, account_name name)
     const auto source = school.named[the_other(name)], target = school.named[name];
     const auto transfer = [&](account_id& owner) { owner = owner == source ? target : owner; };
     for (auto& reason : school.unlocks)
-        transfer(reason.account);
+        if (reason.account == source || reason.account == target) {
+            doubt_if_decided(school, reason, reason.account == source ? target : source);
+            transfer(reason.account);
+        }
     for (auto& decision : school.requests)
         transfer(decision.account);
     transfer(school.last_stepik_owner);
@@ -245,6 +270,8 @@ bool merge_into(model& school, account_name name)
         school.accounts[source].purchases, std::back_inserter(school.accounts[target].purchases));
     std::ranges::sort(school.accounts[target].purchases, {}, &purchase::step_number);
     inherit_restrictions(school.accounts[target], school.accounts[source]);
+    for (const auto& [course, end] : school.accounts[source].ends) // Of two dates, the later one stays.
+        school.accounts[target].ends[course] = std::max(school.accounts[target].ends[course], end);
     return erase(school, the_other(name));
 }
 

@@ -168,8 +168,10 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
     "devices": (
         grant_sql(2, "confirmed")
         + "; insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority, hash_ciphertext,"
-        f" ends_at, activations_exhausted_at) values (gen_random_uuid(), {STUDENT}, 5, 's2', 'm', 'live', 'fresh', 'x', now(), now())",
-        "delete from access.grants; delete from access.buyers",
+        f" ends_at, activations_exhausted_at) values (gen_random_uuid(), {STUDENT}, 5, 's2', 'm', 'live', 'fresh', 'x', now(), now())"
+        "; insert into access.unlocks (user_id, course_id, lesson_id, basis, unlocked_at, is_sent)"
+        f" values ({STUDENT}, 5, 2, 'always', now(), true)",
+        "delete from access.unlocks; delete from access.grants; delete from access.buyers",
     ),
     "subscription_gone": finding_sql("subscription_gone"),
     "course_paused": (

@@ -44,3 +44,6 @@ insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription
     from new_progress join catalog.lesson_media m using (lesson_id) cross join (select now() - interval '2 days' as at) t
    cross join lateral (select case when grant_state = 'confirmed' then array[m.boom_media] else '{}' end as videos) playing
    where grant_state is not null and m.course_id = %(course)s;
+insert into access.unlocks (user_id, course_id, lesson_id, basis, stepik_user_id, unlocked_at, is_sent)
+  select user_id, %(course)s, lesson_id, 'passed', stepik_user_id, now() - interval '2 days', true
+    from new_progress where grant_state is not null;

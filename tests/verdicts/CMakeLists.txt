@@ -3,7 +3,7 @@
 set(grants ${CMAKE_SOURCE_DIR}/services/boomstream-grant)
 set(gateway ${CMAKE_SOURCE_DIR}/services/web-gateway)
 add_executable(verdicts_test verdicts_test.cpp ${grants}/domain/reconcile.cpp ${grants}/domain/plan_buyers.cpp ${grants}/domain/video_changes.cpp
-    ${grants}/domain/carry_over.cpp ${grants}/domain/shared_buyers.cpp ${grants}/domain/desired_grants.cpp
+    ${grants}/domain/plan_unlocks.cpp ${grants}/domain/shared_buyers.cpp ${grants}/domain/desired_grants.cpp
     ${gateway}/domain/catalog/rule_impact.cpp)
 target_include_directories(verdicts_test PRIVATE ${grants} ${gateway})
 target_link_libraries(verdicts_test PRIVATE coursegate_boomstream coursegate_courses rapidcheck)

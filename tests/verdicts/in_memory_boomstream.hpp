@@ -2,7 +2,7 @@
 // calls succeed at once, or wait until the test releases them.
 #pragma once
 
-#include "domain/reconcile.hpp"
+#include "tests/stored_unlocks.hpp"
 
 #include <algorithm>
 #include <map>
@@ -15,6 +15,8 @@ class in_memory_boomstream
 public:
     boomstream_grant::student student;
     std::map<std::string, base::time_point> buyers; // at Boomstream: until when, by subscription
+
+    courses::unlock_history& history() { return student.done.begin()->second.history; } // of the only course
 
     // What a worker does. With `calls` Boomstream is asked for all that is due, until nothing is.
     void run_worker(const boomstream_grant::course_settings& course, base::time_point now, bool calls)
@@ -59,18 +61,14 @@ private:
             std::erase_if(student.grants, [&](const auto& g) { return g.id == id; });
         for (const auto& id : p.regranted) {
             find_grant(id).state = state::pending;
-            find_grant(id).revoked_by.clear();
-            find_grant(id).is_entitled = false;
-            find_grant(id).entitled_by.clear();
+            find_grant(id).revoked.reset();
         }
         for (const auto& id : p.reopened) {
             find_grant(id).closing = false;
-            find_grant(id).revoked_by.clear();
+            find_grant(id).revoked.reset();
         }
-        for (const auto& a : p.adopted) {
-            find_grant(a.grant_id).is_entitled = a.grant_cause == boomstream_grant::cause::entitled;
+        for (const auto& a : p.adopted)
             find_grant(a.grant_id).entitled_by = a.entitled_by;
-        }
         for (const auto& n : p.grants) {
             auto& g = student.grants.emplace_back();
             g.id = n.id;
@@ -79,7 +77,6 @@ private:
             g.subscription = n.subscription;
             g.boom_media = n.boom_media;
             g.covers = n.covers;
-            g.is_entitled = n.grant_cause == boomstream_grant::cause::entitled;
             g.entitled_by = n.entitled_by;
         }
         for (const auto& c : p.coverages)
@@ -88,14 +85,15 @@ private:
             find_grant(c.grant_id).state = state::confirmed;
         for (const auto& c : p.closings) {
             find_grant(c.grant_id).closing = true;
-            find_grant(c.grant_id).revoked_by = c.actor;
+            find_grant(c.grant_id).revoked = c.why;
         }
         for (const auto& c : p.revoked) {
             auto& g = find_grant(c.grant_id);
             g.state = state::revoked;
             g.closing = false;
-            g.revoked_by = c.actor;
+            g.revoked = c.why;
         }
+        store_unlocks(history(), p);
         for (const auto& d : p.decisions)
             student.decisions[{d.course_id, d.lesson_id}] = d.verdict;
     }
@@ -122,8 +120,10 @@ private:
                 buyers[b.subscription] = b.ends_at;
                 b.state = boomstream_grant::buyer_state::live;
                 for (auto& g : student.grants)
-                    if (g.subscription == b.subscription && g.state == state::pending)
+                    if (g.subscription == b.subscription && g.state == state::pending) {
                         g.state = state::confirmed;
+                        boomstream_grant::send_unlocks(history(), g.lesson_id);
+                    }
                 done = true;
             }
             ++i;

@@ -67,6 +67,7 @@ public:
 
     void apply_random_change()
     {
+        now_ += std::chrono::seconds(1);
         const auto id = *rc::gen::inRange<std::int64_t>(1, lessons + 1);
         auto& l = structure_[static_cast<std::size_t>(id - 1)];
         switch (*rc::gen::inRange(0, 32)) {
@@ -208,6 +209,7 @@ private:
     {
         const auto terms = unlock_conditions_of(structure_, rules_, media_);
         auto buyer = student_status_of(who_, student_course_state());
+        buyer.has_code = true;
         buyer.own_end.reset(); // check_student_expiry() has that
         const auto bought = evaluate_access(course_, terms, buyer, now_);
         auto without_purchase = buyer;
@@ -231,7 +233,8 @@ private:
                 RC_ASSERT(bought[i].basis.has_value());
             else if (has(true) && by_rules[i].basis == courses::reason::passed)
                 RC_ASSERT(bought[i].basis.has_value());
-            else if (!has(true) && !there.is_held_by_entitlement && bought[i].basis)
+            else if (!has(true) && std::ranges::all_of(there.unlocks, &courses::unlock::is_permanent) &&
+                     bought[i].basis)
                 RC_ASSERT(unbought[i].basis.has_value());
         }
     }
@@ -260,15 +263,11 @@ private:
 
     void add_manual_request(std::int64_t id)
     {
-        boomstream_grant::grant_request r;
-        r.request_id = base::new_uuid();
-        r.course_id = course_.id;
-        r.lesson_id = id;
-        r.grant = *rc::gen::arbitrary<bool>();
-        r.actor = "olga";
-        r.reason = "because";
-        r.at = now_ + std::chrono::seconds(requests_.size()); // the last one counts
-        requests_.push_back(std::move(r));
+        using enum courses::manual_request_kind;
+        done_.history.requests.push_back({.request_id = base::new_uuid(),
+            .lesson_id = id,
+            .kind = pick_random({grant, revoke, reset}),
+            .requested_at = now_});
     }
 
     // A product: the lesson, its module or the whole course; all at once or by passing; from now or from tomorrow;
@@ -318,8 +317,8 @@ private:
         s.who.has_code = who_.has_code;
         s.who.boom_code_version = who_.has_code ? 1 : 0;
         s.done[course_.id] = done_;
-        s.requests = requests_;
         boomstream_.run_worker(settings_, now_, until_nothing_is_due);
+        done_.history = boomstream_.history();
         has_caught_up_ = until_nothing_is_due;
     }
 
@@ -363,17 +362,12 @@ private:
                     g.state = held.state;
                     g.has_group_code = held.covers.is_scope_open(boomstream_grant::whole_group);
                     g.videos = g.has_group_code ? held.covers.videos : held.covers.playable_scopes;
-                    g.is_lent = !held.entitled_by.empty();
-                    g.has_lapsed = held.has_lapsed();
+                    g.is_revoked = held.revoked.has_value();
                 }
-            const auto& published = boomstream_.student.decisions.at({course_.id, l.id});
-            if (published.reason.ends_with("_manually")) {
-                there.decision.emplace().open = published.open;
-                there.decision->reason = published.reason;
-            }
         }
         syllabus->terms = unlock_conditions_of(structure_, rules_, media_);
         out.syllabus = syllabus;
+        out.held = courses::replay_unlocks(done_.history, {});
         return out;
     }
 
@@ -429,7 +423,6 @@ private:
     courses::trail_student who_;
     boomstream_grant::course_settings settings_;
     boomstream_grant::progress done_;
-    std::vector<boomstream_grant::grant_request> requests_;
     verdicts::in_memory_boomstream boomstream_;
     bool has_caught_up_ = false;
 };

@@ -323,7 +323,7 @@ access_explanation explain_stage(const texts::localizer& tr, const access_trail&
     if (t.closure && t.closure->message_to_student)
         out.sentence += " " + *t.closure->message_to_student;
     out.sentence = with_unlock_date(out.sentence, unlock_date_note(tr, t), s);
-    if (!t.closure && t.has_entitlement_ended())
+    if (!t.closure && t.current_verdict.has_lost_access)
         out.sentence = tr.text(say("Your access has ended.")) + " " + out.sentence;
     out.action = tr.text(action, args);
     return out;

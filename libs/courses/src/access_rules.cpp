@@ -59,8 +59,6 @@ std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& s
     for (const auto& m : media)
         if (const auto position = positions.find(m.lesson_id); position != positions.end()) {
             out[position->second].has_video = true;
-            std::ranges::copy(
-                m.former_lesson_ids, std::back_inserter(out[position->second].former_lesson_ids));
             out[position->second].names_subscription |= m.subscription_code.has_value();
         }
     return out;

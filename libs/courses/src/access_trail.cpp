@@ -168,11 +168,6 @@ bool trail_student::is_unchecked(std::int64_t course_id) const
     return std::ranges::count(unchecked_courses, course_id) > 0;
 }
 
-bool access_trail::has_entitlement_ended() const
-{
-    return current_verdict.has_lost_access && std::ranges::none_of(grants, &trail_grant::is_reset);
-}
-
 std::string_view to_string(stage s)
 {
     return base::name_of(s);
@@ -231,7 +226,7 @@ std::string describe_decision(const access_trail& t, const trail_decision& d)
         about.by = t.entitlement ? t.entitlement->slice : "?";
         about.because = t.entitlement ? t.entitlement->source : "";
     }
-    about.has_lost_access = !d.open && t.has_entitlement_ended();
+    about.has_lost_access = !d.open && t.current_verdict.has_lost_access;
     return describe_decision(*why, about);
 }
 
@@ -247,9 +242,9 @@ stage stage_of(const access_trail& t)
     if (t.media.empty())
         return t.lesson.is_removed ? stage::not_in_course : stage::no_video;
     // A grant that has not been requested from Boomstream yet counts only while the current verdict is open;
-    // otherwise it is withdrawn. The same holds for a lent grant, however far Boomstream is with closing it.
+    // otherwise it is withdrawn. One that is to be revoked does not count, however far Boomstream is with that.
     const bool is_requested =
-        !t.current_verdict.has_lost_access &&
+        t.current_verdict.action != access_action::revoke &&
         std::any_of(t.grants.begin(), t.grants.end(), [](const trail_grant& g) {
             return g.state == grant_state::requested || g.state == grant_state::confirmed;
         });

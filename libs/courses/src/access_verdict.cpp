@@ -23,40 +23,51 @@ bool is_purchase_required(const lesson_context& context)
     return !joined_earlier && std::ranges::count(course.reserved->free_lessons, lesson.lesson_id) == 0;
 }
 
-// One for the whole course does not unlock a lesson that has left the course. One for a lesson follows its video.
-bool covers_lesson(const entitlement& candidate, const lesson_context& context)
-{
-    const auto& [course, lesson, student, facts, now] = context;
-    if (candidate.lesson_id == 0)
-        return !lesson.is_removed || facts.is_held_by_entitlement;
-    const bool had_its_video = (facts.is_held_by_entitlement || facts.has_moved) &&
-                               std::ranges::count(lesson.former_lesson_ids, candidate.lesson_id) > 0;
-    return candidate.lesson_id == lesson.lesson_id || had_its_video;
-}
-
 enum class entitlement_kind
 {
     immediate,
-    follows_rules,
+    any,
 };
 
-// The index of the lesson's active entitlement that lasts longest.
-std::optional<std::size_t> find_entitlement(const lesson_context& context, entitlement_kind kind)
+// The index of the active entitlement to `lesson_id` that lasts longest.
+std::optional<std::size_t> find_entitlement(
+    const lesson_context& context, std::int64_t lesson_id, entitlement_kind kind)
 {
     const auto& all = context.student.entitlements;
     const auto end_of = [&](std::size_t i) { return all[i].until.value_or(base::time_point::max()); };
     std::optional<std::size_t> longest;
     for (std::size_t i = 0; i < all.size(); ++i)
-        if (all[i].follows_unlock_rules == (kind == entitlement_kind::follows_rules) &&
-            all[i].is_active_at(context.now) && covers_lesson(all[i], context) &&
+        if ((kind == entitlement_kind::any || !all[i].follows_unlock_rules) &&
+            all[i].is_active_at(context.now) && (all[i].lesson_id == 0 || all[i].lesson_id == lesson_id) &&
             (!longest || end_of(i) > end_of(*longest)))
             longest = i;
     return longest;
 }
 
-bool is_held(const lesson_status& facts)
+// A lesson that has left the course can be kept, but not bought.
+std::optional<std::size_t> find_own_entitlement(const lesson_context& context, entitlement_kind kind)
 {
-    return facts.confirmed || facts.is_held_permanently || facts.is_held_by_entitlement || facts.has_moved;
+    const auto found = find_entitlement(context, context.lesson.lesson_id, kind);
+    const bool is_for_course = found && context.student.entitlements[*found].lesson_id == 0;
+    return is_for_course && context.lesson.is_removed ? std::nullopt : found;
+}
+
+// The active entitlement through which a recorded unlock holds. What was unlocked at once is not kept by a purchase
+// that follows the rules, or a refund would take nothing back.
+std::optional<std::size_t> find_holding_entitlement(const lesson_context& context, entitlement_kind kind)
+{
+    for (const auto& held : context.facts.unlocks)
+        if (!held.is_permanent() && (kind == entitlement_kind::immediate || held.basis != reason::entitled))
+            if (const auto found = find_entitlement(context, held.lesson_id, kind))
+                return found;
+    return std::nullopt;
+}
+
+bool is_held(const lesson_context& context)
+{
+    return context.facts.confirmed || context.facts.is_held_permanently() ||
+           find_holding_entitlement(context, entitlement_kind::immediate) ||
+           find_holding_entitlement(context, entitlement_kind::any);
 }
 
 // A pause holds back only a lesson that would be new to the student.
@@ -71,31 +82,19 @@ std::optional<reason> missing_prerequisite(const lesson_context& context, bool h
         return reason::no_account;
     if (!student.has_code)
         return reason::no_code;
-    if (course.state == course_state::paused && !(has_basis && is_held(facts)))
+    if (course.state == course_state::paused && !(has_basis && is_held(context)))
         return reason::course_paused;
     return std::nullopt;
-}
-
-// Whether a pause or a date would hold the lesson back if the student had not had it already. boomstream-grant sends a
-// paused course's calls only for the reason stays_open, and pages must not name the date while the grant waits.
-bool is_only_kept(const lesson_context& context, const ruling& found)
-{
-    const auto& [course, lesson, student, facts, now] = context;
-    const bool is_early = is_after(lesson.not_before, now) || is_after(lesson.begins_at, now);
-    const bool ignores_dates = found.entitlement || found.reason == reason::granted_manually;
-    return course.state == course_state::paused || (facts.has_moved && is_early && !ignores_dates);
 }
 
 // --- The first table: what unlocks the lesson ---
 
 // A lesson that only an entitlement unlocks does not unlock the next one, or buying it would give both.
-ruling find_basis(const lesson_context& context, const ruling* previous)
+ruling find_basis(const lesson_context& context, const ruling& rule)
 {
+    using enum entitlement_kind;
     const auto& facts = context.facts;
-    const auto rule = apply_rule_and_date(context, previous);
-    const auto immediate = find_entitlement(context, entitlement_kind::immediate);
-    const auto entitlement =
-        immediate ? immediate : find_entitlement(context, entitlement_kind::follows_rules);
+    const auto entitlement = find_own_entitlement(context, any);
     const bool needs_purchase = is_purchase_required(context);
     // A manual grant is not announced until its video can play, so the next lesson waits as long.
     const bool can_play = facts.confirmed || !missing_prerequisite(context, /*has_basis=*/true);
@@ -106,17 +105,62 @@ ruling find_basis(const lesson_context& context, const ruling* previous)
         return rule;
     if (rule.unlocks && entitlement)
         return {.unlocks = true, .reason = rule.reason, .unlocks_next = true, .entitlement = entitlement};
-    if (immediate)
-        return {.unlocks = true, .reason = reason::entitled, .entitlement = immediate};
-    if (facts.is_held_by_entitlement && entitlement)
-        return {.unlocks = true, .reason = reason::stays_open, .entitlement = entitlement};
+    if (const auto bought = find_own_entitlement(context, immediate))
+        return {.unlocks = true, .reason = reason::entitled, .entitlement = bought};
+    if (const auto bought_before = find_holding_entitlement(context, immediate))
+        return {.unlocks = true, .reason = reason::entitled, .entitlement = bought_before};
+    if (const auto holding = find_holding_entitlement(context, any))
+        return {.unlocks = true, .reason = reason::stays_open, .entitlement = holding};
     if (facts.manual == manual_override::granted)
         return {.unlocks = true, .reason = reason::granted_manually, .unlocks_next = can_play};
-    if (facts.is_held_permanently)
+    if (facts.is_held_permanently())
         return {.unlocks = true, .reason = reason::stays_open, .unlocks_next = true};
     if (needs_purchase && !entitlement) // a free or bought lesson may still follow it
         return {.reason = reason::purchase_required, .unlocks_next = rule.unlocks, .opens_at = rule.opens_at};
     return rule;
+}
+
+// --- What is recorded. The table names one basis, but each holder keeps the lesson on its own terms. ---
+
+std::vector<unlock> list_earned(const lesson_context& context, const ruling& rule)
+{
+    std::vector<unlock> out;
+    const auto add = [&](unlock holder, reason basis, std::optional<std::size_t> entitlement = {}) {
+        holder.lesson_id = context.lesson.lesson_id;
+        holder.basis = basis;
+        holder.entitled_by = entitlement ? context.student.entitlements[*entitlement].slice : "";
+        holder.unlocked_at = context.now;
+        out.push_back(std::move(holder));
+    };
+    const auto entitlement = find_own_entitlement(context, entitlement_kind::any);
+    for (const auto& holder : rule.holders)
+        if (!is_purchase_required(context))
+            add(holder, rule.reason);
+        else if (entitlement)
+            add(holder, rule.reason, entitlement);
+    if (const auto bought = find_own_entitlement(context, entitlement_kind::immediate))
+        add({}, reason::entitled, bought);
+    if (context.facts.manual == manual_override::granted)
+        add({.request_id = context.facts.request_id}, reason::granted_manually);
+    return out;
+}
+
+// A lesson that follows this one has its holders, apart from those who have only bought it.
+std::vector<unlock> list_holders(const lesson_status& facts, const ruling& rule)
+{
+    auto out = rule.holders;
+    const auto add = [&](std::optional<std::int64_t> stepik_user_id, std::optional<base::uuid> request_id) {
+        if (std::ranges::none_of(out, [&](const unlock& known) {
+                return known.stepik_user_id == stepik_user_id && known.request_id == request_id;
+            }))
+            out.push_back({.stepik_user_id = stepik_user_id, .request_id = request_id});
+    };
+    for (const auto& held : facts.unlocks)
+        if (held.is_permanent())
+            add(held.stepik_user_id, held.request_id);
+    if (facts.manual == manual_override::granted)
+        add(std::nullopt, facts.request_id);
+    return out;
 }
 
 // --- The second table: what the student gets ---
@@ -124,28 +168,55 @@ ruling find_basis(const lesson_context& context, const ruling* previous)
 verdict decide_status(
     const lesson_context& context, const ruling& found, std::optional<reason> missing, bool has_expired)
 {
-    const auto& facts = context.facts;
-    const bool has_lost_access = !found.unlocks && (facts.is_held_by_entitlement || facts.has_lost_access);
+    using enum access_action;
+    const auto& [course, lesson, student, facts, now] = context;
+    const bool has_lost_access = !found.unlocks && !std::ranges::all_of(facts.unlocks, &unlock::is_permanent);
+    const auto with_basis = [&](bool open, reason status, access_action action) -> verdict {
+        return {.open = open,
+            .reason = status,
+            .action = action,
+            .basis = found.reason,
+            .entitlement = found.entitlement};
+    };
 
+    if (student.has_account && !student.has_code) // a deleted account wants no buyers
+        return {.reason = reason::no_code, .action = revoke};
     if (found.reason == reason::locked_manually)
-        return {.reason = reason::locked_manually};
-    if (context.student.is_closed) // reopening must not bring back what an entitlement has lost meanwhile
-        return {.reason = reason::course_closed, .has_lost_access = has_lost_access && !has_expired};
+        return {.reason = reason::locked_manually, .action = revoke};
+    if (student.is_closed && (found.unlocks || has_expired))
+        return {.reason = reason::course_closed, .action = suspend};
+    if (student.is_closed) // reopening must not bring back what has been lost meanwhile
+        return {.reason = reason::course_closed, .action = revoke, .has_lost_access = has_lost_access};
     if (has_expired)
-        return {.reason = reason::access_ended};
+        return {.reason = reason::access_ended, .action = keep};
     if (!found.unlocks)
         return {.reason = found.reason,
+            .action = revoke,
             .has_lost_access = has_lost_access,
             .opens_at = found.opens_at,
             .not_before = found.not_before};
     if (missing && !facts.confirmed)
-        return {.reason = *missing, .basis = found.reason, .entitlement = found.entitlement};
-    if (missing || is_only_kept(context, found))
-        return {.open = true,
-            .reason = reason::stays_open,
-            .basis = found.reason,
-            .entitlement = found.entitlement};
-    return {.open = true, .reason = found.reason, .basis = found.reason, .entitlement = found.entitlement};
+        return with_basis(false, *missing, keep);
+    if (missing)
+        return with_basis(true, reason::stays_open, keep);
+    if (course.state ==
+        course_state::paused) // boomstream-grant sends a paused course's calls only for this reason
+        return with_basis(true, reason::stays_open, deliver);
+    return with_basis(true, found.reason, deliver);
+}
+
+// A purchase of a lesson follows its video.
+std::optional<base::time_point> end_of_lesson(const lesson_context& context)
+{
+    const auto& [course, lesson, student, facts, now] = context;
+    auto end = end_of_access(course, student.own_end, student.entitlements, lesson.lesson_id, now);
+    for (const auto& held : facts.unlocks)
+        if (end && !held.is_permanent()) {
+            const auto other =
+                end_of_access(course, student.own_end, student.entitlements, held.lesson_id, now);
+            end = other ? std::max(end, other) : std::nullopt;
+        }
+    return end;
 }
 
 } // namespace
@@ -175,19 +246,22 @@ std::vector<verdict> evaluate_access(const course& course, const std::vector<unl
     ruling previous_ruling;
     for (std::size_t i = 0; i < lessons.size(); ++i) {
         const lesson_context context{course, lessons[i], student, student.lessons[i], now};
-        const auto found = find_basis(context, previous ? &previous_ruling : nullptr);
+        const auto rule = apply_rule_and_date(context, previous ? &previous_ruling : nullptr);
+        const auto found = find_basis(context, rule);
         const auto missing = missing_prerequisite(context, found.unlocks);
-        const auto ends_at =
-            end_of_access(course, student.own_end, student.entitlements, lessons[i].lesson_id, now);
+        const auto ends_at = end_of_lesson(context);
 
         auto& verdict =
             verdicts.emplace_back(decide_status(context, found, missing, ends_at && *ends_at <= now));
+        if (verdict.basis)
+            verdict.earned = list_earned(context, rule);
         verdict.missing = missing;
         verdict.previous = previous;
         verdict.ends_at = ends_at;
         if (!lessons[i].is_removed) { // a vanished lesson is never the previous lesson
             previous = i;
             previous_ruling = found;
+            previous_ruling.holders = list_holders(context.facts, rule);
         }
     }
     return verdicts;

@@ -5,9 +5,14 @@
 namespace coursegate::courses {
 namespace {
 
-ruling rule_met(reason basis)
+ruling rule_met(reason basis, std::vector<unlock> holders)
 {
-    return {.unlocks = true, .reason = basis, .unlocks_next = true};
+    return {.unlocks = true, .reason = basis, .unlocks_next = true, .holders = std::move(holders)};
+}
+
+ruling met_on_stepik(reason basis, const student_status& student)
+{
+    return rule_met(basis, {{.stepik_user_id = student.stepik_user_id}});
 }
 
 ruling scheduled_for(base::time_point date)
@@ -18,31 +23,31 @@ ruling scheduled_for(base::time_point date)
 ruling apply_on_pass(const lesson_context& context)
 {
     if (context.facts.passed)
-        return rule_met(reason::passed);
+        return met_on_stepik(reason::passed, context.student);
     if (context.facts.in_review && context.course.unlock_on_review)
-        return rule_met(reason::sent_for_review);
+        return met_on_stepik(reason::sent_for_review, context.student);
     return {.reason = context.lesson.has_tasks ? reason::not_passed : reason::cannot_be_passed};
 }
 
 ruling apply_on_enrollment(const student_status& student)
 {
-    return student.joined_at ? rule_met(reason::enrolled) : ruling{.reason = reason::not_enrolled};
+    return student.joined_at ? met_on_stepik(reason::enrolled, student)
+                             : ruling{.reason = reason::not_enrolled};
 }
 
 ruling apply_with_previous(const lesson_context& context, const ruling* previous)
 {
     const auto& [course, lesson, student, facts, now] = context;
     if (lesson.passes_too && facts.passed)
-        return rule_met(reason::passed);
-    // Stepik's date takes no video away, also when the student changes accounts.
-    if (is_after(lesson.begins_at, now) && !facts.has_moved && (previous != nullptr || student.joined_at))
+        return met_on_stepik(reason::passed, student);
+    if (is_after(lesson.begins_at, now) && (previous != nullptr || student.joined_at))
         return {.reason = reason::module_not_open, .opens_at = lesson.begins_at};
     if (previous == nullptr)
         return apply_on_enrollment(student); // the first lesson needs only the enrollment
     if (previous->reason == reason::scheduled)
         return scheduled_for(*previous->not_before);
     if (previous->unlocks_next)
-        return rule_met(reason::with_previous);
+        return rule_met(reason::with_previous, previous->holders);
     return {.reason = reason::previous_not_open,
         .opens_at = previous->opens_at,
         .not_before = previous->not_before};
@@ -54,7 +59,7 @@ ruling apply_after_days(const lesson_context& context)
         return {.reason = reason::not_enrolled};
     const auto day = add_days(*context.student.joined_at, context.lesson.days);
     return day > context.now ? ruling{.reason = reason::too_early, .opens_at = day}
-                             : rule_met(reason::days_passed);
+                             : met_on_stepik(reason::days_passed, context.student);
 }
 
 // Stepik keeps no progress for an account that is not linked, or for a teacher. Their lessons unlock only by a rule
@@ -66,7 +71,7 @@ std::optional<reason> why_without_progress(const lesson_context& context, const 
         lesson.rule == rule_kind::with_previous && previous != nullptr && previous->unlocks_next;
     if (lesson.rule == rule_kind::always || lesson.rule == rule_kind::manual || follows_previous)
         return std::nullopt;
-    if (student.has_account && !student.has_stepik)
+    if (student.has_account && !student.stepik_user_id)
         return reason::no_stepik_account;
     if (student.teaches && !(facts.passed && (lesson.rule == rule_kind::on_pass || lesson.passes_too)))
         return reason::teaches;
@@ -83,7 +88,7 @@ ruling apply_rule(const lesson_context& context, const ruling* previous)
         return {.reason = *denial};
     switch (context.lesson.rule) {
     case rule_kind::always:
-        return rule_met(reason::always);
+        return rule_met(reason::always, {unlock{}});
     case rule_kind::manual:
         return {.reason = reason::waits_for_author};
     case rule_kind::on_pass:
@@ -112,8 +117,8 @@ ruling apply_rule_and_date(const lesson_context& context, const ruling* previous
 {
     const auto rule = apply_rule(context, previous);
     const auto& date = context.lesson.not_before;
-    // A date closes nothing, also when the student changes accounts. Of two dates, the later one counts.
-    if (context.facts.has_moved || !is_after(date, context.now) || !is_after(date, rule.not_before))
+    // Of two dates, the later one counts.
+    if (!is_after(date, context.now) || !is_after(date, rule.not_before))
         return rule;
     const bool only_waits =
         rule.reason == reason::scheduled || (rule.reason == reason::too_early && rule.opens_at <= date);

@@ -21,6 +21,8 @@ struct ruling
     bool unlocks = false;
     courses::reason reason = courses::reason::not_passed;
     bool unlocks_next = false; // a lesson with the rule with_previous may follow this one
+    // Who would hold a lesson that this one unlocks. Only the holder and the request of each are set.
+    std::vector<unlock> holders{};
     // These three are as in `verdict`.
     std::optional<std::size_t> entitlement{};
     std::optional<base::time_point> opens_at{};

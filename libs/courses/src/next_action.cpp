@@ -218,8 +218,8 @@ std::optional<expired_access> find_expired_access(const student_course& course, 
     bool has_videos = false;
     for (const auto& lesson : course.lessons)
         for (const auto& grant : lesson.grants) {
-            has_videos |= grant.state == grant_state::confirmed && !grant.has_lapsed;
-            if (grant.has_lapsed && !grant.is_reset && grant.revoked_at &&
+            has_videos |= grant.state == grant_state::confirmed && !grant.is_revoked;
+            if (grant.has_entitlement_ended && grant.revoked_at &&
                 (last == nullptr || grant.revoked_at > last->revoked_at))
                 last = &grant;
         }
@@ -251,7 +251,7 @@ bool needs_renewal(const access_trail& trail, stage at)
         return !trail.enrollment;
     case stage::waits_for_author:
     case stage::cannot_be_passed:
-        return trail.has_entitlement_ended();
+        return trail.current_verdict.has_lost_access;
     default:
         return false;
     }

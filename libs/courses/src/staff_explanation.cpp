@@ -96,7 +96,7 @@ bool is_generated_reason(const std::string& reason)
 std::string explain_access_to_staff(const texts::localizer& tr, access_trail t, stage s)
 {
     std::string out;
-    if (!t.closure && t.has_entitlement_ended())
+    if (!t.closure && t.current_verdict.has_lost_access)
         out = tr.text(say("The student’s access has ended.")) + " ";
     t.current_verdict.has_lost_access = false; // else explain_access() says so again, to the student
     const auto sentence = staff_sentence_for_stage(s, t);

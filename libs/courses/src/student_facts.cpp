@@ -20,8 +20,7 @@ using facts_by_student = std::map<base::uuid, std::optional<student_facts>>;
 // paid for with each page. Shared data is read once, not for each student.
 //
 // What is known of the lessons comes in arrays: one element, or one row of numbers, for each. Times are in
-// microseconds; 0 is none. `lent` is 0 where a grant stays, 1 where it is lent, 2 where that has ended, and 4
-// more after a reset.
+// microseconds; 0 is none.
 //
 // Planning takes ten times as long as running. By default PostgreSQL would plan six times on each new connection,
 // and the pool opens those just when the site gets busy.
@@ -50,8 +49,6 @@ constexpr db::statement select_students{"student.select_students", R"(
         where coalesce(outcome = 'failed', true)
         union all select course_id from accounts.v_pending_email_matches m
         where u.stepik_user_id is null and m.user_id = u.user_id) as unchecked_courses,
-      exists (select from access.v_requests where user_id = u.user_id
-        and (kind <> 'grant' or message_to_student is not null)) as has_words,
       exists (select from access.v_exhausted_activations where user_id = u.user_id) as lacks_devices, s.*
     from accounts.v_students u left join accounts.v_unverified_stepik_ids note on note.user_id = u.user_id
     left join lateral (
@@ -64,6 +61,8 @@ constexpr db::statement select_students{"student.select_students", R"(
         (select array[state, path, coalesce(missing, '')] from accounts.v_awards
           where user_id = u.user_id and c.course_id = any (courses)
           order by state = 'withdrawn', state = 'earned', earned_at desc, path limit 1) as certificate,
+        (select json_agg(entry) from accounts.v_unlock_history
+          where user_id = u.user_id and course_id = c.course_id) as history,
         done.*, given.*, had.*, seen.*
       from heads c left join learning.v_enrollments e on e.course_id = c.course_id
         and e.stepik_user_id = u.stepik_user_id and coalesce(c.course_id = any (note.courses), true)
@@ -83,15 +82,15 @@ constexpr db::statement select_students{"student.select_students", R"(
           array_agg(subscription_code) filter (where state = 'confirmed') as open_in,
           array_agg(coalesce((date_part('epoch', confirmed_at) * 1000000)::bigint, 0))
             filter (where state = 'confirmed') as open_since,
-          array_agg(lent) filter (where state = 'confirmed') as open_lent,
+          array_agg(coalesce(entitled_by, '')) filter (where state = 'confirmed') as open_entitled_by,
+          array_agg((revoked_by is not null)::int) filter (where state = 'confirmed') as open_revoked,
           array_agg(has_group_code::int) filter (where state = 'confirmed') as open_in_group,
           array_agg(array_to_string(videos, '/')) filter (where state = 'confirmed') as open_videos,
           json_agg(json_build_object('lesson_id', lesson_id, 'subscription_code', subscription_code, 'state', state,
-            'next_attempt_at', next_attempt_at, 'requested_at', requested_at, 'lent', lent, 'entitled_by', entitled_by,
+            'next_attempt_at', next_attempt_at, 'requested_at', requested_at, 'revocation_kind', revocation_kind,
+            'entitled_by', entitled_by,
             'revoked_at', revoked_at, 'provider_reason', provider_reason)) filter (where state <> 'confirmed') as not_open
-        from (select *, (entitled_by is not null)::int + has_lapsed::int
-            + 4 * (entitled_by is not distinct from 'rules')::int as lent from access.v_grants) g
-        where user_id = u.user_id and course_id = c.course_id) given
+        from access.v_grants where user_id = u.user_id and course_id = c.course_id) given
       cross join lateral (
         select json_agg(json_build_array(lesson_id, least(greatest(since, 'epoch'), '9999-12-31'),
             nullif(least(until, '9999-12-31'), '9999-12-31'), slice, source, cause, coalesce(follows_unlock_rules, false)))
@@ -122,15 +121,9 @@ constexpr db::statement select_home_items{"student.select_home_items", R"(
         array(select course_id from accounts.v_unwanted_courses w where w.user_id = s.user_id))) home)",
     db::keep_plan({1})};
 
-// message_to_student: what the student may read about the last request that unlocked or closed the lesson manually.
-constexpr db::statement select_manual{"student.select_manual", R"(
-    select d.lesson_id, d.open, d.reason, (select r.message_to_student from access.v_requests r
-        where r.user_id = d.user_id and r.course_id = d.course_id and r.lesson_id = d.lesson_id
-          and r.kind = case d.reason when 'locked_manually' then 'revoke' when 'granted_manually' then 'grant' end
-        order by r.requested_at desc, r.request_id desc limit 1) as message_to_student
-    from access.v_lesson_decision d
-    where d.user_id = $1 and d.course_id = $2 and case when d.reason in ('course_paused', 'access_ended') then d.has_manual_grant
-      else d.reason in ('locked_manually', 'granted_manually', 'stays_open') end)"};
+constexpr db::statement select_history{"student.select_history",
+    "select coalesce(json_agg(entry), '[]') as history from accounts.v_unlock_history"
+    " where user_id = $1 and course_id = $2"};
 
 constexpr db::statement select_provider{"student.select_provider",
     "select ok, exists (select from accounts.v_boomstream_pause) as is_paused"
@@ -292,7 +285,8 @@ private:
         const auto open = read_array<std::int64_t>("open");
         auto open_in = read_array<std::string>("open_in");
         const auto open_since = read_array<std::int64_t>("open_since");
-        const auto open_lent = read_array<std::int64_t>("open_lent");
+        auto open_entitled_by = read_array<std::string>("open_entitled_by");
+        const auto open_revoked = read_array<std::int64_t>("open_revoked");
         const auto open_in_group = read_array<std::int64_t>("open_in_group");
         const auto open_videos = read_array<std::string>("open_videos");
         for (std::size_t i = 0; i < open.size(); ++i) {
@@ -305,7 +299,8 @@ private:
             g.confirmed_at = time_from_microseconds(open_since[i]);
             g.has_group_code = open_in_group[i] != 0;
             g.videos = split_videos(open_videos[i]);
-            set_entitlement_flags(g, open_lent[i]);
+            g.entitled_by = std::move(open_entitled_by[i]);
+            g.is_revoked = open_revoked[i] != 0;
         }
         if (const auto text = db::get_optional<std::string>(row_, "not_open"))
             for (const auto& g : nlohmann::json::parse(*text))
@@ -321,14 +316,6 @@ private:
             if (auto* l = find_lesson(n[0]))
                 l->watching.push_back({static_cast<int>(n[1]), static_cast<int>(n[2]), n[3] != 0,
                     base::time_point(base::duration(n[4]))});
-    }
-
-    static void set_entitlement_flags(trail_grant& g, std::int64_t lent)
-    {
-        constexpr std::int64_t reset = 4;
-        g.is_lent = lent > 0;
-        g.has_lapsed = lent % reset > 1;
-        g.is_reset = lent >= reset;
     }
 
     static trail_grant read_grant(const nlohmann::json& from)
@@ -348,11 +335,10 @@ private:
         out.requested_at = time("requested_at");
         if (const auto& error = from.at("provider_reason"); error.is_string())
             out.provider_reason = error.get<std::string>();
-        set_entitlement_flags(out, from.at("lent"));
-        if (out.has_lapsed) {
-            out.entitled_by = text("entitled_by").value_or("");
-            out.revoked_at = time("revoked_at");
-        }
+        out.is_revoked = out.state == grant_state::revoked;
+        out.has_entitlement_ended = text("revocation_kind") == "entitlement_ended";
+        out.entitled_by = text("entitled_by").value_or("");
+        out.revoked_at = time("revoked_at");
         return out;
     }
 
@@ -400,11 +386,11 @@ bool add_row(
     if (!c.syllabus)
         c.syllabus = read_syllabus(tx, c.course, version);
     lesson_facts_reader(r, c);
+    if (const auto history = db::get_optional<std::string>(r, "history"))
+        c.held = replay_unlocks(parse_unlock_history(*history), c.syllabus->moves);
 
     // Facts that few students have need extra statements.
     const auto last_check = db::get_optional<base::uuid>(r, "last_check");
-    const bool has_manual_decisions =
-        db::get<bool>(r, "has_words"); // a lesson was closed manually, or has a note
     const bool waits = std::any_of(c.lessons.begin(), c.lessons.end(), waits_for_provider);
     const bool lacks_devices = db::get<bool>(r, "lacks_devices");
     const bool teaches = c.enrollment && c.enrollment->is_teacher;
@@ -420,9 +406,6 @@ bool add_row(
     }
     if (last_check)
         c.last_check = {*last_check, find_sync_request(tx, *last_check).value_or(sync_state())};
-    // Otherwise a lesson that was unlocked manually is known only by its grants.
-    if (!at_once || has_manual_decisions || waits || lacks_devices || teaches)
-        read_manual_decisions(tx, user_id, c);
     if (waits)
         for (const auto& health : tx.exec(select_provider, c.course.id)) {
             auto& p = c.provider.emplace();
@@ -450,21 +433,10 @@ facts_by_student read_students(
 
 } // namespace
 
-void read_manual_decisions(db::transaction& tx, const base::uuid& user_id, student_course& c)
+void read_held_lessons(db::transaction& tx, const base::uuid& user_id, student_course& c)
 {
-    for (const auto& r : tx.exec(select_manual, user_id, c.course.id)) {
-        const auto position = c.syllabus->index_by_lesson.find(db::get<std::int64_t>(r, "lesson_id"));
-        if (position == c.syllabus->index_by_lesson.end())
-            continue;
-        auto& lesson = c.lessons[position->second];
-        lesson.stays_open = parse_reason(db::get<std::string>(r, "reason")) == reason::stays_open;
-        if (lesson.stays_open)
-            continue;
-        auto& d = lesson.decision.emplace();
-        d.open = db::get<bool>(r, "open");
-        d.reason = db::get<std::string>(r, "reason");
-        d.message_to_student = db::get_optional<std::string>(r, "message_to_student");
-    }
+    const auto history = db::get<std::string>(tx.exec(select_history, user_id, c.course.id)[0], "history");
+    c.held = replay_unlocks(parse_unlock_history(history), c.syllabus->moves);
 }
 
 void mark_device_limit_reached(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id,

@@ -69,6 +69,18 @@ void apply_verdict(access_trail& t, const student_course& c, const verdict& deci
         t.entitlement = c.entitlements[*decision.entitlement];
 }
 
+std::optional<trail_decision> manual_decision_of(const student_course& c, std::int64_t lesson_id)
+{
+    const auto held = c.held.find(lesson_id);
+    if (held == c.held.end() || !held->second.decision)
+        return std::nullopt;
+    const auto& request = *held->second.decision;
+    const bool is_grant = request.kind == manual_request_kind::grant;
+    return trail_decision{.open = is_grant,
+        .reason = std::string(to_string(is_grant ? reason::granted_manually : reason::locked_manually)),
+        .message_to_student = request.message_to_student};
+}
+
 // By the verdict, not the stage, because a lesson without a video holds the next one back too.
 bool is_blocked(const access_trail& t)
 {
@@ -192,7 +204,7 @@ student_status student_status_of(const trail_student& who, const student_course&
 {
     student_status out;
     out.has_account = who.user_id.has_value();
-    out.has_stepik = who.stepik_user_id.has_value();
+    out.stepik_user_id = who.stepik_user_id;
     out.has_code = who.has_code;
     if (c.enrollment) {
         out.has_left = c.enrollment->left_at.has_value();
@@ -200,42 +212,16 @@ student_status student_status_of(const trail_student& who, const student_course&
         if (!out.teaches)
             out.joined_at = c.enrollment->joined_at;
     }
-    out.lessons.reserve(c.lessons.size());
-    for (const auto& l : c.lessons) {
-        lesson_status there;
-        there.passed = l.progress && l.progress->passed;
-        there.in_review = l.progress && l.progress->in_review;
-        bool revoked = false;
-        bool waits = false; // Boomstream has not been called yet
-        bool is_requested = false;
-        // A manual grant waits for the end of the pause. Its lesson's grants remain from before an earlier lock.
-        const bool is_held_back = l.decision && l.decision->reason == to_string(reason::course_paused);
-        for (const auto& g : l.grants) {
-            there.has_lost_access = there.has_lost_access || g.has_lapsed;
-            if (g.has_lapsed || is_held_back)
-                continue;
-            revoked = revoked || g.state == grant_state::revoked;
-            const bool awaits_call = g.state == grant_state::pending || g.state == grant_state::failed;
-            waits = waits || awaits_call;
-            if (g.state == grant_state::requested || g.state == grant_state::confirmed) {
-                is_requested = true;
-                (g.is_lent ? there.is_held_by_entitlement : there.is_held_permanently) = true;
-            }
-            else if (g.is_lent && awaits_call) // a bought video may have moved to this lesson
-                there.is_held_by_entitlement = true;
-            there.confirmed = there.confirmed || g.state == grant_state::confirmed;
-        }
-        // Only boomstream-grant knows that a waiting grant continues an earlier one, which no pause or date holds up.
-        there.has_moved = l.stays_open && waits;
-        if (there.has_moved && !is_requested)
-            there.is_held_permanently = true;
-        if (l.decision)
-            there.manual = l.decision->reason == to_string(reason::locked_manually)
-                               ? manual_override::locked
-                               : manual_override::granted;
-        else if (revoked && !is_requested && !waits)
-            there.manual = manual_override::locked;
-        out.lessons.push_back(there);
+    out.lessons.resize(c.lessons.size());
+    for (std::size_t i = 0; i < c.lessons.size(); ++i) {
+        const auto& lesson = c.lessons[i];
+        auto& status = out.lessons[i];
+        status.passed = lesson.progress && lesson.progress->passed;
+        status.in_review = lesson.progress && lesson.progress->in_review;
+        status.confirmed = std::ranges::any_of(lesson.grants, [](const trail_grant& grant) {
+            return grant.state == grant_state::confirmed && !grant.is_revoked;
+        });
+        apply_history(c.held, c.syllabus->lessons[i].lesson.id, status);
     }
     out.entitlements = c.entitlements;
     out.own_end = c.own_end;
@@ -287,7 +273,7 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& t)
         there.syllabus = read_syllabus(tx, c, "");
         there.lessons.resize(there.syllabus->lessons.size());
         if (who.user_id)
-            read_manual_decisions(tx, *who.user_id, there);
+            read_held_lessons(tx, *who.user_id, there);
     }
     const auto verdicts =
         evaluate_access(c, there.syllabus->terms, student_status_of(who, there), base::now());
@@ -318,7 +304,7 @@ void for_each_lesson(const student_snapshot& v, const student_course& c,
         apply_verdict(t, c, verdicts[i]);
         t.media = l.media;
         t.progress = c.lessons[i].progress;
-        t.decision = c.lessons[i].decision;
+        t.decision = manual_decision_of(c, l.lesson.id);
         t.grants = c.lessons[i].grants;
         t.watching = c.lessons[i].watching;
         const auto at = stage_of(t);

@@ -7,6 +7,7 @@ namespace coursegate::courses {
 BOOST_DESCRIBE_STRUCT(media_part, (),
     (lesson_id, part, boom_media, subscription_code, title, seconds, was_ready, previous_videos,
         former_lesson_ids))
+BOOST_DESCRIBE_STRUCT(video_move, (), (from_lesson_id, to_lesson_id, moved_at))
 BOOST_DESCRIBE_STRUCT(access_rule, (), (scope, scope_id, days))
 
 namespace {
@@ -28,6 +29,9 @@ constexpr db::statement select_media{"catalog.select_media", R"(
     from catalog.v_lesson_media m left join access.v_media v using (course_id, boom_media)
     left join access.v_video_statuses s using (course_id, boom_media)
     where m.course_id = $1 order by m.lesson_id, m.part)"};
+
+constexpr db::statement select_moves{"catalog.select_moves",
+    "select from_lesson_id, to_lesson_id, moved_at from catalog.v_video_moves where course_id = $1"};
 
 constexpr db::statement select_rules{"catalog.select_rules",
     "select scope, scope_id, rule, days from catalog.v_access_rules where course_id = $1 "
@@ -94,6 +98,11 @@ std::vector<media_part> load_course_media(db::transaction& tx, std::int64_t cour
     return out;
 }
 
+std::vector<video_move> load_video_moves(db::transaction& tx, std::int64_t course_id)
+{
+    return db::read_all<video_move>(tx.exec(select_moves, course_id));
+}
+
 std::vector<access_rule> load_access_rules(db::transaction& tx, std::int64_t course_id)
 {
     std::vector<access_rule> out;
@@ -129,6 +138,7 @@ std::shared_ptr<const syllabus> read_syllabus(
     const auto rules = load_access_rules(tx, c.id);
     const auto structure = load_course_lessons(tx, c.id);
     const auto media = load_course_media(tx, c.id);
+    out->moves = load_video_moves(tx, c.id);
     out->terms = unlock_conditions_of(structure, rules, media);
     for (const auto& l : structure) {
         out->index_by_lesson.emplace(l.id, out->lessons.size());

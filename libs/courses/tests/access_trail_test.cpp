@@ -76,7 +76,7 @@ void evaluate_trail(access_trail& t)
         rules.push_back({"lesson", t.lesson.id, t.rule.rule, t.rule.days});
     rules.push_back({"module", opens_to_all, rule_kind::always, {}});
     who.has_account = t.student.user_id.has_value();
-    who.has_stepik = t.student.stepik_user_id.has_value();
+    who.stepik_user_id = t.student.stepik_user_id;
     who.has_code = t.student.has_code;
     who.is_closed = t.closure.has_value();
     if (t.enrollment) {
@@ -88,8 +88,8 @@ void evaluate_trail(access_trail& t)
     there.passed = t.progress && t.progress->passed;
     there.in_review = t.progress && t.progress->in_review;
     for (const auto& g : t.grants) {
-        there.is_held_permanently = there.is_held_permanently || g.state == grant_state::requested ||
-                                    g.state == grant_state::confirmed;
+        if (g.state == grant_state::requested || g.state == grant_state::confirmed)
+            there.unlocks = {{.lesson_id = t.lesson.id}};
         there.confirmed = there.confirmed || g.state == grant_state::confirmed;
     }
     if (t.decision && t.decision->reason.ends_with("_manually"))
@@ -376,19 +376,12 @@ TEST_CASE("a lesson is at exactly one stage")
         {"the student has to buy it first, passed or not",
             [](access_trail& t) {
                 t.progress->passed = true;
-                t.student.has_code = false;
                 t.course.reserved = reservation{noon - 24h * 5, "/shop?course=247644"};
             },
             stage::purchase_required},
         {"the student joined before it was sold",
             [](access_trail& t) { t.course.reserved = reservation{noon, "/shop"}; }, stage::steps_missing},
         {"the student teaches the course", [](access_trail& t) { t.enrollment->is_teacher = true; },
-            stage::teaches},
-        {"the teacher has no code yet",
-            [](access_trail& t) {
-                t.enrollment->is_teacher = true;
-                t.student.has_code = false;
-            },
             stage::teaches},
         {"one of two parts is still on its way",
             [](access_trail& t) {

@@ -753,6 +753,7 @@ TEST_CASE(
           "insert into accounts.student_expiries select id, 5, now() + interval '1 day' from accounts.users");
     CHECK(box_has("This purchase covers future access."));
     CHECK(is_promoted());
-    s.sql("update access.grants set state = 'revoked', revoked_by = 'x' where lesson_id = 501");
+    s.sql(
+        "update access.grants set state = 'revoked', revoked_by = 'x', revocation_kind = 'manual' where lesson_id = 501");
     CHECK(box_has("New videos for you: 1 of 3."));
 }

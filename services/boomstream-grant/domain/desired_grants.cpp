@@ -28,13 +28,35 @@ origin once_begun(const unlock_conditions& lesson, const origin& by_rule)
                                             : by_rule;
 }
 
+bool is_kept_for_good(const courses::unlock& held)
+{
+    return held.is_sent && held.is_permanent();
+}
+
+cause cause_of(reason basis)
+{
+    static const std::map<reason, cause> causes{{reason::passed, cause::on_pass},
+        {reason::sent_for_review, cause::on_review}, {reason::always, cause::always},
+        {reason::enrolled, cause::on_enrollment}, {reason::with_previous, cause::with_previous},
+        {reason::days_passed, cause::after_days}, {reason::granted_manually, cause::manual}};
+    const auto found = causes.find(basis);
+    return found == causes.end() ? cause::backfill : found->second;
+}
+
+// A lesson keeps the cause of its first unlock. A video that has moved here was not earned by anything of this lesson.
+origin origin_of_held(const courses::held_lesson& held, std::int64_t lesson_id)
+{
+    const auto& first = *std::ranges::find_if(held.unlocks, &courses::unlock::is_sent);
+    return {
+        first.lesson_id == lesson_id ? cause_of(first.basis) : cause::backfill, first.unlocked_at, false, {}};
+}
+
 class access_decider
 {
 public:
     access_decider(const course_settings& course, const account* who, const progress& done,
-        const access_history& history, base::time_point now)
-        : course_(course), who_(who), done_(done), held_(history.held), manual_(history.manual), now_(now),
-          terms_(course.terms)
+        const existing_access& existing, base::time_point now)
+        : course_(course), who_(who), done_(done), existing_(existing), now_(now), terms_(course.terms)
     {
         add_unlisted_lessons();
     }
@@ -52,6 +74,8 @@ public:
             decision.lesson_id = terms.lesson_id;
             decision.open = ruling.open;
             decision.reason = ruling.reason;
+            decision.action = ruling.action;
+            decision.earned = ruling.earned;
             decision.detail = verdict_detail_text(ruling, terms);
             decision.opens_at = ruling.opens_at;
             decision.has_lost_access = ruling.has_lost_access;
@@ -72,16 +96,14 @@ public:
     }
 
 private:
-    // Adds lessons that appear only in media, grants or manual decisions, and not in the structure read from
+    // Adds lessons that appear only in media, grants or the history, and not in the structure read from
     // Stepik.
     void add_unlisted_lessons()
     {
-        std::set<std::int64_t> unlisted;
+        auto unlisted = existing_.granted;
         for (const auto& [id, parts] : course_.media)
             unlisted.insert(id);
-        for (const auto& [id, h] : held_)
-            unlisted.insert(id);
-        for (const auto& [id, m] : manual_)
+        for (const auto& [id, held] : existing_.held)
             unlisted.insert(id);
         for (const auto& lesson : course_.terms)
             unlisted.erase(lesson.lesson_id);
@@ -102,7 +124,7 @@ private:
     {
         courses::student_status out;
         out.has_account = who_ != nullptr;
-        out.has_stepik = who_ != nullptr && who_->stepik_user_id;
+        out.stepik_user_id = who_ != nullptr ? who_->stepik_user_id : std::nullopt;
         out.has_code = who_ != nullptr && who_->has_code;
         if (done_.enrolled) {
             out.has_left = done_.enrolled->has_left;
@@ -114,17 +136,9 @@ private:
         for (const auto& lesson : terms_) {
             courses::lesson_status status;
             status.passed = done_.passed.contains(lesson.lesson_id);
-            status.has_moved = done_.moved_lessons.contains(lesson.lesson_id);
             status.in_review = done_.in_review_since.contains(lesson.lesson_id);
-            if (const auto h = held_.find(lesson.lesson_id); h != held_.end()) {
-                status.is_held_permanently = h->second.is_held_permanently;
-                status.is_held_by_entitlement = h->second.is_held_by_entitlement;
-                status.has_lost_access = h->second.has_lost_access;
-                status.confirmed = h->second.confirmed;
-            }
-            if (const auto m = manual_.find(lesson.lesson_id); m != manual_.end())
-                status.manual =
-                    m->second.open ? courses::manual_override::granted : courses::manual_override::locked;
+            status.confirmed = existing_.confirmed.contains(lesson.lesson_id);
+            courses::apply_history(existing_.held, lesson.lesson_id, status);
             out.lessons.push_back(status);
         }
         out.entitlements = done_.entitlements;
@@ -133,21 +147,28 @@ private:
         return out;
     }
 
+    const courses::held_lesson& held_of(const unlock_conditions& lesson) const
+    {
+        static const courses::held_lesson nothing;
+        const auto found = existing_.held.find(lesson.lesson_id);
+        return found == existing_.held.end() ? nothing : found->second;
+    }
+
     std::string verdict_detail_text(const verdict& ruling, const unlock_conditions& lesson) const
     {
         courses::reason_details about;
         about.previous_id = ruling.previous ? terms_[*ruling.previous].lesson_id : 0;
         about.days = lesson.days;
         about.opens_at = ruling.opens_at;
-        if (const auto m = manual_.find(lesson.lesson_id); m != manual_.end()) {
-            about.by = m->second.actor;
-            about.because = m->second.reason;
+        if (const auto& request = held_of(lesson).decision) {
+            about.by = request->actor;
+            about.because = request->reason;
         }
         if (ruling.entitlement) {
             about.by = done_.entitlements[*ruling.entitlement].slice;
             about.because = done_.entitlements[*ruling.entitlement].source;
         }
-        about.has_lost_access = ruling.has_lost_access && !held_.at(lesson.lesson_id).is_reset;
+        about.has_lost_access = ruling.has_lost_access;
         return describe_decision(ruling.reason, about);
     }
 
@@ -156,13 +177,15 @@ private:
     {
         if (!ruling.entitlement)
             return unlock_origin(ruling, lesson, previous);
-        if (const auto m = manual_.find(lesson.lesson_id); m != manual_.end() && m->second.open)
-            return {cause::manual, m->second.at, false, {}}; // outlasts the entitlement
+        const auto& held = held_of(lesson);
+        if (held.decision) // a manual grant outlasts the entitlement
+            return {cause::manual, held.decision->requested_at, false, {}};
         const auto& entitlement = done_.entitlements[*ruling.entitlement];
         auto out = unlock_origin(ruling, lesson, previous);
         if (entitlement.since > out.since) // the entitlement was the last condition met
             out = {out.grant_cause, entitlement.since, false, {}};
-        out.entitled_by = entitlement.source == canary_source ? entitlement.source : entitlement.slice;
+        if (std::ranges::none_of(held.unlocks, is_kept_for_good))
+            out.entitled_by = entitlement.source == canary_source ? entitlement.source : entitlement.slice;
         return out;
     }
 
@@ -196,12 +219,11 @@ private:
             return {cause::after_days, std::max(day, e.seen_at), e.first_sweep && day <= e.seen_at, {}};
         }
         case reason::granted_manually:
-            return {cause::manual, manual_.at(lesson.lesson_id).at, false, {}};
+            return {cause::manual, held_of(lesson).decision->requested_at, false, {}};
         case reason::entitled:
             return {cause::entitled, done_.entitlements[*ruling.entitlement].since, false, {}};
-        case reason::stays_open: // a video that has moved here was not earned by a pass of this lesson
-            return {done_.passed.contains(lesson.lesson_id) ? cause::on_pass : cause::backfill,
-                held_.at(lesson.lesson_id).since, false, {}};
+        case reason::stays_open:
+            return origin_of_held(held_of(lesson), lesson.lesson_id);
         default:
             throw std::logic_error("boomstream-grant: unlock reason does not grant access");
         }
@@ -254,8 +276,7 @@ private:
     const course_settings& course_;
     const account* who_;
     const progress& done_;
-    const std::map<std::int64_t, existing_access>& held_;
-    const std::map<std::int64_t, manual_decision>& manual_;
+    const existing_access& existing_;
     base::time_point now_;
     std::vector<unlock_conditions> terms_; // the course's lessons, then those of add_unlisted_lessons()
 };
@@ -263,9 +284,9 @@ private:
 } // namespace
 
 std::vector<lesson_decision> decide_lesson_access(const course_settings& course, const account* who,
-    const progress& done, const access_history& history, base::time_point now)
+    const progress& done, const existing_access& existing, base::time_point now)
 {
-    return access_decider(course, who, done, history, now).decide_all_lessons();
+    return access_decider(course, who, done, existing, now).decide_all_lessons();
 }
 
 } // namespace coursegate::boomstream_grant

@@ -5,7 +5,7 @@
 // another call, so a lost, duplicated or late event costs time and never correctness.
 #pragma once
 
-#include "coursegate/courses/access_verdict.hpp"
+#include "coursegate/courses/unlock_history.hpp"
 #include "domain/grant_coverage.hpp"
 #include "domain/grant_enums.hpp"
 
@@ -21,9 +21,8 @@ namespace coursegate::boomstream_grant {
 
 // The source of an entitlement that only tests whether videos unlock. Its grants have this as `entitled_by`.
 inline constexpr const char* canary_source = "canary";
-// The `entitled_by` of a grant that was reset to follow the rules: it ends unless something unlocks its lesson now.
-inline constexpr const char* rules_source = "rules";
 
+using courses::access_action;
 using courses::reason;
 
 // --- Input ---
@@ -42,6 +41,7 @@ struct course_settings : courses::course
     base::time_point ends_at{}; // access_until, or no_expiry_date()
     std::vector<courses::unlock_conditions> terms;
     std::map<std::int64_t, std::vector<courses::media_part>> media; // by lesson, in order of parts
+    std::vector<courses::video_move> moves;
     // When we first saw a video of this subscription attached to this lesson. No entry: the video is new.
     std::map<std::pair<std::int64_t, std::string>, base::time_point> media_first_seen;
     std::map<std::string, subscription_type> types; // by subscription, as the catalog stores them
@@ -96,47 +96,17 @@ struct progress
     std::map<std::int64_t, pass> passed; // by lesson
     std::vector<courses::entitlement> entitlements;
     std::optional<base::time_point> own_end{}; // as in courses::student_facts
-    std::set<std::int64_t> moved_lessons{};    // unlocked in the account from which the student has come
     bool is_closed = false;                    // staff have closed the course for this student
     std::map<std::int64_t, base::time_point> in_review_since{}; // by lesson; see courses::lesson_status
-    // The videos of the moved lessons, until the first decision after the student has come.
-    std::map<std::int64_t, std::vector<std::string>> former_videos{};
+    courses::unlock_history history{};
 };
 
-// A lesson's existing grants, for the rule "what is open stays open". The rule does not cover a grant that has not
-// been sent to Boomstream yet.
+// What a student has in one course already.
 struct existing_access
 {
-    bool confirmed = false;
-    base::time_point since{};
-    bool is_held_permanently = true;     // confirmed, or a request to Boomstream is in flight
-    bool is_held_by_entitlement = false; // like is_held_permanently, but only through an entitlement
-    bool has_lost_access = false;        // closed because the entitlement ended
-    bool is_reset = false;               // it has lapsed because it was reset to follow the rules
-};
-
-// The last manual request for a lesson. A revoked grant also yields one, because a revoke is sticky.
-struct manual_decision
-{
-    bool open = false;
-    std::string actor;
-    std::string reason;
-    base::time_point at{};
-};
-
-// What a student's grants and requests in one course add to its rules. The maps are by lesson.
-struct access_history
-{
-    std::map<std::int64_t, existing_access> held{}; // the lessons with a grant that is not revoked
-    std::map<std::int64_t, manual_decision> manual{};
-    std::map<std::int64_t, carry_over> carried{}; // these count in `held`, too
-
-    // The entry of `lesson_id`. A new one unlocks nothing, and dates from `since`.
-    existing_access& access_to(std::int64_t lesson_id, base::time_point since)
-    {
-        const existing_access nothing{.since = since, .is_held_permanently = false};
-        return held.try_emplace(lesson_id, nothing).first->second;
-    }
+    courses::held_lessons held{};
+    std::set<std::int64_t> granted{};   // the lessons with a grant
+    std::set<std::int64_t> confirmed{}; // those with a confirmed one that is not closing
 };
 
 // --- Output ---
@@ -157,6 +127,8 @@ struct lesson_decision
     std::int64_t lesson_id = 0;
     bool open = false; // should be unlocked, and nothing is missing for it
     courses::reason reason = courses::reason::not_passed;
+    access_action action = access_action::revoke;
+    std::vector<courses::unlock> earned;       // as in the verdict
     std::string detail;                        // a message
     std::optional<courses::reason> lacks;      // what is missing for a lesson that should be unlocked
     std::vector<desired_grant> desired;        // none while a prerequisite is missing
@@ -169,9 +141,9 @@ struct lesson_decision
 };
 
 // `who` is nullptr for a student without an account.
-// Decisions come in course order; lessons that appear only in media, grants or manual decisions follow, by
+// Decisions come in course order; lessons that appear only in media, grants or the history follow, by
 // id.
 std::vector<lesson_decision> decide_lesson_access(const course_settings& course, const account* who,
-    const progress& done, const access_history& history, base::time_point now);
+    const progress& done, const existing_access& existing, base::time_point now);
 
 } // namespace coursegate::boomstream_grant

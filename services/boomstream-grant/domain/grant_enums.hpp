@@ -58,10 +58,10 @@ constexpr student_rank rank_in(call_priority queue)
 BOOST_DEFINE_ENUM_CLASS(
     cause, on_pass, on_review, always, on_enrollment, with_previous, after_days, manual, entitled, backfill)
 
-// On what terms a lesson continues access that the student had in another lesson or account: while an entitlement
-// lasts, or for good. The better terms come later.
-// Column: access.lesson_decisions.carry_over.
-BOOST_DEFINE_ENUM_CLASS(carry_over, none, entitled, earned)
+// Why a grant is revoked: a lock, the undoing of a manual grant, the end of its entitlement, or anything else that leaves
+// its lesson without a basis, such as a reset.
+// Column: access.grants.revocation_kind.
+BOOST_DEFINE_ENUM_CLASS(revocation_kind, manual, undone, entitlement_ended, no_rule)
 
 // A student at Boomstream: one row per (student, subscription, scope) that is not gone.
 // Column: access.buyers.state.

@@ -204,11 +204,11 @@ void planner::finish_closing(planned_grant& planned)
     if (!planned.awaits_deletion) {
         planned.state = grant_state::revoked;
         planned.closing = closing_step::none;
-        plan_.revoked.push_back({planned.id, planned.revoked_by, planned.revoke_reason});
+        plan_.revoked.push_back({planned.id, *planned.revoked});
     }
     else if (planned.closing == closing_step::starting) {
         planned.closing = closing_step::in_progress;
-        plan_.closings.push_back({planned.id, planned.revoked_by, planned.revoke_reason});
+        plan_.closings.push_back({planned.id, *planned.revoked});
     }
 }
 

@@ -1,5 +1,5 @@
 // Inside reconcile(): one student's plan while it is being made. Grants and responses are planned in
-// reconcile.cpp, buyers in plan_buyers.cpp and shared_buyers.cpp.
+// reconcile.cpp, unlocks in plan_unlocks.cpp, buyers in plan_buyers.cpp and shared_buyers.cpp.
 #pragma once
 
 #include "domain/reconcile.hpp"
@@ -47,8 +47,7 @@ struct planned_grant
     retry_mode retry = retry_mode::automatic;
     bool keeps_outgoing_video = false; // until its successor plays
     bool awaits_deletion = false;      // Boomstream still has a buyer that closing this grant deletes
-    std::string revoked_by{};
-    std::string revoke_reason{};
+    std::optional<revocation> revoked{};
     std::string provider_reason{};
     std::optional<plan::cause_change> adopted{}; // applied once the grant is not closing
     bool is_withheld = false;                    // lacks a scope, because it may not use that scope's buyer
@@ -107,28 +106,16 @@ private:
     // --- Grants, lesson by lesson ---
 
     void plan_course(const course_settings& course);
-    // Also carries out undone requests: restores what they had revoked, and withdraws what they had granted.
-    void review_stored_grant(const grant& stored, planned_grant& planned, access_history& history);
-    void add_manual_decisions(std::int64_t course_id, access_history& history) const;
     const progress& progress_in(std::int64_t course_id) const;
     void recheck_when_access_changes(const progress& done);
-    void plan_lesson(
-        const course_settings& course, const lesson_decision& decision, const access_history& history);
-    // The lesson's last request if all of its requests were undone; otherwise null.
-    const grant_request* undone_request(const lesson_key& key) const;
-    void restore_grant(planned_grant& planned);
+    void plan_lesson(std::int64_t course_id, const lesson_decision& decision);
+    const courses::held_lesson& held_of(const lesson_key& key) const;
     void withdraw_grant(planned_grant& planned);
-    // Closes the grants that only an undone request had unlocked. If a rule unlocks the lesson by now, the rule
-    // becomes the grant's cause.
-    void undo_manual_unlock(
-        std::int64_t course_id, const grant_request& request, const lesson_decision& decision);
-    void record_decision(
-        const course_settings& course, const lesson_decision& decision, const access_history& history);
+    void record_decision(std::int64_t course_id, const lesson_decision& decision);
     std::vector<std::size_t> grants_of(std::int64_t course_id, std::int64_t lesson_id) const;
-    void lock_lesson(std::int64_t course_id, const manual_decision& manual, const lesson_decision& decision);
-    void revoke_lapsed_grants(std::int64_t course_id, const lesson_decision& decision);
-    void unlock_lesson(
-        std::int64_t course_id, const manual_decision* manual, const lesson_decision& decision);
+    revocation revocation_of(const grant& stored, const lesson_decision& decision) const;
+    void revoke_lesson(std::int64_t course_id, const lesson_decision& decision);
+    void unlock_lesson(std::int64_t course_id, const lesson_decision& decision);
 
     // If a lesson's videos have moved to another subscription, withdraws the old grant as soon as the new grant is
     // confirmed: the old subscription may unlock lessons that are locked.
@@ -142,26 +129,13 @@ private:
     // a grant is news however old the pass is, and the wait for the date is no delay of ours.
     bool has_waited_for_date(std::int64_t course_id, const lesson_decision& decision) const;
     void add_grant(std::int64_t course_id, const lesson_decision& decision, const desired_grant& desired);
-    void update_grant(planned_grant& planned, const desired_grant& desired, const manual_decision* manual,
-        const grant& before);
-    // Updates the grant's cause. A grant that a slice unlocked becomes permanent as soon as anything else unlocks the
-    // lesson. A grant that has not been sent to Boomstream yet takes the current cause.
-    static void update_cause(
-        planned_grant& planned, cause because, const std::string& entitled_by, const grant& before);
+    void update_grant(planned_grant& planned, const desired_grant& desired, const grant& before);
+    // A grant keeps its cause, unless its terms change or the manual grant behind it is gone.
+    void update_cause(
+        planned_grant& planned, cause because, const std::string& entitled_by, const grant& before) const;
     void retry_grant(planned_grant& planned);
     // Gives the grant the videos that its lesson has in its subscription now, or suspends it in a closed course.
     void sync_grant_videos(planned_grant& planned);
-
-    // carry_over.cpp
-    void carry_over_access(const course_settings& course, access_history& history) const;
-    void follow_moved_video(
-        const course_settings& course, const courses::media_part& part, access_history& history) const;
-    // On what terms the lesson would be unlocked without a closure and an expiry.
-    carry_over terms_without_restrictions(
-        course_settings course, std::int64_t lesson_id, const access_history& history) const;
-    bool has_confirmed_grant(const lesson_key& key, carry_over at_least) const;
-    void remember_carry_over(const course_settings& course, const lesson_decision& decision,
-        const access_history& history, published_verdict& verdict) const;
 
     // video_changes.cpp
     bool has_video_in_lesson(const course_settings& course, const courses::media_part& part) const;
@@ -211,13 +185,20 @@ private:
     // Takes the slot's scope from the grants that may not use its buyer.
     void withhold_slot(buyer_slot& slot);
 
+    // --- Unlocks (plan_unlocks.cpp) ---
+
+    void plan_unlocks();
+    void record_earned(const lesson_key& key, const lesson_decision& decision);
+    // Whether Boomstream has been asked for the lesson, or need not be. Otherwise the claim of its call records that.
+    bool is_lesson_sent(const lesson_key& key);
+
     // --- Responses to requests ---
 
-    void respond_to_request(const grant_request& request);
-    void respond_to_grant(const grant_request& request, const lesson_key& key);
-    void respond_to_revoke(const grant_request& request, const lesson_key& key);
-    void respond_to_undone(const grant_request& request, const lesson_key& key);
-    void add_response(const grant_request& request, request_state state, std::string detail);
+    void respond_to_request(const pending_request& pending);
+    void respond_to_grant(const courses::manual_request& request, const lesson_key& key);
+    void respond_to_revoke(const courses::manual_request& request, const lesson_key& key);
+    void respond_to_undone(const courses::manual_request& request, const lesson_key& key);
+    void add_response(const base::uuid& request_id, request_state state, std::string detail);
 
     void schedule_recheck(base::time_point at);
     // For a change that has to wait until this plan is stored or a call has ended.
@@ -227,9 +208,8 @@ private:
     const std::map<std::int64_t, const course_settings*>& courses_;
     base::time_point now_;
     const std::function<base::uuid()>& new_id_;
-    std::map<lesson_key, const grant_request*> last_requests_;
-    std::map<lesson_key, const grant_request*> undone_requests_;
-    std::vector<planned_grant> grants_; // existing grants in their order, then new grants
+    std::map<std::int64_t, courses::held_lessons> held_; // by course
+    std::vector<planned_grant> grants_;                  // existing grants in their order, then new grants
     std::vector<new_grant> new_grants_;
     std::map<lesson_key, lesson_decision> decided_;
     std::map<std::pair<std::string, std::string>, buyer_slot> slots_; // by subscription and scope

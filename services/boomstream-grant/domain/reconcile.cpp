@@ -3,11 +3,13 @@
 #include "coursegate/texts/catalogue.hpp"
 
 #include <algorithm>
-#include <tuple>
 
 namespace coursegate::boomstream_grant {
 
 namespace {
+
+// The actor of a revocation for which nobody has asked.
+constexpr auto rules_actor = "rules";
 
 planned_grant to_planned_grant(const grant& stored)
 {
@@ -23,8 +25,7 @@ planned_grant to_planned_grant(const grant& stored)
         .priority = stored.priority,
         .closing = stored.closing ? closing_step::in_progress : closing_step::none,
         .retry = needs_manual_retry ? retry_mode::manual : retry_mode::automatic,
-        .revoked_by = stored.revoked_by,
-        .revoke_reason = stored.revoke_reason,
+        .revoked = stored.revoked,
         .provider_reason = stored.provider_reason,
     };
 }
@@ -34,33 +35,6 @@ const desired_grant* find_desired(const lesson_decision& decision, const std::st
 {
     const auto found = std::ranges::find(decision.desired, subscription, &desired_grant::subscription);
     return found == decision.desired.end() ? nullptr : &*found;
-}
-
-// A grant whose revoke was undone counts as unlocked even before its call is sent.
-void add_existing_access(existing_access& access, const grant& stored, bool is_revoke_undone)
-{
-    access.confirmed = access.confirmed || stored.state == grant_state::confirmed;
-    access.since = std::min(access.since, stored.queued_at);
-    if (stored.entitled_by == rules_source)
-        access.has_lost_access = access.is_reset = true;
-    else if (is_revoke_undone || is_sent(stored.state))
-        (stored.entitled_by.empty() ? access.is_held_permanently : access.is_held_by_entitlement) = true;
-}
-
-// The last request for each lesson, by the time the person made it. `undone` selects the undone requests or
-// the valid ones.
-std::map<lesson_key, const grant_request*> last_request_per_lesson(
-    const std::vector<grant_request>& all, bool undone)
-{
-    std::map<lesson_key, const grant_request*> out;
-    for (const auto& request : all) {
-        if (request.undone != undone)
-            continue;
-        auto& last = out[{request.course_id, request.lesson_id}];
-        if (!last || std::tie(last->at, last->request_id) < std::tie(request.at, request.request_id))
-            last = &request;
-    }
-    return out;
 }
 
 // Whether the course has videos, and all of them are in other subscriptions.
@@ -78,9 +52,7 @@ bool has_left_subscription(const course_settings& course, const std::string& sub
 
 planner::planner(const student& learner, const std::map<std::int64_t, const course_settings*>& courses,
     base::time_point now, const std::function<base::uuid()>& new_id)
-    : student_(learner), courses_(courses), now_(now), new_id_(new_id),
-      last_requests_(last_request_per_lesson(learner.requests, false)),
-      undone_requests_(last_request_per_lesson(learner.requests, true))
+    : student_(learner), courses_(courses), now_(now), new_id_(new_id)
 {
     grants_.reserve(learner.grants.size() + 8);
     for (const auto& stored : learner.grants)
@@ -94,6 +66,7 @@ plan planner::build_plan()
     for (auto& planned : grants_)
         sync_grant_videos(planned);
     plan_buyers();
+    plan_unlocks();
     record_coverage_changes();
     for (const auto& planned : grants_)
         if (planned.adopted && !planned.is_closing())
@@ -101,58 +74,33 @@ plan planner::build_plan()
     sort_new_buyers();
     plan_.grants = std::move(new_grants_);
     for (const auto& request : student_.requests)
-        if (request.pending)
-            respond_to_request(request);
+        respond_to_request(request);
     return std::move(plan_);
 }
 
 void planner::plan_course(const course_settings& course)
 {
-    access_history history;
-    for (std::size_t i = 0; i < student_.grants.size(); ++i)
-        if (student_.grants[i].course_id == course.id)
-            review_stored_grant(student_.grants[i], grants_[i], history);
-    add_manual_decisions(course.id, history);
-    carry_over_access(course, history);
-
     const auto& done = progress_in(course.id);
+    existing_access existing{courses::replay_unlocks(done.history, course.moves)};
+    for (const auto& stored : student_.grants)
+        if (stored.course_id == course.id) {
+            existing.granted.insert(stored.lesson_id);
+            if (stored.state == grant_state::confirmed && !stored.closing)
+                existing.confirmed.insert(stored.lesson_id);
+        }
+    const auto decisions = decide_lesson_access(course, &student_.who, done, existing, now_);
+    held_[course.id] = std::move(existing.held);
     recheck_when_access_changes(done);
-    for (const auto& decision : decide_lesson_access(course, &student_.who, done, history, now_))
-        plan_lesson(course, decision, history);
+    for (const auto& decision : decisions)
+        plan_lesson(course.id, decision);
 }
 
-void planner::review_stored_grant(const grant& stored, planned_grant& planned, access_history& history)
+const courses::held_lesson& planner::held_of(const lesson_key& key) const
 {
-    if (stored.has_lapsed()) {
-        auto& access = history.access_to(stored.lesson_id, stored.queued_at);
-        access.has_lost_access = true;
-        access.is_reset = access.is_reset || stored.entitled_by == rules_source;
-        return;
-    }
-    const auto* undone = undone_request({stored.course_id, stored.lesson_id});
-    if (undone && stored.is_manual) { // the request that unlocked it was undone
-        if (stored.state == grant_state::revoked)
-            withdraw_grant(planned);
-        return;
-    }
-    const bool is_closed = stored.state == grant_state::revoked || stored.closing;
-    if (is_closed && !undone) {
-        // A revoke is sticky: the lesson stays closed until a person makes a later request.
-        history.manual[stored.lesson_id] = {
-            .open = false, .actor = stored.revoked_by, .reason = stored.revoke_reason};
-        return;
-    }
-    if (is_closed)
-        restore_grant(planned);
-    add_existing_access(
-        history.access_to(stored.lesson_id, stored.queued_at), stored, undone && !undone->grant);
-}
-
-void planner::add_manual_decisions(std::int64_t course_id, access_history& history) const
-{
-    for (const auto& [key, request] : last_requests_)
-        if (key.first == course_id)
-            history.manual[key.second] = {request->grant, request->actor, request->reason, request->at};
+    static const courses::held_lesson nothing;
+    const auto& held = held_.at(key.first);
+    const auto found = held.find(key.second);
+    return found == held.end() ? nothing : found->second;
 }
 
 const progress& planner::progress_in(std::int64_t course_id) const
@@ -169,23 +117,15 @@ void planner::recheck_when_access_changes(const progress& done)
     schedule_recheck(done.own_end.value_or(now_));
 }
 
-void planner::plan_lesson(
-    const course_settings& course, const lesson_decision& decision, const access_history& history)
+void planner::plan_lesson(std::int64_t course_id, const lesson_decision& decision)
 {
-    const auto course_id = course.id;
-    const lesson_key key{course_id, decision.lesson_id};
-    record_decision(course, decision, history);
+    record_decision(course_id, decision);
     schedule_recheck(decision.opens_at.value_or(now_));
-    const auto manual = history.manual.find(decision.lesson_id);
-    if (decision.reason == reason::locked_manually)
-        lock_lesson(course_id, manual->second, decision);
-    else if (decision.has_lost_access)
-        revoke_lapsed_grants(course_id, decision);
+    if (decision.action == access_action::revoke)
+        revoke_lesson(course_id, decision);
     else
-        unlock_lesson(course_id, manual == history.manual.end() ? nullptr : &manual->second, decision);
-    if (const auto* undone = undone_request(key))
-        undo_manual_unlock(course_id, *undone, decision);
-    decided_.emplace(key, decision);
+        unlock_lesson(course_id, decision);
+    decided_.emplace(lesson_key{course_id, decision.lesson_id}, decision);
 }
 
 void planner::schedule_recheck(base::time_point at)
@@ -194,60 +134,19 @@ void planner::schedule_recheck(base::time_point at)
         plan_.recheck_at = at;
 }
 
-const grant_request* planner::undone_request(const lesson_key& key) const
-{
-    const auto found = undone_requests_.find(key);
-    return found == undone_requests_.end() || last_requests_.contains(key) ? nullptr : found->second;
-}
-
-void planner::restore_grant(planned_grant& planned)
-{
-    if (planned.is_closing()) {
-        planned.closing = closing_step::reopening;
-        return;
-    }
-    planned.state = grant_state::pending;
-    planned.priority = call_priority::fresh;
-    planned.retry = retry_mode::now;
-    plan_.restored.push_back(planned.id);
-}
-
 void planner::withdraw_grant(planned_grant& planned)
 {
     planned.row = row_change::withdraw;
     plan_.withdrawn.push_back(planned.id);
 }
 
-void planner::undo_manual_unlock(
-    std::int64_t course_id, const grant_request& request, const lesson_decision& decision)
-{
-    for (const auto i : grants_of(course_id, decision.lesson_id)) {
-        auto& planned = grants_[i];
-        if (planned.is_new() || planned.is_withdrawn() || !student_.grants[i].is_manual)
-            continue;
-        if (const auto* desired = find_desired(decision, planned.subscription))
-            plan_.adopted.push_back({planned.id, desired->grant_cause, desired->entitled_by});
-        else if (decision.lacks || planned.state == grant_state::requested || planned.is_closing())
-            continue; // a rule will unlock it once nothing is missing, or a call must end first
-        else if (planned.state == grant_state::confirmed) {
-            planned.closing = closing_step::starting;
-            planned.revoked_by = request.actor;
-            planned.revoke_reason = texts::say("The request that granted access was undone.");
-        }
-        else
-            withdraw_grant(planned);
-    }
-}
-
-void planner::record_decision(
-    const course_settings& course, const lesson_decision& decision, const access_history& history)
+void planner::record_decision(std::int64_t course_id, const lesson_decision& decision)
 {
     published_verdict now{decision.open, std::string(to_string(decision.reason)), decision.detail};
-    remember_carry_over(course, decision, history, now);
-    const auto before = student_.decisions.find({course.id, decision.lesson_id});
+    const auto before = student_.decisions.find({course_id, decision.lesson_id});
     if (before != student_.decisions.end() && before->second == now)
         return;
-    plan_.decisions.push_back({course.id, decision.lesson_id, std::move(now)});
+    plan_.decisions.push_back({course_id, decision.lesson_id, std::move(now)});
 }
 
 std::vector<std::size_t> planner::grants_of(std::int64_t course_id, std::int64_t lesson_id) const
@@ -259,78 +158,72 @@ std::vector<std::size_t> planner::grants_of(std::int64_t course_id, std::int64_t
     return out;
 }
 
-void planner::lock_lesson(
-    std::int64_t course_id, const manual_decision& manual, const lesson_decision& decision)
+revocation planner::revocation_of(const grant& stored, const lesson_decision& decision) const
+{
+    using enum revocation_kind;
+    if (!student_.who.has_code)
+        return {no_rule, rules_actor, std::string(texts::say("The account was deleted."))};
+    if (const auto& lock = held_of({stored.course_id, stored.lesson_id}).decision)
+        return {manual, lock->actor, lock->reason};
+    if (decision.has_lost_access && !stored.entitled_by.empty())
+        return {entitlement_ended, stored.entitled_by,
+            std::string(texts::say("The entitlement that granted access has ended."))};
+    const auto& requests = progress_in(stored.course_id).history.requests;
+    const auto cancelled = std::ranges::find_if(requests, [&](const courses::manual_request& request) {
+        return request.is_undone && request.kind == courses::manual_request_kind::grant &&
+               request.lesson_id == stored.lesson_id;
+    });
+    if (stored.is_manual && cancelled != requests.end())
+        return {
+            undone, cancelled->actor, std::string(texts::say("The request that granted access was undone."))};
+    return {no_rule, rules_actor, std::string(texts::say("No access rule unlocks the lesson."))};
+}
+
+void planner::revoke_lesson(std::int64_t course_id, const lesson_decision& decision)
 {
     for (const auto i : grants_of(course_id, decision.lesson_id)) {
         auto& planned = grants_[i];
-        if (planned.state == grant_state::revoked || planned.is_closing())
-            continue;
+        const auto why = revocation_of(student_.grants[i], decision);
         if (planned.state == grant_state::requested)
-            continue; // wait for the call in flight; its outcome marks the student dirty again
-        planned.revoked_by = manual.actor;
-        planned.revoke_reason = manual.reason;
+            recheck_soon(); // the call in flight must end first
+        else if (planned.state == grant_state::revoked && why.kind == revocation_kind::undone)
+            withdraw_grant(planned);
+        if (planned.state == grant_state::requested || planned.revoked)
+            continue;
+        planned.revoked = why;
         if (planned.state == grant_state::confirmed)
             planned.closing = closing_step::starting;
-        else {
+        else if (why.kind == revocation_kind::manual) {
             planned.state = grant_state::revoked;
-            plan_.revoked.push_back({planned.id, manual.actor, manual.reason});
+            plan_.revoked.push_back({planned.id, why});
         }
+        else
+            withdraw_grant(planned);
     }
 }
 
-// A requested grant waits for its call.
-void planner::revoke_lapsed_grants(std::int64_t course_id, const lesson_decision& decision)
+// Without a desired grant, a waiting one is withdrawn: a pause may last for years, and what waits for it must not count
+// as late or failed.
+void planner::unlock_lesson(std::int64_t course_id, const lesson_decision& decision)
 {
     for (const auto i : grants_of(course_id, decision.lesson_id)) {
         auto& planned = grants_[i];
-        if (!planned.is_withdrawn() && awaits_request(planned.state))
+        const auto* desired = find_desired(decision, planned.subscription);
+        // A new grant replaces one that has ended by itself.
+        const bool has_lapsed =
+            planned.state == grant_state::revoked && planned.revoked->kind != revocation_kind::manual;
+        if (desired ? has_lapsed : awaits_request(planned.state))
             withdraw_grant(planned);
-        else if (planned.state == grant_state::confirmed && !planned.is_closing()) {
-            planned.closing = closing_step::starting;
-            planned.revoked_by = student_.grants[i].entitled_by;
-            planned.revoke_reason = planned.revoked_by == rules_source
-                                        ? texts::say("No access rule unlocks the lesson.")
-                                        : texts::say("The entitlement that granted access has ended.");
-        }
+        else if (desired)
+            update_grant(planned, *desired, student_.grants[i]);
+        else if (decision.lacks && planned.state != grant_state::revoked)
+            update_cause(planned, decision.grant_cause, decision.entitled_by, student_.grants[i]);
     }
-}
-
-void planner::unlock_lesson(
-    std::int64_t course_id, const manual_decision* manual, const lesson_decision& decision)
-{
-    const auto of_lesson = grants_of(course_id, decision.lesson_id);
-    for (const auto& desired : decision.desired) {
-        auto existing = std::find_if(of_lesson.begin(), of_lesson.end(), [&](std::size_t i) {
-            return !grants_[i].is_withdrawn() && grants_[i].subscription == desired.subscription;
-        });
-        if (existing != of_lesson.end() && grants_[*existing].state == grant_state::revoked &&
-            student_.grants[*existing].has_lapsed())
-        {
-            withdraw_grant(grants_[*existing]); // a new grant replaces the lapsed grant
-            existing = of_lesson.end();
-        }
-        if (existing == of_lesson.end())
+    for (const auto& desired : decision.desired)
+        if (std::ranges::none_of(grants_of(course_id, decision.lesson_id), [&](std::size_t i) {
+                return !grants_[i].is_withdrawn() && grants_[i].subscription == desired.subscription;
+            }))
             add_grant(course_id, decision, desired);
-        else
-            update_grant(grants_[*existing], desired, manual, student_.grants[*existing]);
-    }
-
-    if (decision.lacks)
-        for (const auto i : of_lesson)
-            update_cause(grants_[i], decision.grant_cause, decision.entitled_by, student_.grants[i]);
-
-    // Any other missing prerequisite may still arrive, so keep the waiting grants. A pause may last for years, and
-    // what waits for it must not count as late or failed.
-    if (decision.lacks && decision.lacks != reason::no_video && decision.lacks != reason::no_subscription &&
-        decision.lacks != reason::course_paused)
-        return;
-    for (const auto i : of_lesson) {
-        auto& planned = grants_[i];
-        if (!find_desired(decision, planned.subscription) && !planned.is_withdrawn() &&
-            awaits_request(planned.state))
-            withdraw_grant(planned);
-    }
 }
 
 void planner::leave_former_subscriptions()
@@ -407,16 +300,17 @@ void planner::add_grant(std::int64_t course_id, const lesson_decision& decision,
 }
 
 void planner::update_cause(
-    planned_grant& planned, cause because, const std::string& entitled_by, const grant& before)
+    planned_grant& planned, cause because, const std::string& entitled_by, const grant& before) const
 {
-    if (planned.state != grant_state::revoked && before.entitled_by != entitled_by &&
-        (before.is_entitled || !before.entitled_by.empty() || !is_sent(planned.state)))
+    const bool is_granted_manually = held_of({planned.course_id, planned.lesson_id}).decision.has_value();
+    if (before.entitled_by != entitled_by ||
+        (before.is_manual && !is_granted_manually && because != cause::manual))
         planned.adopted = {planned.id, because, entitled_by};
 }
 
-void planner::update_grant(
-    planned_grant& planned, const desired_grant& desired, const manual_decision* manual, const grant& before)
+void planner::update_grant(planned_grant& planned, const desired_grant& desired, const grant& before)
 {
+    const auto& manual = held_of({planned.course_id, planned.lesson_id}).decision;
     update_cause(planned, desired.grant_cause, desired.entitled_by, before);
     switch (planned.state) {
     case grant_state::confirmed:
@@ -426,7 +320,8 @@ void planner::update_grant(
     case grant_state::requested:
         return;
     case grant_state::revoked:
-        // Reached only if a person's last request unlocks the lesson; otherwise the verdict is locked_manually.
+        if (manual)
+            planned.adopted = {planned.id, cause::manual, ""};
         planned.state = grant_state::pending;
         planned.priority = call_priority::fresh;
         planned.boom_media = desired.boom_media;
@@ -448,7 +343,7 @@ void planner::update_grant(
         planned.boom_media = desired.boom_media;
         plan_.media_changes.push_back({planned.id, desired.boom_media});
     }
-    const bool requested_since = manual && manual->open && before.failed_at && manual->at > *before.failed_at;
+    const bool requested_since = manual && before.failed_at && manual->requested_at > *before.failed_at;
     if (planned.state == grant_state::failed && (other_video || requested_since))
         retry_grant(planned);
 }
@@ -514,31 +409,41 @@ void planner::record_coverage_changes()
 
 // --- Responses to requests ---------------------------------------------------------------------------------
 
-void planner::respond_to_request(const grant_request& request)
+void planner::respond_to_request(const pending_request& pending)
 {
-    const lesson_key key{request.course_id, request.lesson_id};
-    if (!courses_.contains(request.course_id))
-        return add_response(request, request_state::refused, "This course is not connected to this site.");
-    if (request.undone)
-        return respond_to_undone(request, key);
-    if (last_requests_.at(key) != &request)
-        return add_response(request, request_state::refused,
-            std::string(texts::say("Superseded by a later request for the same lesson.")));
-    if (request.grant)
-        respond_to_grant(request, key);
+    const auto respond = [&](request_state state, std::string_view detail) {
+        add_response(pending.request_id, state, std::string(detail));
+    };
+    if (!courses_.contains(pending.course_id))
+        return respond(request_state::refused, "This course is not connected to this site.");
+    const auto& requests = progress_in(pending.course_id).history.requests;
+    const auto request =
+        std::ranges::find(requests, pending.request_id, &courses::manual_request::request_id);
+    if (request == requests.end()) // its account has been merged, and the other one responds
+        return;
+    const lesson_key key{pending.course_id, request->lesson_id};
+    const auto& last = held_of(key).decision;
+    if (request->is_undone)
+        respond_to_undone(*request, key);
+    else if (request->kind == courses::manual_request_kind::reset)
+        respond(request_state::done, "The lesson follows the access rules.");
+    else if (!last || last->request_id != request->request_id)
+        respond(request_state::refused, texts::say("Superseded by a later request for the same lesson."));
+    else if (request->kind == courses::manual_request_kind::revoke)
+        respond_to_revoke(*request, key);
+    else if (!student_.who.has_code)
+        respond(request_state::refused, texts::say("The student was not found."));
     else
-        respond_to_revoke(request, key);
+        respond_to_grant(*request, key);
 }
 
-void planner::respond_to_grant(const grant_request& request, const lesson_key& key)
+void planner::respond_to_grant(const courses::manual_request& request, const lesson_key& key)
 {
     const auto decision = decided_.find(key);
-    if (decision == decided_.end())
-        return add_response(request, request_state::pending, "");
     if (decision->second.lacks || decision->second.reason == reason::access_ended ||
         decision->second.reason == reason::course_closed)
-        return add_response(
-            request, request_state::pending, "Saved; it takes effect later. " + decision->second.detail);
+        return add_response(request.request_id, request_state::pending,
+            "Saved; it takes effect later. " + decision->second.detail);
     bool is_done = !decision->second.open ||
                    !decision->second.desired.empty(); // none while a subscription's type is unknown
     for (const auto i : grants_of(key.first, key.second)) {
@@ -548,29 +453,29 @@ void planner::respond_to_grant(const grant_request& request, const lesson_key& k
             (!find_desired(decision->second, planned.subscription) && planned.state == grant_state::revoked))
             continue;
         if (planned.state == grant_state::failed && planned.retry == retry_mode::manual)
-            return add_response(request, request_state::refused,
+            return add_response(request.request_id, request_state::refused,
                 "Boomstream rejected the request: " + planned.provider_reason);
         is_done = is_done && planned.state == grant_state::confirmed && !planned.is_closing();
     }
-    add_response(request, is_done ? request_state::done : request_state::pending,
+    add_response(request.request_id, is_done ? request_state::done : request_state::pending,
         is_done ? "Open." : "Waiting for Boomstream.");
 }
 
-void planner::respond_to_revoke(const grant_request& request, const lesson_key& key)
+void planner::respond_to_revoke(const courses::manual_request& request, const lesson_key& key)
 {
     for (const auto i : grants_of(key.first, key.second)) {
         const auto& planned = grants_[i];
         if (planned.state == grant_state::requested)
             return add_response(
-                request, request_state::pending, "Waiting for a Boomstream request in progress.");
+                request.request_id, request_state::pending, "Waiting for a Boomstream request in progress.");
         if (planned.is_closing() || planned.awaits_deletion)
             return add_response(
-                request, request_state::pending, "Revoked in Coursegate; updating Boomstream.");
+                request.request_id, request_state::pending, "Revoked in Coursegate; updating Boomstream.");
     }
-    add_response(request, request_state::done, "Closed.");
+    add_response(request.request_id, request_state::done, "Closed.");
 }
 
-void planner::respond_to_undone(const grant_request& request, const lesson_key& key)
+void planner::respond_to_undone(const courses::manual_request& request, const lesson_key& key)
 {
     const bool is_changing = std::ranges::any_of(grants_of(key.first, key.second), [&](std::size_t i) {
         const auto& planned = grants_[i];
@@ -579,13 +484,13 @@ void planner::respond_to_undone(const grant_request& request, const lesson_key& 
             planned.state == grant_state::pending || planned.state == grant_state::requested;
         return !planned.is_withdrawn() && (is_closing || is_opening);
     });
-    add_response(request, is_changing ? request_state::pending : request_state::refused,
+    add_response(request.request_id, is_changing ? request_state::pending : request_state::refused,
         std::string(texts::say("The request was undone.")));
 }
 
-void planner::add_response(const grant_request& request, request_state state, std::string detail)
+void planner::add_response(const base::uuid& request_id, request_state state, std::string detail)
 {
-    plan_.responses.push_back({request.request_id, state, std::move(detail)});
+    plan_.responses.push_back({request_id, state, std::move(detail)});
 }
 
 plan reconcile(const student& learner, const std::map<std::int64_t, const course_settings*>& courses,

@@ -17,6 +17,13 @@ namespace coursegate::boomstream_grant {
 
 // --- Current state ---
 
+struct revocation
+{
+    revocation_kind kind = revocation_kind::manual;
+    std::string actor;
+    std::string reason;
+};
+
 struct grant
 {
     base::uuid id{};
@@ -26,21 +33,16 @@ struct grant
     std::string boom_media;
     coverage covers;
     grant_state state = grant_state::pending;
-    bool closing = false;     // confirmed, closed manually, Boomstream still has to delete the buyer
-    bool is_manual = false;   // unlocked manually, not by a rule
-    bool is_entitled = false; // unlocked by a slice's entitlement
-    std::string entitled_by;  // the entitling slice; empty: no slice can end the grant
+    bool closing = false;    // confirmed, but to be revoked when Boomstream has deleted the buyer
+    bool is_manual = false;  // unlocked manually, not by a rule
+    std::string entitled_by; // the entitling slice; empty: no slice can end the grant
     call_priority priority = call_priority::fresh;
     std::optional<base::time_point> next_attempt_at;
     std::optional<base::time_point> failed_at;
     base::time_point queued_at{};
     std::string provider_reason;
-    std::string revoked_by; // set if revoked or closing
-    std::string revoke_reason;
+    std::optional<revocation> revoked; // set if revoked or closing
     std::optional<base::time_point> revoked_at;
-
-    // True if the grant closed because its entitlement ended, and not because a person closed it.
-    bool has_lapsed() const { return !entitled_by.empty() && revoked_by == entitled_by; }
 };
 
 struct buyer
@@ -59,18 +61,11 @@ struct buyer
     base::time_point ends_at{}; // access expiry, as sent or to be sent to Boomstream
 };
 
-// A manual request to unlock or lock a lesson.
-struct grant_request
+// A manual request that waits for its response. The course's history says what it asks for.
+struct pending_request
 {
     base::uuid request_id{};
     std::int64_t course_id = 0;
-    std::int64_t lesson_id = 0;
-    bool grant = true;   // false: revoke
-    bool undone = false; // undone: treated as never made
-    std::string actor;
-    std::string reason;
-    base::time_point at{}; // when the person asked, so that the order of arrival does not matter
-    bool pending = true;
 };
 
 // A row of access.lesson_decisions.
@@ -79,9 +74,6 @@ struct published_verdict
     bool open = false;
     std::string reason;
     std::string detail;
-    carry_over carried = carry_over::none; // none again once a grant is confirmed
-    std::vector<std::string>
-        awaited_videos{}; // of a lesson that is carried over, or that a former account had
     bool operator==(const published_verdict&) const = default;
 };
 
@@ -92,7 +84,7 @@ struct student
     std::map<std::int64_t, progress> done;         // by course
     std::vector<grant> grants;
     std::vector<buyer> buyers; // without gone buyers
-    std::vector<grant_request> requests;
+    std::vector<pending_request> requests;
     std::map<std::pair<std::int64_t, std::int64_t>, published_verdict> decisions; // by (course, lesson)
     std::optional<base::time_point> recheck_at;                                   // as stored by the last run
 };
@@ -152,10 +144,9 @@ struct plan
     struct closing
     {
         base::uuid grant_id{};
-        std::string actor;
-        std::string reason;
+        revocation why;
     };
-    struct cause_change // a new cause for a grant that a person or a slice had unlocked
+    struct cause_change // something else unlocks the grant's lesson now
     {
         base::uuid grant_id{};
         cause grant_cause = cause::on_pass;
@@ -184,12 +175,19 @@ struct plan
         request_state state = request_state::pending; // never `running`
         std::string detail;
     };
-    std::vector<decision> decisions; // only those that changed since the last run
+    struct new_unlock
+    {
+        std::int64_t course_id = 0;
+        courses::unlock what;
+    };
+    std::vector<new_unlock> unlocks;
+    std::vector<std::int64_t> sent_unlocks;      // unsent → sent: their videos have moved
+    std::vector<std::int64_t> withdrawn_unlocks; // unsent, and no longer earned on those terms
+    std::vector<decision> decisions;             // only those that changed since the last run
     std::vector<new_grant> grants;
     std::vector<base::uuid> retried;     // failed → pending: staff fixed the cause
     std::vector<base::uuid> prioritized; // pending or failed, backfill → fresh: a new pass needs the grant
-    std::vector<base::uuid> regranted;   // revoked → pending, cause manual
-    std::vector<base::uuid> restored;    // revoked → pending with the old cause: the revoke was undone
+    std::vector<base::uuid> regranted;   // revoked → pending: the lock was lifted
     std::vector<coverage_change> coverages;
     std::vector<cause_change> adopted;
     std::vector<media_change> media_changes; // pending or failed grants whose video changed

@@ -63,7 +63,7 @@ void planner::keep_outgoing_videos(planned_grant& planned, coverage& next) const
                 const bool is_moved =
                     (lesson_id == planned.lesson_id || was_moved_from(part, planned.lesson_id)) &&
                     is_version_of(part, video) &&
-                    decided_.at({course.id, lesson_id}).reason != reason::locked_manually;
+                    decided_.at({course.id, lesson_id}).action != access_action::revoke;
                 if ((is_replaced && !part.was_ready) ||
                     ((is_replaced || is_moved) && !has_video_in_lesson(course, part)))
                     keep(video);

@@ -18,7 +18,6 @@
 #include "storage/audits.hpp"
 #include "storage/duplicate_email_probes.hpp"
 #include "storage/free_videos.hpp"
-#include "storage/grant_requests.hpp"
 #include "storage/lost_codes.hpp"
 #include "storage/provider_call_queue.hpp"
 #include "storage/video_metadata.hpp"
@@ -163,13 +162,6 @@ void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, co
     };
     auto write_students = [&db](std::vector<dirty_student> all) -> async::task<void> {
         co_await db.autocommit([&all](db::transaction& tx) { mark_students_dirty(tx, all); });
-        std::vector<base::uuid> accounts;
-        for (const auto& mark : all)
-            if (mark.user_id != base::uuid{})
-                accounts.push_back(mark.user_id);
-        auto redact = [&accounts](db::transaction& tx) { redact_deleted_accounts(tx, accounts); };
-        if (!accounts.empty())
-            co_await db.autocommit(redact);
     };
     const auto passed = std::make_shared<dirty_passes>(ex, 200, write_passes);
     const auto students = std::make_shared<dirty_students>(ex, 200, write_students);

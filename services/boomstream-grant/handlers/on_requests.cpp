@@ -30,12 +30,12 @@ void handle_waiting_student(db::transaction& tx, const events::device_reset_requ
     const auto reason = load_lesson_request(tx, e.request_id);
     const auto priority =
         reason == lesson_request::automatic_repair ? call_priority::backfill : call_priority::fresh;
-    mark_user_dirty(tx, e.user_id, rank_in(priority)); // the grant may not be planned yet
     if (reason == lesson_request::awaits_grant)
         finish_buyer_request(tx, e.request_id, true, "Boomstream requests for this lesson were prioritized.");
     else
         repair_playback(tx, e.user_id, e.course_id, *e.lesson_id, priority);
     prioritize_awaited_lessons(tx, {e.user_id});
+    mark_user_dirty(tx, e.user_id, rank_in(priority)); // the grant may not be planned yet
 }
 
 // The consumer logs it as a dead letter.
@@ -47,70 +47,42 @@ events::verdict reject_unrecorded_request()
     return events::verdict::dead_letter("request was not recorded by web-gateway");
 }
 
+recorded_request recorded_as(const events::grant_requested& e)
+{
+    return {e.request_id, "grant", e.course_id, e.lesson_id, e.user_id};
+}
+
+recorded_request recorded_as(const events::grant_revoke_requested& e)
+{
+    return {e.request_id, "revoke", e.course_id, e.lesson_id, e.user_id};
+}
+
+recorded_request recorded_as(const events::undo_requested& e)
+{
+    return {e.request_id, e.kind, e.course_id, e.lesson_id, e.user_id, e.kind != "reset"};
+}
+
 template <class E>
 struct on_manual_request
 {
     db::pool& db;
-    bool is_grant;
 
     async::task<events::verdict> operator()(const E& e, events::message_context& context) const
     {
-        grant_request r;
-        r.request_id = e.request_id;
-        r.course_id = e.course_id;
-        r.lesson_id = e.lesson_id;
-        r.grant = is_grant;
-        r.actor = e.actor;
-        r.reason = e.reason;
-        // When the person asked: the later of two requests wins, in whatever order they arrive.
-        r.at = context.envelope.time;
         const auto message = context.message_id();
-        const recorded_request written{
-            e.request_id, is_grant ? "grant" : "revoke", e.course_id, e.lesson_id, e.user_id};
+        const auto written = recorded_as(e);
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, written))
                 return false;
             if (outbox::is_first_delivery(tx, context.handler, message))
-                add_grant_request(tx, e.user_id, r, e.message_to_student);
+                receive_request(tx, e.request_id);
             return true;
         });
         if (!is_known)
             co_return reject_unrecorded_request();
-        context.log.info(is_grant ? "grant requested" : "revoke requested",
-            {{"request_id", e.request_id}, {"user_id", e.user_id}, {"course_id", e.course_id},
-                {"lesson_id", e.lesson_id}, {"actor", e.actor}});
-        co_return events::verdict::ack();
-    }
-};
-
-struct on_undo_requested
-{
-    db::pool& db;
-
-    async::task<events::verdict> operator()(
-        const events::undo_requested& e, events::message_context& context) const
-    {
-        grant_request r;
-        r.request_id = e.request_id;
-        r.course_id = e.course_id;
-        r.lesson_id = e.lesson_id;
-        r.grant = e.kind == "grant";
-        const bool is_reset = e.kind == "reset";
-        r.actor = e.actor;
-        r.at = context.envelope.time;
-        const auto message = context.message_id();
-        const recorded_request written{e.request_id, e.kind, e.course_id, e.lesson_id, e.user_id, !is_reset};
-        const bool is_known = co_await db.transact([&](db::transaction& tx) {
-            if (!is_request_recorded(tx, written))
-                return false;
-            if (outbox::is_first_delivery(tx, context.handler, message))
-                (is_reset ? reset_lesson : undo_grant_request)(tx, e.user_id, r);
-            return true;
-        });
-        if (!is_known)
-            co_return reject_unrecorded_request();
-        context.log.info(
-            "request undone", {{"request_id", e.request_id}, {"user_id", e.user_id}, {"actor", e.actor}});
+        context.log.info(written.is_undone ? "request undone" : "manual request received",
+            {{"request_id", e.request_id}, {"kind", written.kind}, {"user_id", e.user_id},
+                {"course_id", e.course_id}, {"lesson_id", e.lesson_id}, {"actor", e.actor}});
         co_return events::verdict::ack();
     }
 };
@@ -211,8 +183,7 @@ struct on_buyer_import_requested
             t.external_buyer_id = *buyer;
             t.user_id = *user;
             t.keep = e.resolution == "keep";
-            t.actor = e.actor;
-            t.reason = e.reason;
+            t.request_id = e.request_id;
             skip_reason = "This course is not connected to this site.";
             for (const auto& c : read_courses(tx))
                 if (c.course_id == e.course_id)
@@ -235,11 +206,11 @@ struct on_buyer_import_requested
 void subscribe_requests(events::subscriptions& subs, db::pool& db, const base::keyring& keys)
 {
     subs.on<events::grant_requested>(requests_queue, "boomstream_grant.on_grant_requested",
-        on_manual_request<events::grant_requested>{db, true});
+        on_manual_request<events::grant_requested>{db});
     subs.on<events::grant_revoke_requested>(requests_queue, "boomstream_grant.on_grant_revoke_requested",
-        on_manual_request<events::grant_revoke_requested>{db, false});
+        on_manual_request<events::grant_revoke_requested>{db});
     subs.on<events::undo_requested>(
-        requests_queue, "boomstream_grant.on_undo_requested", on_undo_requested{db});
+        requests_queue, "boomstream_grant.on_undo_requested", on_manual_request<events::undo_requested>{db});
     subs.on<events::audit_requested>(
         requests_queue, "boomstream_grant.on_audit_requested", on_audit_requested{db});
     subs.on<events::device_reset_requested>(

@@ -2,6 +2,7 @@
 
 #include "storage/access_codes.hpp"
 #include "storage/awaited_lesson_priority.hpp"
+#include "storage/deleted_accounts.hpp"
 #include "storage/dirty_students.hpp"
 #include "storage/plan_writer.hpp"
 
@@ -42,6 +43,7 @@ round_result reconcile_round(db::transaction& tx, settings_cache& cache, const b
     out.has_locked_students = loaded.has_locked_students;
     if (!loaded.dirty_ids.empty()) {
         auto written = write_plans(tx, loaded, plan_batch(tx, keys, loaded));
+        forget_deleted_accounts(tx, loaded);
         prioritize_awaited_lessons(tx, loaded.dirty_ids);
         for (const auto queue : written.queues_with_calls)
             if (queue != options.priority) // this round claims its own queue's calls

@@ -268,19 +268,27 @@ constexpr db::statement postpone_calls{"access.postpone_calls", R"(
         unsent_count = unsent_count + 1
     where buyer_id = any($1::uuid[]) and request_deadline is null)"};
 
+// From here on their lessons stay unlocked, even if the call fails.
 constexpr db::statement mark_grants_requested{"access.mark_grants_requested", R"(
-    update grants g
-    set state = 'requested',
-        requested_at = clock_timestamp(),
-        request_deadline = b.request_deadline,
-        next_attempt_at = null,
-        updated_at = now()
-    from unnest($1::uuid[]) as t (buyer_id)
-    join buyers b using (buyer_id)
-    where g.user_id = b.user_id
-      and g.subscription_code = b.subscription_code
-      and b.scope = any (g.scopes)
-      and g.state in ('pending', 'failed'))"};
+    with requested as (
+      update grants g
+      set state = 'requested',
+          requested_at = clock_timestamp(),
+          request_deadline = b.request_deadline,
+          next_attempt_at = null,
+          updated_at = now()
+      from unnest($1::uuid[]) as t (buyer_id)
+      join buyers b using (buyer_id)
+      where g.user_id = b.user_id
+        and g.subscription_code = b.subscription_code
+        and b.scope = any (g.scopes)
+        and g.state in ('pending', 'failed')
+      returning g.user_id, g.course_id, g.lesson_id
+    )
+    update unlocks k
+    set is_sent = true
+    from requested g
+    where (k.user_id, k.course_id, k.lesson_id) = (g.user_id, g.course_id, g.lesson_id) and not k.is_sent)"};
 
 // A course whose calls may go out now.
 struct callable_course

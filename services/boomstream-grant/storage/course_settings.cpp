@@ -58,6 +58,7 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
     out->sightings = load_sightings(tx, course);
     out->unlock_on_review = course.unlock_on_review;
     const auto media = courses::load_course_media(tx, course.course_id);
+    out->moves = courses::load_video_moves(tx, course.course_id);
     read_subscriptions(tx, *out); // after the videos, so that a subscription that they name has its row
     out->terms = unlock_conditions_of(courses::load_course_lessons(tx, course.course_id),
         courses::load_access_rules(tx, course.course_id), media);
@@ -97,7 +98,7 @@ constexpr db::statement select_courses{"access.select_courses", R"(
     select c.course_id, c.state = 'connected' as connected, c.default_subscription, c.access_until,
       coalesce(c.access_until <= now(), false) as has_ended,
       c.boomstream_api_key_ciphertext, coalesce(h.ok, true) as key_works,
-      coalesce(v.version, 0) as version,
+      coalesce(v.version, 0) + c.media_version as version,
       exists (select from accounts.v_boomstream_pause) as writes_paused,
       exists (
         select from catalog.v_access_rules r

@@ -1,8 +1,9 @@
 // Course configuration and structure, read from the views of catalog and learning.
 //
 // Settings are the same for all students of a course and seldom change, so a worker caches them. An entry is valid
-// while the course's version is unchanged (access.course_versions, raised in the transaction that marks the affected
-// students dirty), and for a minute at most: if an event is lost, the next sweep still sees the change.
+// while the course's version is unchanged, and for a minute at most: if an event is lost, the next sweep still sees the
+// change. The version is the sum of two counters. The catalog raises its own with each change of videos, rules or dates.
+// access.course_versions is raised in the transaction that marks the affected students dirty.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"

@@ -80,6 +80,11 @@ const std::string insert_dirty_course_sql = marking(R"(
           select r.user_id
           from requests r
           where r.course_id = $1 and r.kind = 'grant'
+          -- So may a lesson that has come with a merge or a former Stepik ID.
+          union
+          select k.user_id
+          from accounts.v_unlocks k
+          where k.course_id = $1
           -- A lesson that is open to all concerns accounts that are not enrolled.
           union
           select u.user_id

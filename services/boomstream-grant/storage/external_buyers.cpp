@@ -5,7 +5,6 @@
 #include "domain/grant_enums.hpp"
 #include "storage/access_codes.hpp"
 #include "storage/dirty_students.hpp"
-#include "storage/grant_requests.hpp"
 #include "storage/secret_encryption.hpp"
 
 #include <set>
@@ -124,6 +123,11 @@ constexpr db::statement insert_imported{"access.insert_imported", R"(
       case when $6 = 'closing' then now() end,
       $11, $11, $12))"};
 
+// $1 student, $2 course, $3 lessons, $4 the author's request
+constexpr db::statement insert_kept_unlocks{"access.insert_kept_unlocks", R"(
+    insert into unlocks (user_id, course_id, lesson_id, basis, request_id, unlocked_at, is_sent)
+    select $1::uuid, $2::bigint, unnest($3::bigint[]), 'granted_manually', $4::uuid, now(), true)"};
+
 base::encryption_context encryption_context(const std::string& external_buyer_id)
 {
     return {"access.external_buyers", "hash_ciphertext", external_buyer_id};
@@ -225,16 +229,7 @@ std::string import_external_buyer(
     tx.exec(delete_external, std::vector<base::uuid>{t.external_buyer_id});
 
     if (t.keep && !is_open)
-        for (const auto lesson : lessons) {
-            grant_request r;
-            r.request_id = base::new_uuid();
-            r.course_id = course.course_id;
-            r.lesson_id = lesson;
-            r.actor = t.actor;
-            r.reason = t.reason;
-            r.at = base::now();
-            add_grant_request(tx, t.user_id, r, std::nullopt);
-        }
+        tx.exec(insert_kept_unlocks, t.user_id, course.course_id, lessons, t.request_id);
     mark_user_dirty(tx, t.user_id, student_rank::single_change);
     return {};
 }

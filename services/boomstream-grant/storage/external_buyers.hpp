@@ -25,10 +25,9 @@ struct buyer_import
 {
     base::uuid external_buyer_id{};
     base::uuid user_id{};
-    // True: lessons that the student could watch and no rule unlocks get a manual grant. False: the rules decide.
+    // True: lessons that the student could watch and no rule unlocks stay unlocked. False: the rules decide.
     bool keep = true;
-    std::string actor;
-    std::string reason;
+    base::uuid request_id{};
 };
 
 // Makes the external buyer the student's own and marks the student dirty; from then on grants and end dates control

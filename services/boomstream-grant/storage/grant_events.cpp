@@ -65,7 +65,7 @@ void add_grant_revoked_event(event_list& to, const pqxx::row& row)
     auto event = make_grant_event<events::grant_revoked>(row);
     event.actor = get<std::string>(row, "revoked_by");
     event.reason = get<std::string>(row, "revoke_reason");
-    if (event.reason.empty()) // redact_deleted_accounts() has erased it, but the event's schema requires one
+    if (event.reason.empty()) // forget_deleted_accounts() has erased it, but the event's schema requires one
         event.reason = "The account was deleted.";
     event.message_to_student = get_optional<std::string>(row, "message_to_student");
     event.revoked_at = get<base::time_point>(row, "revoked_at");

@@ -22,20 +22,34 @@ constexpr db::statement refuse_requests{"access.refuse_requests", R"(
     where user_id = any($1::uuid[]) and state = 'pending')"};
 
 // One element for each decision: $1 student, $2 course, $3 lesson, $4 it is unlocked, $5 reason, $6 the
-// reason in English, $7 the terms on which it is carried over, $8 the awaited videos
+// reason in English
 constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
-    insert into lesson_decisions (user_id, course_id, lesson_id, open, reason, detail, carry_over,
-      awaited_videos)
-    select user_id, course_id, lesson_id, open, reason, detail, carry_over, string_to_array(videos, ',')
-    from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::boolean[], $5::text[], $6::text[], $7::text[],
-      $8::text[]) as t (user_id, course_id, lesson_id, open, reason, detail, carry_over, videos)
+    insert into lesson_decisions (user_id, course_id, lesson_id, open, reason, detail)
+    select *
+    from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::boolean[], $5::text[], $6::text[])
     on conflict (user_id, course_id, lesson_id) do update
     set open = excluded.open,
         reason = excluded.reason,
         detail = excluded.detail,
-        carry_over = excluded.carry_over,
-        awaited_videos = excluded.awaited_videos,
         decided_at = excluded.decided_at)"};
+
+// 0, the nil uuid and '' stand for none.
+// One element for each unlock: $1 student, $2 course, $3 lesson, $4 basis, $5 Stepik ID, $6 request, $7 the entitling
+// slice, $8 its time, $9 it is sent
+constexpr db::statement insert_unlocks{"access.insert_unlocks", R"(
+    insert into unlocks (user_id, course_id, lesson_id, basis, stepik_user_id, request_id, entitled_by,
+      unlocked_at, is_sent)
+    select user_id, course_id, lesson_id, basis, nullif(stepik_user_id, 0),
+      nullif(request_id, '00000000-0000-0000-0000-000000000000'), nullif(entitled_by, ''), unlocked_at, is_sent
+    from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::text[], $5::bigint[], $6::uuid[], $7::text[],
+      $8::timestamptz[], $9::boolean[])
+      as t (user_id, course_id, lesson_id, basis, stepik_user_id, request_id, entitled_by, unlocked_at, is_sent))"};
+
+constexpr db::statement send_unlocks{
+    "access.send_unlocks", "update unlocks set is_sent = true where unlock_id = any($1::bigint[])"};
+
+constexpr db::statement withdraw_unlocks{
+    "access.withdraw_unlocks", "delete from unlocks where unlock_id = any($1::bigint[]) and not is_sent"};
 
 // The nil uuid stands for none. Returns only the confirmed grants, for their events. The SELECT around $1
 // lets PostgreSQL keep its plan, and LIMIT makes that plan look each buyer up.
@@ -102,13 +116,10 @@ constexpr db::statement prioritize_grants{"access.prioritize_grants", R"(
         updated_at = now()
     where grant_id = any($1::uuid[]) and priority = 'backfill' and state in ('pending', 'failed'))"};
 
-// This statement and the next clear the pass's timestamps: the latency was reported when the pass first unlocked the
-// lesson.
+// Clears the pass's timestamps: the latency was reported when the pass first unlocked the lesson.
 constexpr db::statement grant_again{"access.grant_again", R"(
     update grants
     set state = 'pending',
-        cause = 'manual',
-        entitled_by = null,
         priority = 'fresh',
         queued_at = clock_timestamp(),
         attempts = 0,
@@ -124,30 +135,7 @@ constexpr db::statement grant_again{"access.grant_again", R"(
         revoked_at = null,
         revoked_by = null,
         revoke_reason = null,
-        buyer_id = null,
-        end_date = null,
-        updated_at = now()
-    where grant_id = any($1::uuid[]) and state = 'revoked')"};
-
-// Restores grants whose revoke request was undone.
-constexpr db::statement restore_grants{"access.restore_grants", R"(
-    update grants
-    set state = 'pending',
-        priority = 'fresh',
-        queued_at = clock_timestamp(),
-        attempts = 0,
-        earliest_passed_at = null,
-        latest_passed_at = null,
-        seen_at = null,
-        provider_reason = null,
-        next_attempt_at = null,
-        requested_at = null,
-        request_deadline = null,
-        confirmed_at = null,
-        failed_at = null,
-        revoked_at = null,
-        revoked_by = null,
-        revoke_reason = null,
+        revocation_kind = null,
         buyer_id = null,
         end_date = null,
         updated_at = now()
@@ -192,10 +180,11 @@ constexpr db::statement revoke_grants{"access.revoke_grants", R"(
         revoked_at = clock_timestamp(),
         revoked_by = t.actor,
         revoke_reason = t.reason,
+        revocation_kind = t.kind,
         next_attempt_at = null,
         buyer_id = null,
         updated_at = now()
-    from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, actor, reason)
+    from unnest($1::uuid[], $2::text[], $3::text[], $4::text[]) as t (grant_id, actor, reason, kind)
     where g.grant_id = t.grant_id and g.state in ('pending', 'failed', 'confirmed')
     returning g.*,
       (
@@ -214,8 +203,9 @@ constexpr db::statement close_grants{"access.close_grants", R"(
     set closing = true,
         revoked_by = t.actor,
         revoke_reason = t.reason,
+        revocation_kind = t.kind,
         updated_at = now()
-    from unnest($1::uuid[], $2::text[], $3::text[]) as t (grant_id, actor, reason)
+    from unnest($1::uuid[], $2::text[], $3::text[], $4::text[]) as t (grant_id, actor, reason, kind)
     where g.grant_id = t.grant_id and g.state = 'confirmed')"};
 
 constexpr db::statement reopen_grants{"access.reopen_grants", R"(
@@ -223,6 +213,7 @@ constexpr db::statement reopen_grants{"access.reopen_grants", R"(
     set closing = false,
         revoked_by = null,
         revoke_reason = null,
+        revocation_kind = null,
         updated_at = now()
     where grant_id = any($1::uuid[]) and closing)"};
 
@@ -349,20 +340,43 @@ struct decision_columns
     std::vector<base::uuid> users;
     std::vector<std::int64_t> courses, lessons;
     std::vector<bool> open;
-    std::vector<std::string> reasons, details, carried, awaited_videos;
+    std::vector<std::string> reasons, details;
+};
+
+struct unlock_columns
+{
+    std::vector<base::uuid> users, requests;
+    std::vector<std::int64_t> courses, lessons, stepik_ids;
+    std::vector<std::string> bases, entitled_by;
+    std::vector<std::optional<base::time_point>> times;
+    std::vector<bool> sent;
+
+    void add(const base::uuid& user_id, const plan::new_unlock& added)
+    {
+        users.push_back(user_id);
+        courses.push_back(added.course_id);
+        lessons.push_back(added.what.lesson_id);
+        bases.emplace_back(to_string(added.what.basis));
+        stepik_ids.push_back(added.what.stepik_user_id.value_or(0));
+        requests.push_back(added.what.request_id.value_or(base::uuid{}));
+        entitled_by.push_back(added.what.entitled_by);
+        times.emplace_back(added.what.unlocked_at);
+        sent.push_back(added.what.is_sent);
+    }
 };
 
 struct closing_columns
 {
     std::vector<base::uuid> ids;
-    std::vector<std::string> actors, reasons;
+    std::vector<std::string> actors, reasons, kinds;
 
     void add(const std::vector<plan::closing>& all)
     {
         for (const auto& c : all) {
             ids.push_back(c.grant_id);
-            actors.push_back(c.actor);
-            reasons.push_back(c.reason);
+            actors.push_back(c.why.actor);
+            reasons.push_back(c.why.reason);
+            kinds.emplace_back(base::name_of(c.why.kind));
         }
     }
 };
@@ -400,15 +414,16 @@ public:
             decisions_.open.push_back(d.verdict.open);
             decisions_.reasons.push_back(d.verdict.reason);
             decisions_.details.push_back(d.verdict.detail);
-            decisions_.carried.emplace_back(base::name_of(d.verdict.carried));
-            decisions_.awaited_videos.push_back(fmt::to_string(fmt::join(d.verdict.awaited_videos, ",")));
         }
+        for (const auto& added : changes.unlocks)
+            unlocks_.add(learner.who.user_id, added);
+        append(sent_unlocks_, changes.sent_unlocks);
+        append(withdrawn_unlocks_, changes.withdrawn_unlocks);
         add_buyers(learner, changes);
         add_grants(learner, changes);
         append(retried_, changes.retried);
         append(prioritized_, changes.prioritized);
         append(regranted_, changes.regranted);
-        append(restored_, changes.restored);
         for (const auto& a : changes.adopted) {
             adopted_.push_back(a.grant_id);
             new_causes_.emplace_back(base::name_of(a.grant_cause));
@@ -463,10 +478,10 @@ public:
         // Buyers first: confirming a grant needs its buyer's row.
         write_buyers();
         write_grants();
+        write_unlocks();
         if (!decisions_.users.empty())
             queue_statement(upsert_decisions, decisions_.users, decisions_.courses, decisions_.lessons,
-                decisions_.open, decisions_.reasons, decisions_.details, decisions_.carried,
-                decisions_.awaited_videos);
+                decisions_.open, decisions_.reasons, decisions_.details);
         if (!responses_.ids.empty())
             queue_statement(update_requests, responses_.ids, responses_.states, responses_.details);
         if (!statements_.empty()) {
@@ -582,8 +597,6 @@ private:
             queue_statement(prioritize_grants, prioritized_);
         if (!regranted_.empty())
             queue_statement(grant_again, regranted_);
-        if (!restored_.empty())
-            queue_statement(restore_grants, restored_);
         if (!adopted_.empty())
             queue_statement(update_causes, adopted_, new_causes_, newly_entitled_by_);
         if (!media_of_.empty())
@@ -603,9 +616,22 @@ private:
         if (!confirmed_.empty())
             issuing_.push_back(queue_statement(confirm_grants, confirmed_, confirmed_with_));
         if (!closing_.ids.empty())
-            queue_statement(close_grants, closing_.ids, closing_.actors, closing_.reasons);
+            queue_statement(close_grants, closing_.ids, closing_.actors, closing_.reasons, closing_.kinds);
         if (!revoked_.ids.empty())
-            revoking_ = queue_statement(revoke_grants, revoked_.ids, revoked_.actors, revoked_.reasons);
+            revoking_ = queue_statement(
+                revoke_grants, revoked_.ids, revoked_.actors, revoked_.reasons, revoked_.kinds);
+    }
+
+    void write_unlocks()
+    {
+        if (!withdrawn_unlocks_.empty())
+            queue_statement(withdraw_unlocks, withdrawn_unlocks_);
+        if (!sent_unlocks_.empty())
+            queue_statement(send_unlocks, sent_unlocks_);
+        if (!unlocks_.users.empty())
+            queue_statement(insert_unlocks, unlocks_.users, unlocks_.courses, unlocks_.lessons,
+                unlocks_.bases, unlocks_.stepik_ids, unlocks_.requests, unlocks_.entitled_by,
+                db::timestamp_array(unlocks_.times), unlocks_.sent);
     }
 
     void add_issued_events(const pqxx::result& rows)
@@ -623,6 +649,8 @@ private:
     std::vector<std::size_t> issuing_; // indexes of the statements that return confirmed grants
     std::optional<std::size_t> revoking_;
 
+    unlock_columns unlocks_;
+    std::vector<std::int64_t> sent_unlocks_, withdrawn_unlocks_;
     decision_columns decisions_;
     response_columns responses_;
     reconciled_students reconciled_;
@@ -632,7 +660,7 @@ private:
     std::vector<std::optional<base::time_point>> new_expiries_;
     grant_columns new_grants_;
     closing_columns revoked_, closing_;
-    std::vector<base::uuid> retried_, prioritized_, regranted_, restored_, adopted_, withdrawn_, reopened_;
+    std::vector<base::uuid> retried_, prioritized_, regranted_, adopted_, withdrawn_, reopened_;
     std::vector<std::string> new_causes_, newly_entitled_by_;
     std::vector<base::uuid> confirmed_, confirmed_with_;
     std::vector<base::uuid> media_of_, coverage_of_, course_of_;

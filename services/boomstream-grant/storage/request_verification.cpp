@@ -14,7 +14,10 @@ constexpr db::statement select_recorded{"accounts.select_recorded", R"(
         and r.kind = $2
         and r.course_id = $3
         and r.lesson_id is not distinct from $4::bigint
-        and r.user_id is not distinct from $5::uuid
+        and (
+          r.user_id is not distinct from $5::uuid
+          or r.user_id = (select merged_into from accounts.v_merged_accounts where user_id = $5)
+        )
         and (not $6::boolean or r.undone_at is not null)
     ) as is_there)"};
 

@@ -4,8 +4,6 @@
 #include "coursegate/db/exec_by_key.hpp"
 #include "storage/seen_subscriptions.hpp"
 
-#include <nlohmann/json.hpp>
-
 #include <algorithm>
 #include <unordered_map>
 
@@ -54,18 +52,7 @@ constexpr db::statement lock_claimed_students{"access.lock_claimed_students", R"
       s.reconciled_at < now() - interval '5 minutes' as reconciled_long_ago,
       clock_timestamp() as at, u.email, u.stepik_user_id,
       coalesce(u.has_code, false) as has_code,
-      u.boom_code_version,
-      (
-        select json_agg(json_build_array(course_id, lesson_id,
-          -- A later decision in the course has taken the videos over.
-          case when exists (
-            select from lesson_decisions d
-            where (d.user_id, d.course_id) = (m.user_id, m.course_id) and d.decided_at > m.moved_at
-            offset 0
-          ) then '{}' else videos end))
-        from accounts.v_moved_lessons m
-        where m.user_id = s.user_id
-      ) as moved_lessons
+      u.boom_code_version
     from students s
     left join accounts.v_users u using (user_id)
     where s.user_id = any (array(table named_students))
@@ -124,13 +111,13 @@ constexpr db::statement select_restrictions{"access.select_restrictions", R"(
 
 constexpr db::statement select_grants{"access.select_grants", R"(
     select grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state, closing,
-      priority, next_attempt_at, cause = 'manual' as by_hand, cause = 'entitled' as is_entitled,
+      priority, next_attempt_at, cause = 'manual' as by_hand,
       coalesce(entitled_by, '') as entitled_by,
       failed_at, queued_at,
       coalesce(provider_reason, '') as provider_reason,
       coalesce(revoked_by, '') as revoked_by,
       coalesce(revoke_reason, '') as revoke_reason,
-      revoked_at, videos, scopes, playable_scopes
+      revocation_kind, revoked_at, videos, scopes, playable_scopes
     from grants
     where user_id = any (array(table named_students)))"};
 
@@ -157,22 +144,19 @@ constexpr db::statement select_buyers{"access.select_buyers", R"(
       and (state <> 'gone' or hash_hmac is not null)
     order by state = 'gone')"};
 
-constexpr db::statement select_requests{"access.select_requests", R"(
-    select request_id, user_id, course_id, lesson_id,
-      kind in ('grant', 'undone_grant') as is_grant,
-      kind in ('undone_grant', 'undone_revoke') as is_undone,
-      actor, reason, requested_at, state = 'pending' as pending
-    from requests r
+constexpr db::statement select_history{"access.select_history", R"(
+    select user_id, course_id, json_agg(entry) as history
+    from accounts.v_unlock_history
     where user_id = any (array(table named_students))
-      and not exists (
-        select from requests x
-        where (x.user_id, x.course_id, x.lesson_id) = (r.user_id, r.course_id, r.lesson_id)
-          and x.kind = 'reset'
-          and x.requested_at >= r.requested_at
-      ))"};
+    group by 1, 2)"};
+
+constexpr db::statement select_pending_requests{"access.select_pending_requests", R"(
+    select request_id, user_id, course_id
+    from requests
+    where user_id = any (array(table named_students)) and state = 'pending')"};
 
 constexpr db::statement select_decisions{"access.select_decisions", R"(
-    select user_id, course_id, lesson_id, open, reason, detail, carry_over, awaited_videos
+    select user_id, course_id, lesson_id, open, reason, detail
     from lesson_decisions
     where user_id = any (array(table named_students)))"};
 
@@ -199,17 +183,6 @@ std::optional<base::time_point> optional_time(const pqxx::row& row, const char* 
     return get_optional<base::time_point>(row, column);
 }
 
-// The column holds [[course_id, lesson_id, [video, …]], …].
-void read_moved_lessons(const std::string& column, student& into)
-{
-    for (const auto& moved : nlohmann::json::parse(column)) {
-        auto& done = into.done[moved[0].get<std::int64_t>()];
-        const auto lesson_id = moved[1].get<std::int64_t>();
-        done.moved_lessons.insert(lesson_id);
-        done.former_videos[lesson_id] = moved[2].get<std::vector<std::string>>();
-    }
-}
-
 class batch_reader
 {
 public:
@@ -218,13 +191,14 @@ public:
     batch read_batch(settings_cache& known, int limit)
     {
         const auto found = lock_and_load(limit);
-        out_.courses = parse_course_rows(found[1]);
+        out_.courses = parse_course_rows(found.back());
         if (out_.dirty_ids.empty())
             return std::move(out_);
         read_accounts(found[0]);
         for (const auto& c : out_.courses)
             if (c.opens_to_all)
                 course_ids_.insert(c.course_id);
+        read_history(found[1]);
         read_progress(found[2]);
         read_entitlements(found[3]);
         read_grants(found[4]);
@@ -238,11 +212,13 @@ public:
 
 private:
     // Locks the students' rows and reads their data. The results are in the order that read_batch() expects.
+    // The courses come last: a reset must not be judged by the rule that the same transaction has replaced.
     std::vector<pqxx::result> lock_and_load(int limit)
     {
-        const std::vector<db::query> reads{{lock_claimed_students, {}}, {select_courses, {}},
+        const std::vector<db::query> reads{{lock_claimed_students, {}}, {select_history, {}},
             {select_progress, {}}, {select_entitlements, {}}, {select_grants, {}}, {select_buyers, {}},
-            {select_decisions, {}}, {select_requests, {}}, {select_restrictions, {}}};
+            {select_decisions, {}}, {select_pending_requests, {}}, {select_restrictions, {}},
+            {select_courses, {}}};
         std::vector<db::query> all{{claim_dirty, {priority_, limit}}};
         for (const auto& q : reads)
             all.push_back(q);
@@ -299,8 +275,6 @@ private:
             learner.who.has_code = get<bool>(row, "has_code");
             learner.who.boom_code_version = get<int>(row, "boom_code_version");
             learner.priority = priority_;
-            if (const auto lessons = get_optional<std::string>(row, "moved_lessons"))
-                read_moved_lessons(*lessons, learner);
             out_.now = get<base::time_point>(row, "at");
             // Was the Stepik account linked or changed since the last reconciliation?
             const bool relinked =
@@ -390,15 +364,15 @@ private:
             stored.state = base::find_enum<grant_state>(get<std::string>(row, "state")).value();
             stored.closing = get<bool>(row, "closing");
             stored.is_manual = get<bool>(row, "by_hand");
-            stored.is_entitled = get<bool>(row, "is_entitled");
             stored.entitled_by = get<std::string>(row, "entitled_by");
             stored.priority = get<call_priority>(row, "priority");
             stored.next_attempt_at = optional_time(row, "next_attempt_at");
             stored.failed_at = optional_time(row, "failed_at");
             stored.queued_at = get<base::time_point>(row, "queued_at");
             stored.provider_reason = get<std::string>(row, "provider_reason");
-            stored.revoked_by = get<std::string>(row, "revoked_by");
-            stored.revoke_reason = get<std::string>(row, "revoke_reason");
+            if (const auto kind = get_optional<revocation_kind>(row, "revocation_kind"))
+                stored.revoked = {
+                    *kind, get<std::string>(row, "revoked_by"), get<std::string>(row, "revoke_reason")};
             stored.revoked_at = optional_time(row, "revoked_at");
             course_ids_.insert(stored.course_id);
         }
@@ -443,39 +417,32 @@ private:
         }
     }
 
+    void read_history(const pqxx::result& rows)
+    {
+        for (const auto& row : rows)
+            if (auto* learner = student_of_row(row); learner != nullptr) {
+                const auto course_id = get<std::int64_t>(row, "course_id");
+                learner->done[course_id].history =
+                    courses::parse_unlock_history(get<std::string>(row, "history"));
+                course_ids_.insert(course_id);
+            }
+    }
+
     void read_requests(const pqxx::result& rows)
     {
-        for (const auto& row : rows) {
-            auto* learner = student_of_row(row);
-            if (learner == nullptr)
-                continue;
-            auto& request = learner->requests.emplace_back();
-            request.request_id = get<base::uuid>(row, "request_id");
-            request.course_id = get<std::int64_t>(row, "course_id");
-            request.lesson_id = get<std::int64_t>(row, "lesson_id");
-            request.grant = get<bool>(row, "is_grant");
-            request.undone = get<bool>(row, "is_undone");
-            request.actor = get<std::string>(row, "actor");
-            request.reason = get<std::string>(row, "reason");
-            request.at = get<base::time_point>(row, "requested_at");
-            request.pending = get<bool>(row, "pending");
-            course_ids_.insert(request.course_id);
-        }
+        for (const auto& row : rows)
+            if (auto* learner = student_of_row(row); learner != nullptr)
+                learner->requests.push_back(
+                    {get<base::uuid>(row, "request_id"), get<std::int64_t>(row, "course_id")});
     }
 
     void read_decisions(const pqxx::result& rows)
     {
         for (const auto& row : rows)
-            if (auto* learner = student_of_row(row); learner != nullptr) {
-                const std::pair lesson{
-                    get<std::int64_t>(row, "course_id"), get<std::int64_t>(row, "lesson_id")};
-                const auto carried = get<carry_over>(row, "carry_over");
-                learner->decisions[lesson] = {get<bool>(row, "open"), get<std::string>(row, "reason"),
-                    get<std::string>(row, "detail"), carried,
-                    get<std::vector<std::string>>(row, "awaited_videos")};
-                if (carried != carry_over::none) // it must end with its entitlement
-                    course_ids_.insert(lesson.first);
-            }
+            if (auto* learner = student_of_row(row); learner != nullptr)
+                learner->decisions[{
+                    get<std::int64_t>(row, "course_id"), get<std::int64_t>(row, "lesson_id")}] = {
+                    get<bool>(row, "open"), get<std::string>(row, "reason"), get<std::string>(row, "detail")};
     }
 
     student* student_of_row(const pqxx::row& row)

@@ -126,7 +126,7 @@ TEST_CASE("a page's own repair is backfill, and repeats a buyer's call once an h
     school s;
     s.run_scenario([&]() -> async::task<void> {
         co_await s.unlock_lesson();
-        s.sql("alter table accounts.requests alter reason set default 'automatic'");
+        s.repair_reason = "automatic";
         for (const auto* age : {"59 minutes", "61 minutes"}) {
             CHECK(s.remote_buyer("111111111").added == 1);
             s.sql(std::string("update access.buyers set repeated_at = now() - interval '") + age + "'");
@@ -260,7 +260,7 @@ TEST_CASE("an external buyer is listed and left unchanged until it is imported")
         co_await s.wait_for_grant_state(s.ann, 11, "confirmed");
         co_await s.until("replaced", [&] { return !s.stub.has_buyer("SUB11", "777777777") && s.is_idle(); });
         CHECK(s.stub.has_buyer("SUB11", "111111111"));
-        CHECK(s.decision_reason(s.ann, 11) == "granted_manually");
+        CHECK(s.decision_reason(s.ann, 11) == "stays_open");
 
         const auto left = co_await s.request_import("leave");
         CHECK(left == "done");

@@ -39,7 +39,7 @@ TEST_CASE("a purchased grant names its entitling slice, and ends only with that 
     CHECK(w.decision_for(12).detail ==
           "The entitlement that granted access has ended. Unlocks when all tasks in the lesson are passed "
           "on Stepik.");
-    w.held[12].is_reset = true;
+    w.held[12].is_bought = false; // reset
     CHECK(w.decision_for(12).detail == "Unlocks when all tasks in the lesson are passed on Stepik.");
     pass_lesson(w, 12);
     CHECK(w.decision_for(12).desired.at(0).entitled_by.empty());
@@ -162,8 +162,7 @@ TEST_CASE("decisions come in course order, and every lesson has one")
 {
     world w;
     std::vector<std::int64_t> ids;
-    for (const auto& d :
-        decide_lesson_access(w.course.settings(), &*w.who, w.done, {w.held, w.manual}, w.now))
+    for (const auto& d : decide_lesson_access(w.course.settings(), &*w.who, w.done, w.existing(), w.now))
         ids.push_back(d.lesson_id);
     CHECK(ids == std::vector<std::int64_t>{11, 12, 13, 21, 22, 23});
 }

@@ -268,7 +268,7 @@ TEST_CASE("a buyer of one lesson keeps its video when it moves, until the purcha
         co_await w.buy("11");
         co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
         w.sql("update catalog.lesson_media set lesson_id = 13, former_lesson_ids = '{11}'"
-              " where lesson_id = 11");
+              " where lesson_id = 11; insert into catalog.video_moves values (247644, 11, 13, now())");
         co_await w.deliver_media_changed();
         co_await w.wait_for_grant_state(w.anna, 13, "confirmed");
 

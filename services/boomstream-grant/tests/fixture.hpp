@@ -310,15 +310,18 @@ public:
             {"grant_revoke_requested", "revoke"}, {"undo_requested", ""}, {"audit_requested", "audit"},
             {"device_reset_requested", "devices"}, {"buyer_import_requested", "takeover"}};
         static constexpr db::statement insert{"test.insert", R"(
-    insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, undone_at)
+    insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, undone_at,
+      requested_at, reason, message_to_student)
     select (d->>'request_id')::uuid, coalesce(nullif($2, ''), d->>'kind'), (d->>'course_id')::bigint,
-      (d->>'lesson_id')::bigint, (d->>'user_id')::uuid, 'anna', case when $2 = '' then now() end
+      (d->>'lesson_id')::bigint, (d->>'user_id')::uuid, 'anna', case when $2 = '' then now() end,
+      $3::timestamptz, case when $2 in ('grant', 'revoke') then d->>'reason' else $4 end, d->>'message_to_student'
     from (select $1::jsonb as d) as event
     on conflict (request_id) do update set undone_at = coalesce(excluded.undone_at, requests.undone_at))"};
         const auto kind = kinds.find(e.type);
         if (kind == kinds.end())
             return;
-        owner().transact([&](db::transaction& tx) { tx.exec(insert, e.data, kind->second); });
+        owner().transact(
+            [&](db::transaction& tx) { tx.exec(insert, e.data, kind->second, e.time, repair_reason); });
     }
 
     async::task<void> record_and_deliver_pass(std::int64_t stepik_id, std::int64_t lesson, std::size_t to = 0)
@@ -505,6 +508,7 @@ public:
     stub_boomstream stub;
     std::optional<std::string> boomstream_url; // used instead of the stub
     std::optional<int> connections;            // of each instance
+    std::string repair_reason;                 // of the recorded requests for devices
     worker_settings settings;
     int circuit_after = 1000; // the circuit breaker of libs/http would interfere with fault injection
     std::vector<std::unique_ptr<instance>> daemons;

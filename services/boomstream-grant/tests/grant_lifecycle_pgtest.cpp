@@ -174,13 +174,13 @@ TEST_CASE("no subscription and a deleted account are reasons too")
     w.add_lesson(12);
     w.attach_video(11, "MEDIA011");
     w.attach_video(12, "MEDIA012", "SUB12");
-    const auto anna = w.add_user(101, "");
+    const auto anna = w.add_user(101), deleted = w.add_user(102, "");
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
-        co_await w.record_and_deliver_pass(101, 12);
+        co_await w.record_and_deliver_pass(102, 12);
         co_await w.until("reasons", [&] {
             return w.decision_reason(anna, 11) == "no_subscription" &&
-                   w.decision_reason(anna, 12) == "no_code";
+                   w.decision_reason(deleted, 12) == "no_code";
         });
         CHECK(w.query_number("select count(*) from access.grants") == 0);
     });

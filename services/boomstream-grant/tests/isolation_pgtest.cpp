@@ -47,7 +47,7 @@ std::string rule_for_lesson_13(const std::string& rule_and_days)
 
 std::string requests_for_everyone(const std::string& kind_and_lesson)
 {
-    return "insert into access.requests"
+    return "insert into accounts.requests"
            " (request_id, user_id, course_id, actor, reason, requested_at, kind, lesson_id)"
            " select gen_random_uuid(), id, 247644, 'olga', '', now(), " +
            kind_and_lesson + " from accounts.users";

@@ -82,19 +82,16 @@ TEST_CASE("an archived course notices that its key was revoked")
     });
 }
 
-TEST_CASE("an archived course unlocks the lessons that have moved to an account, as far as its rules do")
+TEST_CASE("an archived course unlocks for a new account what its Stepik ID had, and nothing new")
 {
     old_cohort w;
-    const auto boris = w.add_user(102, "222222222");
     w.run_scenario([&]() -> async::task<void> {
         co_await w.unlock_and_archive();
-        w.sql("insert into accounts.moved_lessons select '" + base::to_string(boris) +
-              "', course_id, lesson_id from catalog.lesson_media where lesson_id in (11, 13)");
-        w.write_pass(102, 12);
-        co_await w.record_and_deliver_pass(102, 11);
-        co_await w.wait_for_grant_state(boris, 11, "confirmed");
-        CHECK(w.grant_states_of(boris, 12) == "(none)"); // passed, but new
-        CHECK(w.grant_states_of(boris, 13) == "(none)"); // moved, but not passed
+        w.sql("update accounts.users set stepik_user_id = null; delete from accounts.former_stepik_links");
+        const auto heir = w.add_user(101, "222222222");
+        co_await w.record_and_deliver_pass(101, 13);
+        co_await w.wait_for_grant_state(heir, 11, "confirmed");
+        CHECK(w.grant_states_of(heir, 13) == "(none)");
     });
 }
 

@@ -7,7 +7,7 @@
 // workers run until nothing is due.
 #include "course_builder.hpp"
 #include "domain/grant_transitions.hpp"
-#include "domain/reconcile.hpp"
+#include "stored_unlocks.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -49,8 +49,8 @@ struct person
     progress done;
     std::vector<model_grant> grants;
     std::vector<model_buyer> buyers;
-    std::vector<grant_request> requests; // as delivered
-    std::vector<grant_request> given;    // as submitted
+    std::vector<pending_request> requests; // delivered, and without a response
+    std::set<base::uuid> delivered;
     std::map<std::pair<std::int64_t, std::int64_t>, published_verdict> decisions;
     std::optional<base::time_point> recheck_at;
 };
@@ -105,15 +105,10 @@ public:
                 continue;
             }
             // What should be unlocked, from the facts alone, as if all of it had been known from the start.
-            std::map<std::int64_t, manual_decision> manual;
-            for (const auto& o : one.given) {
-                auto& h = manual[o.lesson_id];
-                if (h.at <= o.at)
-                    h = manual_decision{o.grant, o.actor, o.reason, o.at};
-            }
+            const existing_access manual{
+                courses::replay_unlocks({.requests = one.done.history.requests}, {})};
             std::set<std::pair<std::int64_t, std::string>> open;
-            for (const auto& d :
-                decide_lesson_access(course_.settings(), &one.who, one.done, {.manual = manual}, now_))
+            for (const auto& d : decide_lesson_access(course_.settings(), &one.who, one.done, manual, now_))
                 if (d.open)
                     for (const auto& w : d.desired)
                         open.emplace(d.lesson_id, w.subscription);
@@ -137,13 +132,14 @@ public:
                 CHECK(it->second == 1);
                 there.erase(it);
             }
-            // A request without an outcome is one that waits for a missing prerequisite (a video, a code).
-            for (const auto& o : one.requests)
-                if (o.pending) {
-                    CHECK(o.grant);
-                    CHECK(std::none_of(
-                        open.begin(), open.end(), [&](const auto& l) { return l.first == o.lesson_id; }));
-                }
+            // A request without an outcome is one that waits for a missing prerequisite (a video).
+            for (const auto& pending : one.requests) {
+                const auto& request = *std::ranges::find(
+                    one.done.history.requests, pending.request_id, &courses::manual_request::request_id);
+                CHECK(request.kind == courses::manual_request_kind::grant);
+                CHECK(
+                    std::ranges::none_of(open, [&](const auto& l) { return l.first == request.lesson_id; }));
+            }
         }
         CHECK(there.empty()); // nothing extra at the provider
         CHECK(calls_at_once_ <= 1);
@@ -162,7 +158,7 @@ private:
     {
         std::size_t person = 0; // or everybody
         bool everybody = false;
-        std::optional<grant_request> requested;
+        std::optional<base::uuid> request_id;
     };
 
     void publish(event e)
@@ -240,16 +236,12 @@ private:
         case 8: { // a manual request, for a lesson that no other depends on
             if (!one.exists)
                 return;
-            grant_request o;
-            o.request_id = base::new_uuid();
-            o.course_id = course_id;
-            o.lesson_id = 2 + random_below(3);
-            o.grant = random_below(2) == 0;
-            o.actor = "anna";
-            o.reason = "because";
-            o.at = now_;
-            one.given.push_back(o);
-            e.requested = o;
+            e.request_id = base::new_uuid();
+            one.done.history.requests.push_back({.request_id = *e.request_id,
+                .lesson_id = 2 + random_below(3),
+                .kind = random_below(2) == 0 ? courses::manual_request_kind::grant
+                                             : courses::manual_request_kind::revoke,
+                .requested_at = now_});
             return publish(e);
         }
         case 9:
@@ -279,13 +271,8 @@ private:
             const auto e = events_[i];
             if (!keep_some || random_below(4) != 0)
                 events_.erase(events_.begin() + static_cast<std::ptrdiff_t>(i)); // else it comes again
-            if (e.requested) {
-                auto& known = people_[e.person].requests;
-                const bool twice = std::any_of(known.begin(), known.end(),
-                    [&](const grant_request& o) { return o.request_id == e.requested->request_id; });
-                if (!twice)
-                    known.push_back(*e.requested);
-            }
+            if (e.request_id && people_[e.person].delivered.insert(*e.request_id).second)
+                people_[e.person].requests.push_back({*e.request_id, course_id});
             for (std::size_t p = 0; p < people_.size(); ++p)
                 if (people_[p].exists && (e.everybody || p == e.person))
                     dirty_.insert(p);
@@ -357,9 +344,12 @@ private:
         student again = s;
         again.grants.assign(one.grants.begin(), one.grants.end());
         again.buyers.assign(one.buyers.begin(), one.buyers.end());
+        again.done[course_id] = one.done;
         again.requests = one.requests;
         again.decisions = one.decisions;
         const auto second = reconcile(again, courses, now_, base::new_uuid);
+        CHECK(second.unlocks.empty());
+        CHECK(second.withdrawn_unlocks.empty());
         CHECK(second.grants.empty());
         CHECK(second.buyers.empty());
         CHECK(second.decisions.empty());
@@ -438,25 +428,19 @@ private:
             std::erase_if(one.grants, [&](const auto& g) { return g.id == id; });
         for (const auto& id : p.retried)
             transition_grant(grant_of(one, id), grant_state::pending);
-        for (const auto& a : p.adopted) {
-            auto& g = grant_of(one, a.grant_id);
-            g.is_entitled = a.grant_cause == cause::entitled;
-            g.entitled_by = a.entitled_by;
-        }
+        for (const auto& a : p.adopted)
+            grant_of(one, a.grant_id).entitled_by = a.entitled_by;
         for (const auto& id : p.regranted) {
             auto& g = grant_of(one, id);
             transition_grant(g, grant_state::pending);
-            g.is_entitled = false;
-            g.entitled_by.clear();
-            g.revoked_by.clear();
-            g.revoke_reason.clear();
+            g.revoked.reset();
         }
         for (const auto& r : p.media_changes)
             grant_of(one, r.grant_id).boom_media = r.boom_media;
         for (const auto& id : p.reopened) {
             auto& g = grant_of(one, id);
             g.closing = false;
-            g.revoked_by.clear();
+            g.revoked.reset();
         }
         for (const auto& n : p.grants) {
             for (const auto& g : one.grants)
@@ -468,7 +452,6 @@ private:
             g.subscription = n.subscription;
             g.boom_media = n.boom_media;
             g.covers = n.covers;
-            g.is_entitled = n.grant_cause == cause::entitled;
             g.entitled_by = n.entitled_by;
             g.queued_at = now_;
             one.grants.push_back(g);
@@ -485,23 +468,21 @@ private:
             auto& g = grant_of(one, c.grant_id);
             CHECK(g.state == grant_state::confirmed);
             g.closing = true;
-            g.revoked_by = c.actor;
-            g.revoke_reason = c.reason;
+            g.revoked = c.why;
         }
         for (const auto& c : p.revoked) {
             auto& g = grant_of(one, c.grant_id);
             transition_grant(g, grant_state::revoked);
             g.closing = false;
-            g.revoked_by = c.actor;
-            g.revoke_reason = c.reason;
+            g.revoked = c.why;
         }
         for (const auto& d : p.decisions)
             one.decisions[{d.course_id, d.lesson_id}] = d.verdict;
         one.recheck_at = p.recheck_at;
+        store_unlocks(one.done.history, p);
         for (const auto& a : p.responses)
-            for (auto& o : one.requests)
-                if (o.request_id == a.request_id)
-                    o.pending = a.state == request_state::pending;
+            if (a.state != request_state::pending)
+                std::erase_if(one.requests, [&](const auto& o) { return o.request_id == a.request_id; });
 
         for (const auto& code : {"SHARED", "SUB1", "SUB2", "SUB3", "SUB4", "SUB5", "SUB6"}) {
             int live = 0, coming = 0;
@@ -538,7 +519,10 @@ private:
                     for (auto& g : people_[p].grants)
                         if (g.subscription == b.subscription &&
                             (g.state == grant_state::pending || g.state == grant_state::failed))
+                        {
                             transition_grant(g, grant_state::requested);
+                            send_unlocks(people_[p].done.history, g.lesson_id);
+                        }
                 }
                 flights_.emplace_back(p, b.id);
                 int now_in_flight = 0;
@@ -665,9 +649,8 @@ private:
                                 b.boom_code_version != people_[p].who.boom_code_version)))
                 dirty_.insert(p);
         }
-        for (const auto& o : people_[p].requests)
-            if (o.pending)
-                dirty_.insert(p);
+        if (!people_[p].requests.empty())
+            dirty_.insert(p);
     }
 
     // What Boomstream carries out after our deadline.

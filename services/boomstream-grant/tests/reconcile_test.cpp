@@ -1,6 +1,6 @@
-// Priorities and carried-over access in a plan. random_history_test.cpp covers the rest of planning.
+// Priorities and unlocks in a plan. random_history_test.cpp covers the rest of planning.
 #include "course_builder.hpp"
-#include "domain/reconcile.hpp"
+#include "stored_unlocks.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -49,21 +49,20 @@ struct one_lesson
         return reconcile(anna, {{7, &settings}}, now, base::new_uuid);
     }
 
-    // Stores only the decisions of a plan, as if its grants had been withdrawn since.
-    void store_decisions()
+    // Stores only the unlocks of a plan, as if its grants had been withdrawn since.
+    void record_unlocks() { store_unlocks(anna.done[7].history, run_reconcile()); }
+
+    void hold(std::int64_t course_id, std::int64_t lesson_id)
     {
-        for (const auto& decision : run_reconcile().decisions)
-            anna.decisions[{decision.course_id, decision.lesson_id}] = decision.verdict;
+        anna.done[course_id].history.unlocks.push_back({.lesson_id = lesson_id});
     }
 
     void move_video(std::int64_t from, std::int64_t to)
     {
-        auto former_ids = course.media.at(from)[0].former_lesson_ids;
-        former_ids.push_back(from);
         course.media.erase(from);
         course.add_lesson(to, 1, 2);
         course.add_part(to, "MEDIA011", "SUB11");
-        course.media[to][0].former_lesson_ids = former_ids;
+        course.moves.push_back({from, to, now + std::chrono::microseconds(course.moves.size())});
     }
 
     std::vector<std::int64_t> lessons_granted() const
@@ -143,110 +142,46 @@ TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
     CHECK(w.run_reconcile().prioritized.empty());
 }
 
-TEST_CASE("a stricter rule withdraws a waiting grant, unless its lesson has moved from another account")
+TEST_CASE("a stricter rule withdraws a waiting grant and its unlock, unless its call has been attempted")
 {
     one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
-    w.course.state = GENERATE(courses::course_state::connected, courses::course_state::paused);
-    const bool has_moved = GENERATE(false, true);
-    if (has_moved)
-        w.anna.done[7].moved_lessons = {11};
     w.pass_lesson();
-    w.store_decisions();
+    w.record_unlocks();
+    const bool was_attempted = GENERATE(false, true);
+    if (was_attempted)
+        send_unlocks(w.anna.done[7].history, 11);
     w.given_grant(grant_state::pending, call_priority::fresh);
     w.course.add_rule("lesson", 11, courses::rule_kind::manual);
-    CHECK(w.run_reconcile().withdrawn.empty() == has_moved);
+    w.course.state = GENERATE(courses::course_state::connected, courses::course_state::paused);
+    CHECK(w.run_reconcile().withdrawn.empty() == was_attempted);
+    CHECK(w.run_reconcile().withdrawn_unlocks.empty() == was_attempted);
 }
 
 TEST_CASE("a video moves to another lesson with the student who waits for its code")
 {
     one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
     w.pass_lesson();
-    w.given_grant(GENERATE(grant_state::pending, grant_state::failed), call_priority::fresh);
-    w.anna.grants[0].covers.videos = {"MEDIA011"};
+    w.record_unlocks();
     w.move_video(11, 12);
     CHECK(w.lessons_granted() == std::vector<std::int64_t>{12});
 
-    w.store_decisions();
-    w.anna.grants.clear();
+    w.record_unlocks();
     w.move_video(12, 13);
-    w.store_decisions();
     w.course.add_part(12, "MEDIA012", "SUB11");
     CHECK(w.lessons_granted() == std::vector<std::int64_t>{12, 13});
 }
 
-TEST_CASE("a video of a former account is followed while its student has no access")
-{
-    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
-    auto& done = w.anna.done[7];
-    const bool has_moved = GENERATE(false, true);
-    if (has_moved)
-        done.moved_lessons = {11};
-    w.pass_lesson();
-    SECTION("closed")
-    {
-        done.is_closed = true;
-    }
-    SECTION("expired for the student")
-    {
-        done.own_end = now - 1h;
-    }
-    SECTION("expired for everybody")
-    {
-        w.course.access_until = now - 1h;
-    }
-    w.store_decisions();
-    w.move_video(11, 12);
-    w.store_decisions();
-    CHECK(w.lessons_granted().empty());
-
-    done.is_closed = false;
-    done.own_end = w.course.access_until = std::nullopt;
-    CHECK(w.lessons_granted().size() == (has_moved ? 1 : 0));
-}
-
-TEST_CASE("a video of a former account is followed if it has moved before the first decision")
-{
-    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
-    w.pass_lesson();
-    w.move_video(11, 12);
-    w.anna.done[7].moved_lessons = {11};
-    w.anna.done[7].former_videos[11] = {"MEDIA099"}; // the lesson was passed after the move
-    CHECK(w.lessons_granted().empty());
-    w.anna.done[7].former_videos[11] = {"MEDIA011"};
-    CHECK(w.lessons_granted() == std::vector<std::int64_t>{12});
-}
-
-TEST_CASE("a rule that holds only during a closure does not unlock the lesson of a former account")
-{
-    one_lesson w(courses::rule_kind::on_enrollment, call_priority::fresh);
-    w.anna.done[7].moved_lessons = {11};
-    w.anna.done[7].is_closed = true;
-    w.store_decisions();
-    w.course.add_rule("lesson", 11, courses::rule_kind::on_pass);
-    w.anna.done[7].is_closed = false;
-    CHECK(w.lessons_granted().empty());
-}
-
-TEST_CASE("the buyer of one lesson gets its moved video without a confirmed code, until the purchase ends")
+TEST_CASE("the buyer of one lesson gets its moved video, until the purchase ends")
 {
     one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
     auto& purchase = w.anna.done[7].entitlements.emplace_back();
     purchase.lesson_id = 11;
     purchase.slice = "shop";
+    const auto before_move = w.run_reconcile();
     w.move_video(11, 12);
     CHECK(w.lessons_granted().empty()); // bought after the move
-    SECTION("the code was waiting")
-    {
-        w.given_grant(grant_state::pending, call_priority::fresh);
-        w.anna.grants[0].covers.videos = {"MEDIA011"};
-        w.anna.grants[0].entitled_by = "shop";
-    }
-    SECTION("the account was merged after the move")
-    {
-        w.anna.done[7].moved_lessons = {12};
-    }
-    w.store_decisions();
-    w.anna.grants.clear();
+
+    store_unlocks(w.anna.done[7].history, before_move);
     const auto granted = w.run_reconcile().grants;
     REQUIRE(granted.size() == 1);
     CHECK(granted[0].lesson_id == 12);
@@ -254,8 +189,6 @@ TEST_CASE("the buyer of one lesson gets its moved video without a confirmed code
 
     w.anna.done[7].entitlements.clear();
     CHECK(w.lessons_granted().empty());
-    w.store_decisions();
-    CHECK(w.anna.decisions.at({7, 12}).carried == carry_over::none);
 }
 
 TEST_CASE("a buyer that waits in a paused course moves to a running course that needs it too")
@@ -300,6 +233,8 @@ TEST_CASE("a live buyer moves to a running course when its own is paused, has en
     w.anna.grants.front().course_id = 8;
     w.anna.grants.front().lesson_id = 21;
     w.anna.buyers.resize(1);
+    w.hold(7, 11);
+    w.hold(8, 21);
     w.anna.buyers[0].state = buyer_state::live;
     w.anna.buyers[0].course_id = own == "unneeded" ? 6 : 7;
     const auto first = w.course.settings();
@@ -322,6 +257,8 @@ TEST_CASE("a subscription shared by two courses uses the key of the course that 
         w.anna.grants.back().course_id = course;
         w.anna.grants.back().lesson_id = course == 7 ? 11 : 21;
     }
+    w.hold(7, 11);
+    w.hold(8, 21);
     w.anna.buyers.clear(); // Boomstream has lost it
     const auto ended = w.course.settings();
     const auto running = other.settings();

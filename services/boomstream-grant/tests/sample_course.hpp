@@ -61,19 +61,45 @@ inline pass passed_at(base::time_point seen, bool backfill = false)
     return p;
 }
 
+// What the student has of a lesson.
+struct had_lesson
+{
+    bool confirmed = false;
+    base::time_point since{};
+    bool is_permanent = true;
+    bool is_bought = false;
+};
+
 struct world
 {
     authored_course course = make_sample_course();
     std::optional<account> who = linked_student();
     progress done = enrolled_progress();
-    std::map<std::int64_t, existing_access> held;
-    std::map<std::int64_t, manual_decision> manual;
+    std::map<std::int64_t, had_lesson> held;
+    std::map<std::int64_t, courses::manual_request> manual;
     base::time_point now = t0;
+
+    existing_access existing() const
+    {
+        existing_access out;
+        for (const auto& [lesson_id, had] : held) {
+            if (had.confirmed)
+                out.confirmed.insert(lesson_id);
+            auto& unlocks = out.held[lesson_id].unlocks;
+            if (had.is_permanent)
+                unlocks.push_back({.lesson_id = lesson_id, .unlocked_at = had.since});
+            if (had.is_bought)
+                unlocks.push_back({.lesson_id = lesson_id, .entitled_by = "shop", .unlocked_at = had.since});
+        }
+        for (const auto& [lesson_id, request] : manual)
+            out.held[lesson_id].decision = request;
+        return out;
+    }
 
     lesson_decision decision_for(std::int64_t lesson_id) const
     {
         const auto settings = course.settings();
-        for (const auto& d : decide_lesson_access(settings, who ? &*who : nullptr, done, {held, manual}, now))
+        for (const auto& d : decide_lesson_access(settings, who ? &*who : nullptr, done, existing(), now))
             if (d.lesson_id == lesson_id)
                 return d;
         FAIL("no decision about lesson " << lesson_id);
@@ -86,14 +112,12 @@ inline void pass_lesson(world& w, std::int64_t id, base::time_point seen = t0 - 
     w.done.passed[id] = passed_at(seen);
 }
 
-inline manual_decision make_manual_decision(bool open)
+inline courses::manual_request make_manual_decision(bool open)
 {
-    manual_decision h;
-    h.open = open;
-    h.actor = "anna";
-    h.reason = "because";
-    h.at = t0 - 1min;
-    return h;
+    return {.kind = open ? courses::manual_request_kind::grant : courses::manual_request_kind::revoke,
+        .requested_at = t0 - 1min,
+        .actor = "anna",
+        .reason = "because"};
 }
 
 inline courses::entitlement gift_entitlement(

@@ -281,7 +281,7 @@ TEST_CASE("an unlinked user sees the course without progress, and how to link an
 TEST_CASE("a user who is not enrolled sees the public view and the reason", "[telegram]")
 {
     student_fixture s;
-    s.sql("delete from learning.enrollments; delete from access.grants");
+    s.sql("delete from learning.enrollments; truncate access.grants, access.unlocks");
     CHECK_THAT(render_as_text(s.run_command(handle_start)),
         Contains("You are not enrolled in any of our courses on Stepik yet."));
     CHECK_THAT(render_as_text(s.press_button("lesson_5_501")),
@@ -302,7 +302,7 @@ TEST_CASE("a student of a free course is asked to connect Stepik", "[telegram][f
         connect && Contains("Your unlocked videos remain available."));
     CHECK_THAT(render_as_text(s.press_button("lesson_5_504")), connect && Contains("(link_stepik_504)"));
     CHECK_THAT(render_as_text(s.press_button("lesson_5_501")), !connect);
-    s.sql("delete from learning.enrollments; delete from access.grants");
+    s.sql("delete from learning.enrollments; truncate access.grants, access.unlocks");
     CHECK_THAT(render_as_text(s.run_command(handle_start)), connect && Contains("Connect Stepik once"));
 }
 
@@ -372,7 +372,8 @@ TEST_CASE("/my shows the newest video first, /why one lesson for each reason, /n
     CHECK_THAT(
         render_as_text(s.run_command(show_next_lesson)), Contains("You have passed all available lessons"));
     s.sql("update learning.lesson_progress set passed = false where lesson_id = 504;"
-          "delete from access.grants where lesson_id = 504; update catalog.courses set state = 'paused'");
+          "delete from access.grants where lesson_id = 504; delete from access.unlocks where lesson_id = 504;"
+          " update catalog.courses set state = 'paused'");
     CHECK_THAT(render_as_text(s.run_command(show_next_lesson)), Contains("nothing to do right now"));
 }
 
@@ -410,12 +411,9 @@ TEST_CASE("/why lists lessons separately when the author's messages differ", "[t
 {
     student_fixture s;
     s.sql(
-        "delete from access.grants;"
-        "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail)"
-        " select id, 5, lesson, false, 'locked_manually', 'refund' from accounts.users, unnest(array[501, 502]) lesson;"
-        "insert into access.requests (request_id, kind, user_id, course_id, lesson_id, actor, reason, requested_at,"
-        " state, message_to_student) select gen_random_uuid(), 'revoke', id, 5, 502, 'x', 'refund', now(), 'done',"
-        " 'The payment came back.' from accounts.users");
+        "insert into accounts.requests (request_id, kind, user_id, course_id, lesson_id, actor, message_to_student)"
+        " select gen_random_uuid(), 'revoke', id, 5, lesson, 'x', case lesson when 502 then 'The payment came back.' end"
+        " from accounts.users, unnest(array[501, 502]) lesson");
     const auto locked = render_as_text(s.run_command(show_locked_lessons));
     CHECK_THAT(locked, Contains("The video for “Hello” is locked."));
     CHECK_THAT(locked, Contains("Access to the video for “Loops” was revoked: The payment came back."));

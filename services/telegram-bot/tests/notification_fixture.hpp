@@ -81,6 +81,8 @@ public:
         state, cause, priority, confirmed_at) values (gen_random_uuid(), ')" +
             base::to_string(who) + "', 5, " + std::to_string(lesson) + ", '" + subscription +
             "', 'x', 'confirmed', 'on_pass', '" + priority + "', now())");
+        sql("insert into access.unlocks (user_id, course_id, lesson_id, basis, unlocked_at, is_sent) values ('" +
+            base::to_string(who) + "', 5, " + std::to_string(lesson) + ", 'passed', now(), true)");
     }
 
     void deliver_grant_event(

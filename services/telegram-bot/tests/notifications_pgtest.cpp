@@ -145,8 +145,8 @@ TEST_CASE("a lesson is announced when all its parts are unlocked, but not if it 
     s.unlock_lesson(501);
     s.unlock_lesson(502);
     s.sql(R"(
-    update access.grants set state = 'revoked', revoked_by = 'user/1', revoke_reason = 'x' where lesson_id
-      = 502)");
+    update access.grants set state = 'revoked', revoked_by = 'user/1', revocation_kind = 'manual' where lesson_id = 502;
+    delete from access.unlocks where lesson_id = 502)");
     s.advance_time(5s);
     s.notify_due_students();
     CHECK(s.count_rows("telegram.messages") == 0);

@@ -144,6 +144,9 @@ public:
             base::to_string(anna_id) + "', " + std::to_string(course) + ", " + std::to_string(lesson) +
             ", 'SUB', 'x', '" + state + "', 'on_pass', 'fresh', CASE WHEN '" + state +
             "' = 'confirmed' THEN now() - interval '" + ago + "' END)");
+        sql("insert into access.unlocks (user_id, course_id, lesson_id, basis, unlocked_at, is_sent) values ('" +
+            base::to_string(anna_id) + "', " + std::to_string(course) + ", " + std::to_string(lesson) +
+            ", 'passed', now(), '" + state + "' in ('requested', 'confirmed'))");
     }
 
     // --- Chat input ---

@@ -11,7 +11,7 @@ BOOST_DESCRIBE_STRUCT(request_progress, (), (state, detail, at))
 namespace {
 
 constexpr db::statement select_grants{"access.select_grants", R"(
-    select g.*, g.entitled_by is not null as is_lent, u.email
+    select g.*, u.email
     from access.v_grants g left join accounts.users u on u.id = g.user_id
     where ($1::bigint is null or g.course_id = $1) and ($2::uuid is null or g.user_id = $2)
       and ($3::bigint is null or g.lesson_id = $3) and ($4::text is null or g.state = $4)
@@ -23,7 +23,7 @@ constexpr db::statement select_grants{"access.select_grants", R"(
     order by g.grant_id desc limit $7)"};
 
 constexpr db::statement select_grants_of_lesson{"access.select_grants_of_lesson", R"(
-    select *, entitled_by is not null as is_lent from access.v_grants
+    select * from access.v_grants
     where user_id = $1 and course_id = $2 and lesson_id = $3 order by subscription_code)"};
 
 constexpr db::statement select_decision{"access.select_decision", R"(
@@ -37,11 +37,9 @@ constexpr db::statement select_decision{"access.select_decision", R"(
     where d.user_id = $1 and d.course_id = $2 and d.lesson_id = $3)"};
 
 constexpr db::statement select_manual_decisions{"access.select_manual_decisions", R"(
-    select d.course_id, d.lesson_id, d.open, coalesce(w.email, d.closed_by, d.granted_by, '') as by,
-      coalesce(d.close_reason, d.grant_reason, '') as because
-    from access.v_lesson_decision d
-    left join accounts.users w on 'user/' || w.id = coalesce(d.closed_by, d.granted_by)
-    where d.user_id = $1 and d.reason in ('locked_manually', 'granted_manually'))"};
+    select d.course_id, d.lesson_id, d.kind = 'grant' as open, coalesce(w.email, d.actor) as by, d.reason as because
+    from accounts.manual_decisions d left join accounts.users w on 'user/' || w.id = d.actor
+    where d.user_id = $1)"};
 
 // The problem of a former key is left out. boomstream-grant has a minute to try the new one.
 constexpr db::statement select_provider_health{"access.select_provider_health", R"(
@@ -93,9 +91,9 @@ trail_grant read_grant(const pqxx::row& r)
     out.end_date = db::get_optional<base::time_point>(r, "end_date");
     out.videos = db::get<std::vector<std::string>>(r, "videos");
     out.has_group_code = db::get<bool>(r, "has_group_code");
-    out.is_lent = db::get<bool>(r, "is_lent");
-    out.has_lapsed = db::get<bool>(r, "has_lapsed");
-    out.is_reset = db::get_optional<std::string>(r, "entitled_by") == "rules";
+    out.is_revoked = out.revoked_by.has_value();
+    out.has_entitlement_ended = db::get_optional<std::string>(r, "revocation_kind") == "entitlement_ended";
+    out.entitled_by = db::get_optional<std::string>(r, "entitled_by").value_or("");
     return out;
 }
 

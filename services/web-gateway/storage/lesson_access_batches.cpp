@@ -20,8 +20,10 @@ BOOST_DESCRIBE_STRUCT(undoable_batch, (), (batch_id, opens, course_id, lessons, 
 namespace {
 
 constexpr db::statement insert_batch{"accounts.insert_batch", R"(
-    insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, batch_id, reason, message_to_student)
-    select t.request_id, $1, $2, t.lesson_id, t.user_id, $3, $4, $8, $9
+    insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, batch_id, reason, message_to_student,
+      stepik_user_id)
+    select t.request_id, $1, $2, t.lesson_id, t.user_id, $3, $4, $8, $9,
+      case when $1 <> 'grant' then accounts.stepik_id_in_course(t.user_id, $2) end
     from unnest($5::uuid[], $6::uuid[], $7::bigint[]) as t (request_id, user_id, lesson_id))"};
 
 // One of the two is null. $1: batches for this student alone; $2: batches in this course.
@@ -39,11 +41,6 @@ constexpr db::statement undo_requests{"accounts.undo_requests", R"(
     update accounts.requests set undone_at = now()
     where batch_id = $1 and undone_at is null and requested_at > now() - interval '1 hour'
     returning request_id, kind, course_id, user_id, lesson_id)"};
-
-// A moved lesson is exempt from dates and pauses, which would outlast a reset.
-constexpr db::statement delete_moved_lessons{"accounts.delete_moved_lessons", R"(
-    delete from accounts.moved_lessons m using unnest($2::uuid[], $3::bigint[]) as t (user_id, lesson_id)
-    where (m.user_id, m.course_id, m.lesson_id) = (t.user_id, $1, t.lesson_id))"};
 
 // One audit row per student, which appears in that student's timeline.
 void write_audit_rows(db::transaction& tx, const actor& by, const std::string& what,
@@ -159,7 +156,6 @@ void reset_to_rules(
     }
     tx.exec(insert_batch, e.kind, course_id, e.actor, nullptr, requests, people, lessons, by.why.value_or(""),
         nullptr);
-    tx.exec(delete_moved_lessons, course_id, people, lessons);
     write_audit_rows(tx, by, "grant.reset", base::new_uuid(), course_id, what);
     outbox::add_envelopes(tx, envelopes);
 }

@@ -17,17 +17,18 @@ namespace coursegate::web_gateway {
 
 namespace {
 
-constexpr db::statement insert_request{"accounts.insert_request",
-    "insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor,"
-    " reason, message_to_student) values ($1, $2, $3, $4, $5, $6, $7, $8, $9)"};
+constexpr db::statement insert_request{"accounts.insert_request", R"(
+    insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor, reason, message_to_student)
+    values ($1, $2, $3, $4, $5, case when $2 = 'revoke' then accounts.stepik_id_in_course($5, $3) else $6::bigint end, $7, $8, $9))"};
 
 constexpr db::statement select_work_request{"accounts.select_work_request",
     "select request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor, requested_at"
     " from accounts.requests where request_id = $1"};
 
+// Manual decisions stay in force, so they stay.
 constexpr db::statement delete_old_requests{"accounts.delete_old_requests",
     "delete from accounts.requests where request_id in (select request_id from accounts.requests"
-    " where requested_at < now() - interval '30 days' limit $1)"};
+    " where kind not in ('grant', 'revoke', 'reset') and requested_at < now() - interval '30 days' limit $1)"};
 
 // $4: the request is automatic
 constexpr db::statement select_recent_repair{"accounts.select_recent_repair", R"(

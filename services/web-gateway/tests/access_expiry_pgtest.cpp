@@ -284,10 +284,9 @@ TEST_CASE("a person's later accounts inherit restrictions, except those that sta
             });
         });
     };
-    // boomstream-grant does not run here, so an inherited lock stays a request, as it does in an outage.
     const auto check_restricted_courses = [&](const std::string& user_id, const std::string& expected) {
-        for (const std::string rows :
-            {"student_expiries where true", "course_closures where true", "requests where kind = 'revoke'"})
+        for (const std::string rows : {"student_expiries where true", "course_closures where true",
+                 "manual_decisions where kind = 'revoke'"})
         {
             CAPTURE(rows);
             CHECK(c.g.query_value("select array(select distinct course_id from accounts." + rows +
@@ -298,8 +297,8 @@ TEST_CASE("a person's later accounts inherit restrictions, except those that sta
     update accounts.users set stepik_user_id = 77, stepik_verified_at = now() where first_name = 'Anna';
     insert into accounts.student_expiries select id, generate_series(5, 6), '2026-01-05' from accounts.users where stepik_user_id = 77;
     insert into accounts.course_closures select user_id, course_id from accounts.student_expiries;
-    insert into fixture.v_lesson_decision (user_id, course_id, lesson_id, open, reason)
-      select user_id, course_id, course_id * 100 + 1, false, 'locked_manually' from accounts.student_expiries)");
+    insert into accounts.requests (request_id, kind, user_id, course_id, lesson_id, actor)
+      select gen_random_uuid(), 'revoke', user_id, course_id, course_id * 100 + 1, 'olga' from accounts.student_expiries)");
     if (way == "unverified") {
         c.g.sql(
             "update accounts.users set stepik_verified_at = null, stepik_id_scope_course_ids = '{5,6}' where stepik_user_id = 77");
@@ -314,12 +313,11 @@ TEST_CASE("a person's later accounts inherit restrictions, except those that sta
     link_stepik_to(second);
     check_restricted_courses(second, "{5,6}");
     const auto in_course_5 = " where course_id = 5 and user_id = '" + second + "';";
-    c.g.sql(
-        "delete from accounts.student_expiries" + in_course_5 + "delete from accounts.course_closures" +
-        in_course_5 +
-        "insert into fixture.v_requests (request_id, kind, user_id, course_id, lesson_id, state, requested_at)"
-        " values (gen_random_uuid(), 'reset', '" +
-        second + "', 5, 501, 'done', now())");
+    c.g.sql("delete from accounts.student_expiries" + in_course_5 + "delete from accounts.course_closures" +
+            in_course_5 +
+            "insert into accounts.requests (request_id, kind, user_id, course_id, lesson_id, actor)"
+            " values (gen_random_uuid(), 'reset', '" +
+            second + "', 5, 501, 'olga')");
 
     const auto third = c.add_member("third@example.org", "666666666");
     if (way == "merged") {

@@ -121,6 +121,9 @@ TEST_CASE("the explanation follows a grant through its states")
     CHECK(w.at("/stage") == "open");
     CHECK(w.at("/open") == "true");
     s.set_grant_state("revoked", ", revoked_by, revoke_reason, revoked_at", ", 'olga', 'refund', now()");
+    s.g.sql(
+        "insert into accounts.requests (request_id, kind, user_id, course_id, lesson_id, actor, reason) values (gen_random_uuid(), 'revoke', '" +
+        s.anna + "', 5, 501, 'olga', '')");
     w = why();
     CHECK(w.at("/stage") == "revoked");
     CHECK(w.at("/student/sentence") == "The video for “Hello” is locked.");
@@ -152,6 +155,9 @@ TEST_CASE("staff see who revoked a lesson and why, in one sentence")
     explain_fixture s;
     s.g.sql("insert into fixture.v_lesson_decision values ('" + s.anna +
             "', 5, 501, false, 'locked_manually', '', now(), 'olga', 'not paid: twice')");
+    s.g.sql(
+        "insert into accounts.requests (request_id, kind, user_id, course_id, lesson_id, actor, reason) values (gen_random_uuid(), 'revoke', '" +
+        s.anna + "', 5, 501, 'olga', '')");
     const auto w = s.explain_access("user=" + s.anna + "&lesson=501&lang=en");
     CHECK(w.at("/stage") == "revoked");
     CHECK(w.at("/trail/decision/detail") == "revoked by olga: not paid: twice");

@@ -104,7 +104,7 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
     student_status nobody;
     nobody.lessons.resize(4);
     auto student = nobody;
-    student.has_stepik = true;
+    student.stepik_user_id = 900;
     student.joined_at = base::now() - std::chrono::hours(49);
     auto passed_two = student;
     passed_two.lessons[1].passed = true;
@@ -141,7 +141,7 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
           lessons{2});
 
     auto held = student;
-    held.lessons[1].is_held_permanently = true;
+    held.lessons[1].unlocks = {{.lesson_id = 2}};
     CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_pass)}, held) ==
           lessons{2, 3}); // stays, and takes the next along
     auto closed = student;

@@ -199,43 +199,17 @@ TEST_CASE("a pause is shown to the author with a button that ends it, and to stu
     CHECK(resume().status == 400); // the page was opened before the course was archived
 }
 
-TEST_CASE("a merge records the lessons that move, and they are shown as unlocking in an archived course")
+TEST_CASE("the lessons of a merged account are shown as unlocking in an archived course")
 {
     running_course c;
     REQUIRE(c.g.call("PUT", "/v1/courses/5/archive").status == 200);
     const std::string merge = R"({"from": "anna@example.org", "reason": "x", "dry_run": false})";
     REQUIRE(c.g.call("POST", "/v1/users/" + c.boris + "/merge", merge).status == 200);
-    CHECK(c.g.query_value("select string_agg(lesson_id::text, ' ' order by lesson_id)"
-                          " from accounts.v_moved_lessons where user_id = '" +
-                          c.boris + "'") == "501 502");
-    c.g.sql("update fixture.v_grants set state = 'pending', user_id = '" + c.boris +
-            "'; insert into fixture.v_lesson_decision (user_id, course_id, lesson_id, open, reason)"
-            " select user_id, 5, 501, true, 'stays_open' from fixture.v_grants limit 1");
+    c.g.sql(
+        "insert into fixture.v_grants (user_id, course_id, lesson_id, subscription_code, state) values ('" +
+        c.boris + "', 5, 501, 'SAAAAAAAA', 'pending')");
     CHECK(c.of_boris.get("/lessons/501").contains("queued"));
-    CHECK(c.of_boris.get("/lessons/502").contains("is archived"));
-}
-
-TEST_CASE("a second merge keeps the videos of the first, unless boomstream-grant has decided in between")
-{
-    running_course c;
-    const bool has_decided = GENERATE(false, true);
-    const bool is_same_target = GENERATE(false, true);
-    const auto merge = [&](const std::string& from, const std::string& into) {
-        const nlohmann::json body{{"from", from}, {"reason", "x"}, {"dry_run", false}};
-        REQUIRE(c.g.call("POST", "/v1/users/" + into + "/merge", body.dump()).status == 200);
-    };
-    merge("anna@example.org", c.boris);
-    c.g.sql("update catalog.lesson_media set boom_media = 'ZZZZZZZZ' where boom_media = 'AAAAAAAA'");
-    if (has_decided)
-        c.g.sql(
-            "insert into fixture.v_lesson_decision values ('" + c.boris + "', 5, 502, true, 'x', '', now())");
-    const auto dora = c.add_member("dora@example.net", "444444444");
-    const auto target = is_same_target ? c.boris : dora;
-    c.g.sql("update fixture.v_grants set user_id = '" + dora + "'");
-    merge(is_same_target ? "dora@example.net" : "boris@example.net", target);
-    CHECK(c.g.query_value("select 'AAAAAAAA' = any (videos) from accounts.v_moved_lessons"
-                          " where lesson_id = 501 and user_id = '" +
-                          target + "'") == (has_decided ? "f" : "t"));
+    CHECK(c.of_boris.get("/lessons/504").contains("is archived"));
 }
 
 TEST_CASE("a course is transferred only by an open offer, with keys that manage it and see its videos")

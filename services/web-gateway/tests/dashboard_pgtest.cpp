@@ -318,10 +318,14 @@ TEST_CASE("after a rule is taken back, no page says that access has ended")
 {
     classroom c;
     c.sign_in();
-    const std::string progress = GENERATE("state = 'confirmed'", "state = 'confirmed', has_lapsed = true",
-        "state = 'revoked', has_lapsed = true, revoked_at = now()");
-    c.g.sql("update fixture.v_grants set entitled_by = 'rules', " + progress +
-            "; delete from fixture.v_lesson_state");
+    const std::string progress =
+        GENERATE("state = 'confirmed'", "revoked_by = 'rules', revocation_kind = 'no_rule'",
+            "state = 'revoked', revoked_by = 'rules', revocation_kind = 'no_rule', revoked_at = now()");
+    c.g.sql("update fixture.v_grants set " + progress + "; delete from fixture.v_lesson_state");
+    for (const auto* lesson : {"501", "502"})
+        c.g.sql(
+            "insert into accounts.requests (request_id, kind, user_id, course_id, lesson_id, actor, reason) values (gen_random_uuid(), 'reset', '" +
+            c.anna + "', 5, " + lesson + ", 'olga', '')");
     for (const auto& page : {c.dashboard(), c.b.get("/lessons/501")})
         CHECK((page.contains("Solve on Stepik") && !page.contains("Your access")));
 }
@@ -333,7 +337,7 @@ TEST_CASE("after a refund the card says when the access ended, and offers to buy
     const std::string button = "href=\"/shop?course=5\">Buy again</a>";
     c.g.sql(
         "update fixture.v_grants set state = 'revoked', revoked_at = '2026-01-05 12:00+00', entitled_by = 'billing',"
-        " revoked_by = 'billing', has_lapsed = true; delete from fixture.v_lesson_state");
+        " revoked_by = 'billing', revocation_kind = 'entitlement_ended'; delete from fixture.v_lesson_state");
     CHECK(c.dashboard().contains("Your access expired on 5 January 2026."));
     CHECK(c.dashboard().contains(button));
     CHECK(has(course_card_html(c.dashboard()),
@@ -712,14 +716,13 @@ TEST_CASE("the course cache is never stale, whichever process changed the course
 TEST_CASE("a lesson revoked before it was unlocked says so, with the message for the student")
 {
     classroom c;
-    c.g.sql("insert into fixture.v_requests values (gen_random_uuid(), 'revoke', '" + c.anna +
-            "', 5, 504, 'done', '', now());"
-            "insert into fixture.v_lesson_decision values ('" +
-            c.anna + "', 5, 504, false, 'locked_manually', '', now(), 'user/018f', 'copied the answers')");
+    c.g.sql(
+        "insert into accounts.requests (request_id, kind, user_id, course_id, lesson_id, actor, reason) values (gen_random_uuid(), 'revoke', '" +
+        c.anna + "', 5, 504, 'olga', 'copied the answers')");
     c.sign_in();
     CHECK(has(lesson_html(c.dashboard(), 504), "The video for “Tasks” is locked."));
     CHECK_FALSE(c.dashboard().contains("copied the answers"));
-    c.g.sql("update fixture.v_requests set message_to_student = 'write to me'");
+    c.g.sql("update accounts.requests set message_to_student = 'write to me'");
     CHECK(has(lesson_html(c.dashboard(), 504), "was revoked: write to me"));
     CHECK_FALSE(c.dashboard().contains("copied the answers"));
 }

@@ -374,7 +374,9 @@ TEST_CASE("a lesson that was closed does not say when it was asked for")
     c.sign_in();
     c.g.sql("update fixture.v_grants set requested_at = now()");
     CHECK(c.b.get("/lessons/502").contains("Video access requested"));
-    c.g.sql("update fixture.v_grants set state = 'revoked', revoked_at = now() where lesson_id = 502");
+    c.g.sql(
+        "insert into accounts.requests (request_id, kind, user_id, course_id, lesson_id, actor, reason) values (gen_random_uuid(), 'revoke', '" +
+        c.anna + "', 5, 502, 'olga', '')");
     const auto closed = c.b.get("/lessons/502");
     CHECK(closed.contains("The video for “Loops” is locked."));
     CHECK_FALSE(closed.contains("Video access requested"));

@@ -124,8 +124,9 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
     s.g.sql("update accounts.users set email = 'stepik-900@no-mail.invalid', first_name = 'Anna', "
             "stepik_user_id = 900, stepik_verified_at = now(), telegram_id = 43 where id = '" +
             id + "'");
-    s.g.sql("insert into fixture.v_lesson_decision (user_id, course_id, lesson_id, open, reason) values ('" +
-            s.anna + "', 5, 504, false, 'locked_manually')");
+    s.g.sql(
+        "insert into accounts.requests (request_id, kind, user_id, course_id, lesson_id, actor, reason) values (gen_random_uuid(), 'revoke', '" +
+        s.anna + "', 5, 504, 'olga', '')");
     s.sign_in();
     auto clara = s.signed_in_browser("clara@example.net", "333333333");
     const auto page = clara.get("/admin/students/" + id + "/merge?from=Anna%40example.org");
@@ -161,9 +162,12 @@ TEST_CASE("two accounts are merged after a preview, and no unlocked lesson is lo
             "select string_agg(lesson_id::text, ' ' order by lesson_id) from accounts.requests where kind = '" +
             kind + "' and user_id = '" + target + "'");
     };
-    CHECK(asked("grant", id) == "501 502");
+    CHECK(asked("grant", id) == "(none)");
+    CHECK(s.g.query_value(
+              "select string_agg(distinct lesson_id::text, ' ') from accounts.v_unlocks where user_id = '" +
+              id + "'") == "501 502");
     CHECK(asked("revoke", id) == "504");
-    CHECK(asked("revoke", s.anna) == "501 502");
+    CHECK(asked("revoke", s.anna) == "(none)");
     CHECK(s.g.count_rows("accounts.audit_log where action = 'user.merge'") == 2);
     CHECK(s.g.query_value(
               "select merged_into from accounts.v_merged_accounts where user_id = '" + s.anna + "'") == id);

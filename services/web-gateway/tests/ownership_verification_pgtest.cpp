@@ -260,7 +260,8 @@ TEST_CASE("verifying a phone merges the unclaimed accounts that have it", "[with
     s.create_student_as("alice", "entered@example.org", phone);
     REQUIRE(s.new_browser().sign_in("entered@example.org", "777777777").status == 303);
     s.g.sql("insert into fixture.v_grants (user_id, course_id, lesson_id, state, cause) values ('" + alices +
-            "', 5, 501, 'confirmed', 'on_pass')");
+            "', 5, 501, 'confirmed', 'on_pass'); insert into accounts.former_stepik_links values ('" +
+            alices + "', 55)");
     const auto asked = s.link_via_bot(shares_phone);
     CHECK(asked.pluck("/accounts", "made_by") ==
           std::vector<std::string>{"bob@example.net", "alice@example.net"});
@@ -268,8 +269,7 @@ TEST_CASE("verifying a phone merges the unclaimed accounts that have it", "[with
         s.create_student_as("bob", "late@bob.example", phone); // she was not asked about this one
     CHECK(s.confirm_link(asked).at("/user_id") == bobs);
     CHECK(s.g.query_value("select string_agg(user_id::text, ' ') from accounts.v_merged_accounts") == alices);
-    CHECK(s.g.count_rows(
-              "accounts.requests where kind = 'grant' and course_id = 5 and user_id = '" + bobs + "'") == 1);
+    CHECK(s.g.count_rows("accounts.v_unlocks where course_id = 5 and user_id = '" + bobs + "'") == 1);
     CHECK(s.post_as_bob("/admin/students/" + bobs + "/sign-in-link").status ==
           403); // it has Alice's lessons now
     CHECK(s.confirm_link(s.link_via_bot(shares_phone)).at("/user_id") == bobs);
@@ -316,7 +316,7 @@ TEST_CASE("an invitation leads into nobody's account, and takes effect when its 
         REQUIRE(s.try_email_sign_in(again, "vera@example.org"));
     CHECK(s.g.query_value("select string_agg(user_id::text, ' ') from accounts.v_merged_accounts") ==
           invitation);
-    CHECK(s.g.count_rows("accounts.requests where kind = 'grant' and user_id = '" + id + "'") == 1);
+    CHECK(s.g.count_rows("accounts.v_unlocks where lesson_id <> 502 and user_id = '" + id + "'") == 1);
     CHECK(s.g.query_value("select concat(stepik_user_id, phone) from accounts.users where id = '" + id + "'")
             .empty());
     CHECK(s.session_user_id(alice) == entered);
@@ -361,7 +361,12 @@ TEST_CASE(
     CHECK(calls("GET").status == 404);
     CHECK(renames() == 404);
     CHECK(takes_link() == 404);
-    s.g.sql("update fixture.v_grants set cause = 'on_pass'");
+    s.g.sql("update fixture.v_grants set cause = 'backfill'"); // by the rule `always`, which an admin has set
+    CHECK(calls("GET").at("/telegram_id") == "null");
+    CHECK(takes_link() == 403);
+    s.g.sql(
+        "update fixture.v_grants set cause = 'on_pass'; insert into accounts.former_stepik_links values ('" +
+        id + "', 55)");
     CHECK(calls("GET").at("/telegram_id") == "42");
     CHECK(renames() == 200);
     CHECK(takes_link() == 200);

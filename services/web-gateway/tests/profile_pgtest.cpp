@@ -288,13 +288,7 @@ TEST_CASE("deleting an account erases all personal data", "[with-webhook-sender]
     CHECK(row.at("/reason") == "The account was deleted by its owner.");
     CHECK(row.at("/after/lessons_locked") == "2");
 
-    // Revocation is requested for unlocked lessons, and the Stepik account is unlinked.
-    CHECK(c.g.count_events("grant_revoke_requested") == 2);
-    const auto revoke = c.g.last_event("grant_revoke_requested");
-    CHECK(revoke.at("/data/user_id") == c.anna);
-    CHECK(revoke.at("/data/lesson_id") == "502");
-    CHECK(revoke.at("/data/actor") == "user/" + c.anna);
-    CHECK(revoke.at("/data/reason") == "The account was deleted by its owner.");
+    // This event also makes boomstream-grant revoke the unlocked lessons.
     CHECK(c.g.count_events("account_linked") == 3); // at the beginning, boris's, and at the end
     CHECK(c.g.last_event("account_linked").at("/data/stepik_user_id") != "900");
     CHECK(c.g.call("POST", "/v1/users", R"({"email": "anna@example.org", "stepik_user_id": 900})").status ==

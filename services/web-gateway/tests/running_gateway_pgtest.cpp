@@ -55,7 +55,15 @@ create table fixture.v_grants (grant_id uuid, user_id uuid, course_id bigint, le
     requested_at timestamptz, request_deadline timestamptz, confirmed_at timestamptz, revoked_at timestamptz, revoked_by text,
     revoke_reason text, end_date timestamptz, buyer_ref text, updated_at timestamptz, entitled_by text,
     has_lapsed boolean not null default false, videos text[] not null default '{}', has_group_code boolean not null default true,
-    held_since timestamptz not null default now());
+    held_since timestamptz not null default now(), revocation_kind text);
+-- What boomstream-grant would have recorded for these grants.
+create view fixture.v_recorded_unlocks as
+    select hashtext(g::text) as unlock_id, user_id, course_id, lesson_id, 'stays_open' as basis, entitled_by,
+        (select stepik_user_id from accounts.v_stepik_links where user_id = coalesce(u.merged_into, u.id) and cause = 'on_pass'
+            and coalesce(course_id = any (course_ids), true) order by unlinked_at desc limit 1) as stepik_user_id, held_since as unlocked_at,
+        case when cause = 'manual' then md5(g::text)::uuid end as request_id, state not in ('pending', 'failed') as is_sent
+    from fixture.v_grants g left join accounts.users u on u.id = g.user_id
+    where state <> 'revoked' and revoked_by is null or revocation_kind = 'entitlement_ended';
 create table fixture.v_entitlements (slice text, user_id uuid, course_id bigint, lesson_id bigint, since timestamptz,
     until timestamptz, source text, cause text, follows_unlock_rules boolean not null default false);
 create table fixture.v_reserved_courses (slice text, course_id bigint, since timestamptz, path text, free_lessons bigint[]);

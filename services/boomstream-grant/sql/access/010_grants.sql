@@ -6,10 +6,10 @@ create or replace view v_grants as
       priority, attempts, provider_reason, next_attempt_at, earliest_passed_at, latest_passed_at,
       seen_at, queued_at, requested_at, request_deadline, confirmed_at, revoked_at, revoked_by,
       revoke_reason, end_date, buyer_id::text as buyer_ref, updated_at, entitled_by,
-      coalesce(revoked_by = entitled_by, false) as has_lapsed,
+      coalesce(revocation_kind in ('entitlement_ended', 'no_rule'), false) as has_lapsed,
       case when playable_scopes = '{*}' then videos else playable_scopes end as videos,
       playable_scopes = '{*}' as has_group_code,
-      greatest(queued_at, adopted_at) as held_since
+      greatest(queued_at, adopted_at) as held_since, revocation_kind
     from grants
     where entitled_by is distinct from 'canary';
 
@@ -28,9 +28,7 @@ create or replace view v_lesson_decision as
           and q.state <> 'refused'
         order by q.requested_at desc, q.request_id desc
         limit 1
-      ) is true as has_manual_grant,
-      -- Access from another lesson or account that no confirmed grant records yet: none, entitled or earned.
-      case when d.reason = 'locked_manually' then 'none' else d.carry_over end as carry_over
+      ) is true as has_manual_grant
     from lesson_decisions d
     left join lateral (
       select actor, reason
@@ -44,6 +42,12 @@ create or replace view v_lesson_decision as
       limit 1
     ) r on true;
 
+-- accounts.v_unlocks says for whom each row counts.
+create or replace view v_recorded_unlocks as
+    select unlock_id, user_id, course_id, lesson_id, basis, stepik_user_id, request_id,
+      case when not is_slice_removed then entitled_by end as entitled_by, unlocked_at, is_sent
+    from unlocks;
+
 create or replace view v_requests as
     select request_id, kind, user_id, course_id, lesson_id, state, detail, at, requested_at,
       message_to_student
@@ -52,8 +56,11 @@ create or replace view v_requests as
 -- Keeps grants when the slice that entitled them is removed from the build, since nobody revoked them. A
 -- module that is only disabled held no entitlements, so its grants are revoked as usual.
 create or replace function keep_grants_of_removed_slices(known text[]) returns void language sql as
-    $$ update access.grants set entitled_by = null
-    where entitled_by <> all (known) and entitled_by not in ('canary', 'rules') and revoked_by is null $$;
+    $$ update access.unlocks set is_slice_removed = false where is_slice_removed and entitled_by = any (known);
+    update access.unlocks k set is_slice_removed = true
+    from access.v_grants g
+    where (g.user_id, g.course_id, g.lesson_id, g.entitled_by) = (k.user_id, k.course_id, k.lesson_id, k.entitled_by)
+      and g.entitled_by <> all (known) and g.revoked_by is null $$;
 
 -- An entitlement with the source 'canary' only tests that videos unlock. Its grants have that value as
 -- entitled_by, and stay out of v_grants, and so out of authors' lists.

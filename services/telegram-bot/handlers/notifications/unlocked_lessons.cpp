@@ -43,7 +43,7 @@ lesson_unlock::lesson_status lesson_status_of(const courses::visible_lesson& l)
 {
     if (l.seen == courses::display_state::open)
         return lesson_unlock::lesson_status::unlocked;
-    return l.at == courses::stage::revoked || l.t.current_verdict.has_lost_access
+    return l.t.current_verdict.action == courses::access_action::revoke
                ? lesson_unlock::lesson_status::locked
                : lesson_unlock::lesson_status::pending;
 }

@@ -21,7 +21,7 @@ bool is_outside_course(const student_status& who)
 {
     return !who.joined_at && who.entitlements.empty() &&
            std::none_of(who.lessons.begin(), who.lessons.end(),
-               [](const lesson_status& l) { return l.is_held_permanently; });
+               [](const lesson_status& l) { return l.is_held_permanently(); });
 }
 
 std::vector<access_rule> replace_rule(std::vector<access_rule> rules, const std::string& scope,
@@ -33,14 +33,32 @@ std::vector<access_rule> replace_rule(std::vector<access_rule> rules, const std:
     return rules;
 }
 
-std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& c,
-    const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
-    const student_status& who, const std::vector<video_source>& sources, base::time_point now)
+std::vector<std::optional<base::time_point>> former_rule_times(const std::vector<lesson>& structure,
+    const std::vector<access_rule>& before, const std::vector<access_rule>& after, const rule_times& saved)
 {
-    const auto is_held = [](const lesson_status& lesson) {
-        return lesson.is_held_permanently || lesson.is_held_by_entitlement;
-    };
-    if (std::ranges::none_of(who.lessons, is_held))
+    std::vector<std::optional<base::time_point>> out;
+    std::optional<base::time_point> former;
+    for (const auto& l : structure) {
+        out.emplace_back();
+        if (l.is_removed)
+            continue;
+        const auto is = rule_for(l, before);
+        const auto would_be = rule_for(l, after);
+        const bool changes = is.rule != would_be.rule || is.days != would_be.days;
+        if (const auto time = saved.find({is.scope, is.scope_id}); changes && time != saved.end())
+            former = time->second;
+        else if (changes || is.rule != rule_kind::with_previous)
+            former.reset();
+        out.back() = former;
+    }
+    return out;
+}
+
+std::vector<std::int64_t> lessons_unlocked_only_by(
+    const courses::course& c, const rule_change& change, const student_status& who, base::time_point now)
+{
+    const auto& after = change.after;
+    if (std::ranges::all_of(who.lessons, [](const lesson_status& lesson) { return lesson.unlocks.empty(); }))
         return {};
     // Leaving, a closure and the end of access would hide what the rules say, and each can be reversed.
     auto running = c;
@@ -50,21 +68,29 @@ std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& c,
     newcomer.own_end.reset();
     newcomer.is_closed = false;
     for (auto& lesson : newcomer.lessons)
-        lesson.is_held_permanently = lesson.is_held_by_entitlement = false;
-    const auto is = evaluate_access(running, before, newcomer, now);
+        lesson.unlocks.clear();
+    const auto is = evaluate_access(running, change.before, newcomer, now);
     const auto would_be = evaluate_access(running, after, newcomer, now);
-    std::vector<bool> is_kept(after.size());
-    for (const auto& source : sources) {
-        const auto from = source.granted_in;
-        const bool was_earned =
-            after[from].is_removed && after[from].rule == rule_kind::on_pass && who.lessons[from].passed;
-        if (source.predates_rule || was_earned || would_be[from].basis)
-            is_kept[source.lesson] = true;
-    }
+    const auto is_still_earned_in = [&](std::int64_t lesson_id) {
+        const auto found = std::ranges::find(after, lesson_id, &unlock_conditions::lesson_id);
+        if (found == after.end())
+            return false;
+        const auto i = static_cast<std::size_t>(found - after.begin());
+        return would_be[i].basis ||
+               (found->is_removed && found->rule == rule_kind::on_pass && who.lessons[i].passed);
+    };
     std::vector<std::int64_t> out;
-    for (std::size_t i = 0; i < after.size(); ++i)
-        if (is_held(who.lessons[i]) && is[i].basis && !would_be[i].basis && !is_kept[i])
+    for (std::size_t i = 0; i < after.size(); ++i) {
+        const auto& lesson = who.lessons[i];
+        const auto is_kept = [&](const courses::unlock& held) {
+            const bool predates_rule = held.unlocked_at < change.former_rule_times[i];
+            return (held.is_permanent() || !lesson.is_held_permanently()) &&
+                   (predates_rule || is_still_earned_in(held.lesson_id));
+        };
+        if (!lesson.unlocks.empty() && is[i].basis && !would_be[i].basis &&
+            std::ranges::none_of(lesson.unlocks, is_kept))
             out.push_back(after[i].lesson_id);
+    }
     return out;
 }
 

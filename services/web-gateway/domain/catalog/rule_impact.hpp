@@ -6,6 +6,7 @@
 #include "coursegate/courses/access_verdict.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,18 +26,24 @@ bool is_outside_course(const student_status& who);
 std::vector<access_rule> replace_rule(std::vector<access_rule> rules, const std::string& scope,
     std::int64_t scope_id, const std::optional<access_rule>& rule);
 
-// A grant through which the student got a lesson's video. Lessons are given by their positions.
-struct video_source
+// When each rule was saved, by its scope and scope ID.
+using rule_times = std::map<std::pair<std::string, std::int64_t>, base::time_point>;
+
+// For each lesson of `structure`, when the rule was saved that `after` replaces; empty if there is none. A lesson that
+// unlocks with the previous one shares that lesson's former rule.
+std::vector<std::optional<base::time_point>> former_rule_times(const std::vector<lesson>& structure,
+    const std::vector<access_rule>& before, const std::vector<access_rule>& after, const rule_times& saved);
+
+// The three lists are parallel.
+struct rule_change
 {
-    std::size_t lesson = 0;
-    std::size_t granted_in = 0; // the lesson itself, or one from which the video was moved
-    bool predates_rule = false;
+    std::vector<unlock_conditions> before, after;
+    std::vector<std::optional<base::time_point>> former_rule_times;
 };
 
 // The student's unlocked lessons that `before` allows, and that nothing would unlock under `after`: no rule, pass,
 // purchase or manual grant. Videos that the student had before the former rule, or earned in another lesson, are left out.
-std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& c,
-    const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
-    const student_status& who, const std::vector<video_source>& sources, base::time_point now);
+std::vector<std::int64_t> lessons_unlocked_only_by(
+    const courses::course& c, const rule_change& change, const student_status& who, base::time_point now);
 
 } // namespace coursegate::web_gateway

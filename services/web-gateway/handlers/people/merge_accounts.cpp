@@ -103,8 +103,8 @@ nlohmann::json merge_preview(const page_translator& tr, const merge_plan& plan)
     data["leaves_email"] = display_email(plan.source.email);
     data["merged_fields"] = format_field_list(tr, plan.merged_fields);
     data["ends"] = format_field_list(tr, plan.dropped_fields);
-    data["opens"] = format_nonzero_count(plan.to_unlock.size());
-    data["closes"] = format_nonzero_count(plan.to_lock.size());
+    data["opens"] = format_nonzero_count(plan.lessons_unlocked);
+    data["closes"] = format_nonzero_count(plan.lessons_locked);
     data["sessions"] = format_nonzero_count(static_cast<std::size_t>(plan.sessions));
     return data;
 }
@@ -178,8 +178,8 @@ async::task<http::response> merge_route(gateway& g, api_call& c)
         out["dry_run"] = is_dry;
         out["merged_fields"] = plan.merged_fields;
         out["dropped_fields"] = plan.dropped_fields;
-        out["lessons_unlocked"] = plan.to_unlock.size();
-        out["lessons_locked"] = plan.to_lock.size();
+        out["lessons_unlocked"] = plan.lessons_unlocked;
+        out["lessons_locked"] = plan.lessons_locked;
         out["sessions_ended"] = plan.sessions;
         return json_response(200, out);
     });

@@ -59,7 +59,7 @@ std::int64_t count_expiring_lessons(const courses::student_course& c)
 {
     return std::ranges::count_if(c.lessons, [](const auto& lesson) {
         return std::ranges::any_of(lesson.grants, [](const courses::trail_grant& g) {
-            return g.state == courses::grant_state::confirmed && (!g.is_lent || g.is_reset);
+            return g.state == courses::grant_state::confirmed && g.entitled_by.empty() && !g.is_revoked;
         });
     });
 }

@@ -23,5 +23,12 @@ revoke execute on function erase_user_from_audit_log(uuid) from public;
 
 -- boomstream-grant finds manual requests here even if their event was lost with its queue.
 create or replace view v_manual_requests as
-    select request_id, kind, course_id, lesson_id, user_id, actor, reason, message_to_student, requested_at
-    from requests where kind in ('grant', 'revoke', 'reset') and undone_at is null;
+    select request_id, kind, course_id, lesson_id, user_id, actor, reason, message_to_student, requested_at,
+        undone_at, stepik_user_id
+    from requests where kind in ('grant', 'revoke', 'reset');
+
+-- The grant or the lock that is in force for a student's lesson.
+create or replace view manual_decisions as
+    select * from (select distinct on (user_id, course_id, lesson_id) * from v_manual_requests where undone_at is null
+        order by user_id, course_id, lesson_id, requested_at desc, request_id desc) last
+    where kind <> 'reset';

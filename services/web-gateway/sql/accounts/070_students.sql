@@ -58,8 +58,8 @@ language sql stable as $$
         or exists (select from learning.v_enrollments e where e.stepik_user_id = u.stepik_user_id
             and e.course_id = any (courses) and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids)))
         or exists (select from accounts.v_contacts c where c.user_id = u.id and c.course_id = any (courses))
-        or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses)
-            and g.entitled_by is null and g.cause is distinct from 'manual')
+        or exists (select from accounts.v_unlocks k where k.user_id = u.id and k.course_id = any (courses)
+            and k.entitled_by is null and k.request_id is null)
         or exists (select from accounts.lesson_views w where w.user_id = u.id and w.course_id = any (courses))
         -- A null would not skip the function, whose time would reveal a hidden account.
         or ((u.created_by = creator or u.guest_course_ids && courses) is true and accounts.creator_has_access(u))) $$;
@@ -92,8 +92,7 @@ begin
     return (u.created_by is not distinct from creator and accounts.creator_has_access(u))
         or exists (select from learning.v_enrollments e where e.stepik_user_id = u.stepik_user_id and e.course_id = any (courses)
             and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids)))
-        or exists (select from access.v_grants g where g.user_id = u.id and g.course_id = any (courses)
-            and g.entitled_by is null and g.cause not in ('manual', 'always'));
+        or exists (select from accounts.v_stepik_unlocks k where k.user_id = u.id and k.course_id = any (courses));
 end $$;
 
 -- Whether the reader sees the phone number and the Telegram username. A search must not match what the page hides.
@@ -140,14 +139,10 @@ returns setof users language sql stable as $$
         and u.id <> all (array(select t.user_id from accounts.v_test_accounts t)) $$;
 
 -- Courses in which the person learns, has earned a video by learning, or has bought something. What others only gave
--- doesn't count: with an invitation an author could else keep the student's own author from helping. Merging turns the
--- other account's lessons into grants manually, which say nothing of whose student somebody is.
+-- doesn't count: with an invitation an author could else keep the student's own author from helping.
 create or replace function courses_of_student(person uuid) returns table (course_id bigint) language sql stable as $$
     select e.course_id from accounts.v_user_enrollments e where e.user_id = person
-    union select g.course_id from access.v_grants g
-    where g.user_id = person and g.entitled_by is null and g.cause not in ('manual', 'always')
-    union select g.course_id from accounts.users j join access.v_grants g on g.user_id = j.id
-    where j.merged_into = person and g.entitled_by is null and g.cause not in ('manual', 'always')
+    union select k.course_id from accounts.v_stepik_unlocks k where k.user_id = person
     union select unnest(d.courses) from accounts.v_personal_data d where d.user_id = person $$;
 
 -- Each student of a course with the last lesson that they have passed, by its position in the course (0: none), and

@@ -44,10 +44,10 @@ create or replace function remember_former_stepik_link() returns trigger languag
 begin
     if new.deleted_at is not null then
         delete from accounts.former_stepik_links where user_id = new.id;
-        delete from accounts.merged_grants where user_id = new.id;
-        delete from accounts.moved_lessons where user_id = new.id;
     elsif old.stepik_user_id is not null and old.stepik_user_id is distinct from new.stepik_user_id then
-        insert into accounts.former_stepik_links values (new.id, old.stepik_user_id) on conflict do nothing;
+        insert into accounts.former_stepik_links as f values (new.id, old.stepik_user_id, old.stepik_id_scope_course_ids)
+        on conflict (user_id, stepik_user_id) do update set unlinked_at = now(),
+            course_ids = case when f.course_ids is not null and excluded.course_ids is not null then f.course_ids || excluded.course_ids end;
     end if;
     return null;
 end $$;
@@ -91,9 +91,8 @@ set local check_function_bodies = off;
 create or replace function restrictions_of(person uuid) returns table (course_id bigint, lesson_id bigint, access_until timestamptz)
 language sql stable as $$
     select d.course_id, d.lesson_id, null::timestamptz
-    from access.v_lesson_decision d join accounts.users u on u.id = d.user_id
-    where d.user_id = person and d.reason = 'locked_manually' and u.deleted_at is null -- erasure closes every lesson
-        and d.closed_by is distinct from 'user/' || person
+    from accounts.manual_decisions d join accounts.users u on u.id = d.user_id
+    where d.user_id = person and d.kind = 'revoke' and u.deleted_at is null and d.actor <> 'user/' || person
     union all
     select e.course_id, null, e.access_until from accounts.student_expiries e where e.user_id = person
         and not exists (select from catalog.v_access_expiries c where c.course_id = e.course_id and c.access_until <= e.access_until)
@@ -102,17 +101,3 @@ language sql stable as $$
     union all
     select course_id, lesson_id, access_until from accounts.retained_restrictions where user_id = person
 $$;
-
--- Whether staff's last word on the lesson is a grant or a lock.
-create or replace function has_manual_decision(person uuid, course bigint, lesson bigint) returns boolean
-language sql stable as $$
-    select coalesce((select kind <> 'reset' from (
-            select request_id, kind, user_id, course_id, lesson_id, requested_at from access.v_requests
-            union all -- those that boomstream-grant has yet to receive
-            select request_id, kind, user_id, course_id, lesson_id, requested_at from accounts.requests where undone_at is null) r
-        where (user_id, course_id, lesson_id) = (person, course, lesson) and kind in ('grant', 'revoke', 'reset')
-          and not exists (select from accounts.merged_grants m where (m.user_id, m.request_id) = (person, r.request_id))
-        order by requested_at desc limit 1), false)
-$$;
-
-create or replace view v_moved_lessons as select user_id, course_id, lesson_id, videos, moved_at from moved_lessons;

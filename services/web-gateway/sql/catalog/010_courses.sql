@@ -9,7 +9,8 @@ $$;
 -- Published.
 create or replace view v_courses as
     select course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext, boomstream_api_key_ciphertext,
-        default_subscription, access_until, sweep_interval_seconds, connected_at, updated_at, archived_at, unlock_on_review
+        default_subscription, access_until, sweep_interval_seconds, connected_at, updated_at, archived_at, unlock_on_review,
+        media_version
     from courses;
 
 create or replace view v_lesson_media as
@@ -20,6 +21,8 @@ create or replace view v_lesson_media as
            array(select p from unnest(previous_videos) with ordinality u (p, ordinal) where not exists (
                select from lesson_media o where (o.course_id, o.boom_media) = (m.course_id, p)) order by ordinal) as previous_videos
     from lesson_media m;
+
+create or replace view v_video_moves as select course_id, from_lesson_id, to_lesson_id, moved_at from video_moves;
 
 create or replace view v_subscriptions as select course_id, subscription_code, kind from subscriptions;
 

@@ -4,14 +4,15 @@
 // Each function runs in the transaction that changes the accounts, and reaches the other daemons through the outbox.
 #pragma once
 
-#include "storage/accounts/merges.hpp"
+#include "coursegate/base/uuid.hpp"
+#include "coursegate/db/pool.hpp"
 
 namespace coursegate::web_gateway {
 
-// If this account has a verified Stepik ID, that ID's former accounts are judged by the rules again, and are notified.
-void reset_former_accounts(db::transaction& tx, const base::uuid& user_id);
+// If this account has a verified Stepik ID, that ID's unlocks no longer count for its former accounts, which are notified.
+void end_former_stepik_links(db::transaction& tx, const base::uuid& user_id);
 
-// Unlocks `plan.to_unlock` in the account that stays, which keeps them on the same terms as the merged account did.
-void carry_over_lessons(db::transaction& tx, const actor& by, const merge_plan& plan);
+// For a merge: `target` keeps what the Stepik IDs of `source` hold, even an ID that does not move.
+void inherit_stepik_links(db::transaction& tx, const base::uuid& target, const base::uuid& source);
 
 } // namespace coursegate::web_gateway

@@ -184,7 +184,7 @@ void publish_account_linked(db::transaction& tx, const actor& by, const base::uu
 {
     if (stepik_user_id) {
         inherit_restrictions(tx, user_id);
-        reset_former_accounts(tx, user_id);
+        end_former_stepik_links(tx, user_id);
     }
     events::account_linked linked;
     linked.user_id = user_id;

@@ -33,15 +33,15 @@ constexpr db::statement claim_former_accounts{"accounts.claim_former_accounts", 
         and (heir.identity_hmac = f.identity_hmac or f.restriction_course_ids is not null)) as is_superseded
     from claimed f)"};
 
-// $2: the former accounts; $3: those that are not superseded. Returns the lessons to lock. An heir's lock may still be
-// on its way to boomstream-grant, so each account passes on its locks until staff lift them in another one.
+// $2: the former accounts; $3: those that are not superseded. Returns the lessons to lock. Each account passes on its
+// locks until staff lift them in another one.
 constexpr db::statement copy_restrictions{"accounts.copy_restrictions", R"(
     with inherited as (select r.* from accounts.former_identities f, accounts.restrictions_of(f.user_id) r
       where f.user_id = any ($2::uuid[]) and f.inherited_by = $1::uuid and (f.restriction_course_ids is null or r.course_id = any (f.restriction_course_ids))
         and r.course_id in (select course_id from catalog.courses)
-        and case when r.lesson_id <> 0 then not exists (select from access.v_requests q
+        and case when r.lesson_id <> 0 then not exists (select from accounts.v_manual_requests q
           where q.user_id = any ($2::uuid[] || $1::uuid) and q.user_id <> f.user_id and (q.course_id, q.lesson_id) = (r.course_id, r.lesson_id)
-            and q.kind in ('grant', 'reset') and q.state <> 'refused' and q.requested_at > f.released_at)
+            and q.kind in ('grant', 'reset') and q.undone_at is null and q.requested_at > f.released_at)
         else f.user_id = any ($3::uuid[]) end),
     expiries as (insert into accounts.student_expiries (user_id, course_id, access_until)
       select $1::uuid, course_id, max(access_until) from inherited where lesson_id is null group by course_id
@@ -49,8 +49,7 @@ constexpr db::statement copy_restrictions{"accounts.copy_restrictions", R"(
     closures as (insert into accounts.course_closures (user_id, course_id)
       select $1::uuid, course_id from inherited where lesson_id = 0 on conflict do nothing)
     select course_id, lesson_id from inherited where lesson_id <> 0
-    except select course_id, lesson_id from access.v_lesson_decision
-      where user_id = $1 and reason in ('locked_manually', 'granted_manually'))"};
+    except select course_id, lesson_id from accounts.manual_decisions where user_id = $1)"};
 
 constexpr db::statement delete_former_identities{"accounts.delete_former_identities", R"(
     delete from accounts.former_identities where ctid = any (array(

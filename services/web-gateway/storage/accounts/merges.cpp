@@ -12,7 +12,6 @@
 #include "storage/audit_log.hpp"
 #include "storage/help/questions.hpp"
 #include "storage/student_scope.hpp"
-#include "storage/work_requests.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -39,25 +38,22 @@ constexpr db::statement select_credentials{"accounts.select_credentials", R"(
       (select count(*) from accounts.sessions s where s.user_id = u.id and s.expires_at > now())::int as sessions
     from accounts.users u where id = $1)"};
 
-// Lessons that were bought, given or won are moved by the slice that owns the entitlement. A manual grant has no row in
-// v_grants while it waits, as in a paused course, and neither has a video that has moved in a closed course.
-constexpr db::statement select_open{"accounts.select_open", R"(
-    select course_id, lesson_id
-    from (select course_id, lesson_id from access.v_grants
-        where user_id = $2 and state <> 'revoked' and revoked_by is null and entitled_by is null
-      union select course_id, lesson_id from access.v_lesson_decision
-        where user_id = $2 and (has_manual_grant and not open or carry_over = 'earned')) g
-    where not exists (select from accounts.requests r where (r.user_id, r.course_id, r.lesson_id) = ($2, g.course_id, g.lesson_id)
-        and r.kind = 'reset' and not exists (select from access.v_requests done where done.request_id = r.request_id))
-      and not exists (select from access.v_grants o where o.user_id = $1 and o.course_id = g.course_id
-        and o.lesson_id = g.lesson_id and not o.has_lapsed)
-    order by 1, 2)"};
+// Only for the preview. Lessons that were bought, given or won are moved by the slice that owns the entitlement.
+constexpr db::statement select_lesson_changes{"accounts.select_lesson_changes", R"(
+    with decided as (select distinct on (course_id, lesson_id) * from accounts.v_manual_requests
+        where user_id in ($1, $2) and undone_at is null order by course_id, lesson_id, requested_at desc),
+      locked as (select * from decided where kind = 'revoke'),
+      unlocked as (select user_id, course_id, lesson_id from access.v_grants
+          where user_id in ($1, $2) and revoked_by is null and state <> 'revoked' and (entitled_by is null or user_id = $1)
+        union select user_id, course_id, lesson_id from decided where kind = 'grant')
+    select (select count(*)::int from locked where user_id = $2) as lessons_locked,
+      (select count(*)::int from (select course_id, lesson_id from unlocked where user_id = $2
+        except select course_id, lesson_id from unlocked where user_id = $1
+        except select course_id, lesson_id from locked) gained) as lessons_unlocked)"};
 
-constexpr db::statement select_closed{"accounts.select_closed", R"(
-    select course_id, lesson_id from access.v_lesson_decision d where user_id = $2 and reason = 'locked_manually'
-      and not exists (select from access.v_grants o where o.user_id = $1 and o.course_id = d.course_id
-        and o.lesson_id = d.lesson_id and not o.has_lapsed)
-    order by 1, 2)"};
+// Of two decisions about a lesson, the later one then wins.
+constexpr db::statement move_manual_requests{"accounts.move_manual_requests",
+    "update accounts.requests set user_id = $1 where user_id = $2 and kind in ('grant', 'revoke', 'reset')"};
 
 // A NULL parameter means that the value does not move.
 constexpr db::statement move_credentials{"accounts.move_credentials", R"(
@@ -278,14 +274,6 @@ void plan_credential_moves(merge_plan& p, const account_credentials& here, accou
         p.dropped_fields.emplace_back("password");
 }
 
-std::vector<course_lesson_id> read_lesson_ids(const pqxx::result& rows)
-{
-    std::vector<course_lesson_id> out;
-    for (const auto& r : rows)
-        out.emplace_back(db::get<std::int64_t>(r, "course_id"), db::get<std::int64_t>(r, "lesson_id"));
-    return out;
-}
-
 merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const base::uuid& source,
     merge_authority authority, account_credentials& theirs)
 {
@@ -308,8 +296,9 @@ merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const
     if (authority == merge_authority::author)
         prevent_author_takeover(out, here, theirs);
     plan_credential_moves(out, here, theirs);
-    out.to_unlock = read_lesson_ids(tx.exec(select_open, target, source));
-    out.to_lock = read_lesson_ids(tx.exec(select_closed, target, source));
+    const auto changes = tx.exec(select_lesson_changes, target, source)[0];
+    out.lessons_unlocked = db::get<int>(changes, "lessons_unlocked");
+    out.lessons_locked = db::get<int>(changes, "lessons_locked");
     return out;
 }
 
@@ -344,9 +333,8 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     for (const auto& whose : {target_id, source}) // notify the previous addresses of both accounts
         queue_security_alert(
             tx, whose, security_change::changed, texts::say("Your two accounts were merged"));
-    carry_over_lessons(tx, by, out);
-    for (const auto& [course_id, lesson_id] : out.to_lock)
-        request_revoke(tx, by, target_id, course_id, lesson_id);
+    inherit_stepik_links(tx, target_id, source);
+    tx.exec(move_manual_requests, target_id, source);
     tx.exec(record_own_plays, target_id);
     tx.exec(move_watched, target_id, source);
     tx.exec(move_watching, target_id, source);

@@ -1,9 +1,9 @@
 // Merges two accounts of one person. The person's data moves to the account that stays; if both have a value, the
 // target account keeps its own. The other account is emptied like a deleted one.
 //
-// This slice changes its own data in one transaction, and asks boomstream-grant to unlock and lock lessons, so that
-// the person keeps what was open in either account. All other data about the person is keyed by the Stepik and
-// Telegram IDs, and follows them.
+// This slice changes its own data in one transaction. No access is copied: the other account's unlocks count for the one
+// that stays (sql/accounts/120_unlocks.sql). All other data about the person is keyed by the Stepik and Telegram IDs, and
+// follows them.
 #pragma once
 
 #include "domain/user.hpp"
@@ -12,14 +12,10 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
 
-#include <cstdint>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace coursegate::web_gateway {
-
-using course_lesson_id = std::pair<std::int64_t, std::int64_t>; // course, lesson
 
 struct merge_plan
 {
@@ -27,8 +23,8 @@ struct merge_plan
     user source;
     std::vector<std::string> merged_fields;  // "email", "stepik", "telegram", "google", "phone", "password"
     std::vector<std::string> dropped_fields; // the same names: both accounts have one, or it becomes invalid
-    std::vector<course_lesson_id> to_unlock; // unlocked only in the source account
-    std::vector<course_lesson_id> to_lock;   // locked by staff in the source account
+    int lessons_unlocked = 0;                // only in the source account
+    int lessons_locked = 0;                  // by staff in the source account
     int sessions = 0;                        // of the source account; they end
 };
 

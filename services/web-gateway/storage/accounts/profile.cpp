@@ -10,7 +10,6 @@
 #include "storage/accounts/teams.hpp"
 #include "storage/audit_log.hpp"
 #include "storage/help/questions.hpp"
-#include "storage/work_requests.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/slices/enabled_modules.hpp"
@@ -100,6 +99,7 @@ constexpr db::statement select_all{"accounts.select_all", R"(
             and (me.stepik_id_scope_course_ids is null or s.course_id = any (me.stepik_id_scope_course_ids))),
           'grants', (select coalesce(jsonb_agg(to_jsonb(g) - 'buyer_ref' - 'revoked_by' - 'revoke_reason'), '[]')
           from access.v_grants g where g.user_id = $1),
+          'unlocks', (select coalesce(jsonb_agg(distinct to_jsonb(k) - 'user_id'), '[]') from accounts.v_unlocks k where k.user_id = $1),
           'notifications_sent', (select coalesce(jsonb_agg(to_jsonb(n) - 'user_id'), '[]') from telegram.v_notifications n
           where n.user_id = $1),
           'blocked_senders', (select coalesce(jsonb_agg(jsonb_build_object('course', sender, 'blocked_at', refused_at)), '[]')
@@ -139,9 +139,9 @@ constexpr db::statement select_all{"accounts.select_all", R"(
 constexpr db::statement select_for_deletion{"accounts.select_for_deletion",
     "select from accounts.users where id = $1 and deleted_at is null for update"};
 
-constexpr db::statement select_open_lessons{"accounts.select_open_lessons",
-    "select distinct course_id, lesson_id from access.v_grants where user_id = $1 and state <> 'revoked'"
-    " order by course_id, lesson_id"};
+constexpr db::statement count_lessons_of_account{"accounts.count_lessons_of_account",
+    "select count(distinct (course_id, lesson_id))::int as lessons from access.v_grants"
+    " where user_id = $1 and state <> 'revoked'"};
 
 constexpr db::statement anonymize_user{"accounts.anonymize_user", R"(
     update accounts.users set email = 'deleted-' || id || '@deleted.invalid', first_name = '', last_name = '',
@@ -225,8 +225,11 @@ constexpr db::statement delete_attempts_of_user{
 constexpr db::statement delete_watching{
     "accounts.delete_watching", "delete from accounts.playback_positions where user_id = $1"};
 
-constexpr db::statement clear_reasons{"accounts.clear_reasons",
-    "update accounts.requests set reason = '', message_to_student = null where user_id = $1"};
+// A reset keeps its Stepik ID while another account has that ID, or the lesson would return there.
+constexpr db::statement anonymize_requests{"accounts.anonymize_requests", R"(
+    update accounts.requests r set reason = '', message_to_student = null, stepik_user_id = (
+      select stepik_user_id from accounts.v_stepik_links l where l.stepik_user_id = r.stepik_user_id and l.user_id <> $1 limit 1)
+    where user_id = $1)"};
 
 // The audit rows stay, but lose their details about the person and the person's addresses. That includes the
 // address of a row by an identity provider (`sign-in/google`), which is the person's own. No database login
@@ -356,7 +359,7 @@ void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)
     tx.exec(anonymize_import_rows, user_id);
     tx.exec(delete_events, user_id);
     auto closing = by;
-    if (is_by_others) // their reason would be shown at each lesson, and may describe the person
+    if (is_by_others) // their reason may describe the person
         closing.why = texts::say("The account was deleted.");
     const auto gone = anonymize_account(tx, closing, user_id);
     write_audit(tx, by, "user.delete", audit_user_name(user_id), nullptr,
@@ -377,12 +380,8 @@ bool contains_personal_data(db::transaction& tx, const base::uuid& user_id, cons
 anonymize_result anonymize_account(db::transaction& tx, const actor& by, const base::uuid& user_id)
 {
     anonymize_result out;
-    tx.exec(clear_reasons, user_id);
-    for (const auto& r : tx.exec(select_open_lessons, user_id)) {
-        request_revoke(
-            tx, by, user_id, db::get<std::int64_t>(r, "course_id"), db::get<std::int64_t>(r, "lesson_id"));
-        ++out.lessons;
-    }
+    tx.exec(anonymize_requests, user_id);
+    out.lessons = db::get<int>(tx.exec(count_lessons_of_account, user_id)[0], "lessons");
     out.sessions = end_all_sessions(tx, by, user_id);
     delete_user_team_data(tx, user_id);
     release_authored_courses(tx, user_id, std::nullopt);

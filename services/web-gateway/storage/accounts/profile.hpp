@@ -60,19 +60,18 @@ std::string export_personal_data(
 // Whether the text contains the person's email, name or phone number.
 bool contains_personal_data(db::transaction& tx, const base::uuid& user_id, const std::string& text);
 
-// Removes all personal data from an account, requests revokes of its unlocked lessons, and returns the counts. The
-// revokes carry `by` and its reason, which is then shown at each lesson, so the reason should reveal nothing about the
-// person.
+// Removes all personal data from an account, and returns how many unlocked lessons and sessions it had. The audit rows
+// carry `by` and its reason, so that should reveal nothing about the person.
 struct anonymize_result
 {
-    std::size_t lessons = 0;
+    int lessons = 0;
     int sessions = 0;
 };
 anonymize_result anonymize_account(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
 // Deletes an account. Only an empty row with the ID stays, because the audit log and the other slices refer to it.
-// Sessions and roles end, the code and the linked accounts are removed, and revokes are requested for unlocked lessons
-// (boomstream-grant removes the buyer from Boomstream). If `by` has no reason, the owner is the one who deletes.
+// Sessions and roles end, the code and the linked accounts are removed, and boomstream-grant deletes its buyers and its
+// unlocks. If `by` has no reason, the owner is the one who deletes.
 void delete_account(db::transaction& tx, actor by, const base::uuid& user_id);
 
 // Deletes the rows of unlinked_chats that the bot has processed by now; returns how many.

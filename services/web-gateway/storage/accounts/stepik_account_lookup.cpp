@@ -156,7 +156,7 @@ base::uuid create_account_from_stepik(db::transaction& tx, const base::keyring& 
         sign_up_user(tx, keys, by, params, {emails, "stepik-" + std::to_string(who.id), n.mail_domain});
     apply_stepik_proof(tx, by, id, who);
     tx.exec(prove_account, id);
-    reset_former_accounts(tx, id);
+    end_former_stepik_links(tx, id);
     return id;
 }
 

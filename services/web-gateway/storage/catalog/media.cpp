@@ -59,6 +59,9 @@ constexpr db::statement update_lesson_of_videos{"catalog.update_lesson_of_videos
     "update catalog.lesson_media set lesson_id = $3, former_lesson_ids = array_remove(former_lesson_ids, $3::bigint) || lesson_id,"
     " set_at = now() where course_id = $1 and lesson_id = $2"};
 
+constexpr db::statement insert_video_move{
+    "catalog.insert_video_move", "insert into catalog.video_moves values ($1, $2, $3, clock_timestamp())"};
+
 constexpr db::statement insert_lesson_without_video{"catalog.insert_lesson_without_video",
     "insert into catalog.lessons_without_video (course_id, lesson_id) values ($1, $2) on conflict do nothing"};
 
@@ -249,6 +252,7 @@ void move_videos(db::transaction& tx, const actor& by, const course& c, std::int
         throw site::validation_error("to_lesson", texts::say("Select a lesson that has no video."));
     if (tx.exec(update_lesson_of_videos, c.id, from, to).affected_rows() == 0)
         throw site::validation_error("lesson", texts::say("This lesson no longer has a video."));
+    tx.exec(insert_video_move, c.id, from, to);
     write_audit(tx, by, "media.change", lesson_target(c.id, to), {{"lesson_id", from}}, {{"lesson_id", to}});
     publish_media_changed(tx, by, c.id, {std::min(from, to), std::max(from, to)});
 }

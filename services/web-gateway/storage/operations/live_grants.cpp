@@ -34,8 +34,7 @@ constexpr db::statement select_live_grants{"access.select_live_grants", R"(
             or accounts.search_matches(u.key_without_username, $4) or accounts.sees_contact_details(u, $1, ''))
           or u.id = any ((select accounts.find_by_stepik_id(
             case when $4 ~ '^[0-9]{1,18}$' then $4::bigint end, $1 is null, coalesce($1, '{}'), ''))::uuid[]))
-        and (g.entitled_by is null and g.cause <> 'manual' or $1 is null
-          or accounts.search_matches(accounts.search_key(u.email), $4)
+        and ($1 is null or accounts.search_matches(accounts.search_key(u.email), $4)
           or exists (select from accounts.contacts_among(array[u.id], false, $1, '')))))
       and ($5::text is null or g.state = $5) and ($6::text is null or g.cause = $6)
       and ($7::timestamptz is null or g.confirmed_at >= $7) and ($8::timestamptz is null or g.confirmed_at < $8)

@@ -101,14 +101,13 @@ struct trail_grant
     std::optional<std::string> revoked_by{};
     std::optional<std::string> revoke_reason{};
     std::optional<base::time_point> end_date{};
-    bool is_lent = false;        // the grant ends with the entitlement that unlocked it
-    bool has_lapsed = false;     // closed because that entitlement has ended
-    std::string entitled_by{};   // of a grant that has lapsed: the service whose entitlement had unlocked it
+    bool is_revoked = false;            // or is about to be, when Boomstream has deleted its buyers
+    bool has_entitlement_ended = false; // that is why it is revoked
+    std::string entitled_by{};          // the slice with whose entitlement it ends; empty: it is permanent
     bool has_no_devices = false; // unlocked, but plays only on devices that the student has used before
 
     std::vector<std::string> videos{}; // the lesson's videos that have a working code through this grant
     bool has_group_code = true;        // its code also unlocks videos that join the subscription later
-    bool is_reset = false; // it was reset to follow the rules, so it lapses although no entitlement has ended
 };
 
 // The student's progress in one part of the lesson's video, across all devices.
@@ -120,7 +119,7 @@ struct trail_watching
     base::time_point last_at{};
 };
 
-// What boomstream-grant decided last, as it has published it.
+// The last manual decision about the lesson. For staff: what boomstream-grant has decided last.
 struct trail_decision
 {
     bool open = false;
@@ -169,8 +168,6 @@ struct access_trail
     std::optional<course_closure> closure{};
     std::optional<expired_access> expired{}; // of the course; see find_expired_access()
 
-    // The lesson is locked because a purchase or a gift has ended, and not because staff have taken it back.
-    bool has_entitlement_ended() const;
     // Unlocked by an entitlement alone: the student has done nothing for it.
     bool is_entitlement_only() const { return entitlement && current_verdict.basis == reason::entitled; }
 };

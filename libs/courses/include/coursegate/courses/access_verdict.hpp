@@ -2,9 +2,10 @@
 // verdict, pages and the bot explain it, and authors use it to preview which students a new rule would benefit.
 // access_verdict.cpp has its two tables.
 //
-// Rules, structure and leaving the course never close an unlocked lesson. Only three things do: a person, the end of
-// access, and the end of an entitlement (bought, given or won) if nothing else has unlocked the lesson. A grant that
-// has not been requested yet follows rules, structure and enrollment in both directions.
+// Rules, structure and leaving the course never close an unlocked lesson, because its unlock is recorded
+// (unlock_history.hpp). Only three things do: a person, the end of access, and the end of an entitlement (bought, given
+// or won) if nothing else has unlocked the lesson. A grant that has not been requested yet follows rules, structure
+// and enrollment in both directions.
 //
 // A paused course unlocks nothing new. A lesson that the student already has is treated as in a running course, so that
 // its video can be replaced and repaired, and can move to another account.
@@ -25,8 +26,10 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/enums.hpp"
+#include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/course.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -35,82 +38,6 @@
 #include <vector>
 
 namespace coursegate::courses {
-
-// --- Input ------------------------------------------------------------------------------------------
-
-// The conditions for unlocking a lesson. They are the same for all students, and computed once per course.
-struct unlock_conditions
-{
-    std::int64_t lesson_id = 0;
-    bool is_removed = false; // not part of the course (any more)
-    bool has_tasks = false;  // a lesson without tasks can't be passed
-    rule_kind rule = rule_kind::on_pass;
-    int days = 0;            // for after_days
-    bool passes_too = false; // the rule is the default: a pass on Stepik counts even under with_previous
-    bool has_video = false;
-    bool names_subscription = false; // some video names a subscription; else the course's default is needed
-    std::vector<std::int64_t> former_lesson_ids{}; // of its videos; who bought one of those keeps the video
-    // A lesson without tasks does not follow its predecessor before it begins on Stepik. Empty for other lessons.
-    std::optional<base::time_point> begins_at{};
-    std::optional<base::time_point> not_before{}; // the date in the author's calendar
-};
-
-// Lessons in course order, vanished ones included.
-std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& structure,
-    const std::vector<access_rule>& rules, const std::vector<media_part>& media);
-
-// A slice's record that the student has bought, was given or has won a course or a lesson.
-struct entitlement
-{
-    std::int64_t lesson_id = 0; // 0: the whole course
-    base::time_point since{};
-    std::optional<base::time_point> until{}; // empty: until the slice says otherwise
-    std::string slice;                       // the slice that reports it: "guest-list"
-    std::string source; // the reference that staff look up in that slice: an order, a ticket
-    std::string cause;  // a translatable text: "guest list"; may be empty
-    bool follows_unlock_rules =
-        false; // true: the lesson's rule applies, too; false: the lesson unlocks at once
-
-    bool is_active_at(base::time_point now) const { return since <= now && (!until || *until > now); }
-};
-
-// The last decision of staff about one student and lesson.
-enum class manual_override
-{
-    none,
-    granted,
-    locked,
-};
-
-// The facts about one student in one lesson that affect the verdict.
-struct lesson_status
-{
-    bool passed = false;
-    bool is_held_permanently = false;    // unlocked, or requested from Boomstream
-    bool is_held_by_entitlement = false; // the same, but it ends with an entitlement
-    bool has_lost_access = false;        // its grant has ended with an entitlement, or by a reset
-    bool confirmed = false;              // unlocked
-    manual_override manual = manual_override::none;
-    bool has_moved = false; // was unlocked in the account from which the student has come
-    bool in_review = false; // every task that is not solved waits for its review
-};
-
-// The facts about one student in one course that affect the verdict.
-struct student_status
-{
-    bool has_account = true;
-    bool has_stepik = false;                     // the account is linked to a Stepik account
-    bool has_code = true;                        // Boomstream's
-    std::optional<base::time_point> joined_at{}; // empty: not enrolled as a student
-    bool has_left = false;                       // was a student of the course, but is no longer
-    bool teaches = false;               // staff of the course on Stepik, which keeps no progress for staff
-    std::vector<lesson_status> lessons; // one for each lesson of the course
-    std::vector<entitlement> entitlements;
-    std::optional<base::time_point> own_end{}; // the end of access that staff have set for this student
-    bool is_closed = false;                    // staff have closed the course for this student
-};
-
-// --- Output ----------------------------------------------------------------------------------------
 
 // Published as text in access.v_lesson_decision.
 enum class reason
@@ -156,17 +83,121 @@ BOOST_DESCRIBE_ENUM(reason, passed, sent_for_review, always, enrolled, with_prev
 std::string_view to_string(reason r);
 std::optional<reason> parse_reason(std::string_view word);
 
+// --- Input ------------------------------------------------------------------------------------------
+
+// The conditions for unlocking a lesson. They are the same for all students, and computed once per course.
+struct unlock_conditions
+{
+    std::int64_t lesson_id = 0;
+    bool is_removed = false; // not part of the course (any more)
+    bool has_tasks = false;  // a lesson without tasks can't be passed
+    rule_kind rule = rule_kind::on_pass;
+    int days = 0;            // for after_days
+    bool passes_too = false; // the rule is the default: a pass on Stepik counts even under with_previous
+    bool has_video = false;
+    bool names_subscription = false; // some video names a subscription; else the course's default is needed
+    // A lesson without tasks does not follow its predecessor before it begins on Stepik. Empty for other lessons.
+    std::optional<base::time_point> begins_at{};
+    std::optional<base::time_point> not_before{}; // the date in the author's calendar
+};
+
+// Lessons in course order, vanished ones included.
+std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& structure,
+    const std::vector<access_rule>& rules, const std::vector<media_part>& media);
+
+// A slice's record that the student has bought, was given or has won a course or a lesson.
+struct entitlement
+{
+    std::int64_t lesson_id = 0; // 0: the whole course
+    base::time_point since{};
+    std::optional<base::time_point> until{}; // empty: until the slice says otherwise
+    std::string slice;                       // the slice that reports it: "guest-list"
+    std::string source; // the reference that staff look up in that slice: an order, a ticket
+    std::string cause;  // a translatable text: "guest list"; may be empty
+    bool follows_unlock_rules =
+        false; // true: the lesson's rule applies, too; false: the lesson unlocks at once
+
+    bool is_active_at(base::time_point now) const { return since <= now && (!until || *until > now); }
+};
+
+// One reason why a student has a lesson: a row of access.unlocks, or what the verdict would record now.
+struct unlock
+{
+    std::int64_t lesson_id = 0; // in which it was earned; its video may have moved since
+    reason basis = reason::stays_open;
+    std::optional<std::int64_t> stepik_user_id{}; // its holder; empty: the account
+    std::optional<base::uuid> request_id{};       // it is void if this manual grant is undone
+    // It lasts only while an entitlement covers `lesson_id`: for the basis `entitled`, one that unlocks at once. The
+    // value is the slice that reported the entitlement. Empty: it is permanent.
+    std::string entitled_by{};
+    base::time_point unlocked_at{};
+    bool is_sent = true; // false: Boomstream has not been asked yet, so the author can still take a rule back
+    std::int64_t id = 0; // 0: not recorded
+
+    bool is_permanent() const { return entitled_by.empty(); }
+};
+
+// The last decision of staff about one student and lesson.
+enum class manual_override
+{
+    none,
+    granted,
+    locked,
+};
+
+// The facts about one student in one lesson that affect the verdict.
+struct lesson_status
+{
+    bool passed = false;
+    bool in_review = false; // every task that is not solved waits for its review
+    bool confirmed = false; // a grant is confirmed, and is not being revoked
+    // These three come from replay_unlocks().
+    std::vector<unlock> unlocks{}; // the sent ones
+    manual_override manual = manual_override::none;
+    std::optional<base::uuid> request_id{}; // of `manual`
+
+    bool is_held_permanently() const { return std::ranges::any_of(unlocks, &unlock::is_permanent); }
+};
+
+// The facts about one student in one course that affect the verdict.
+struct student_status
+{
+    bool has_account = true;
+    std::optional<std::int64_t> stepik_user_id{}; // empty: the account is not linked to Stepik
+    bool has_code = true;                         // at Boomstream; a deleted account has none
+    std::optional<base::time_point> joined_at{};  // empty: not enrolled as a student
+    bool has_left = false;                        // was a student of the course, but is no longer
+    bool teaches = false;               // staff of the course on Stepik, which keeps no progress for staff
+    std::vector<lesson_status> lessons; // one for each lesson of the course
+    std::vector<entitlement> entitlements;
+    std::optional<base::time_point> own_end{}; // the end of access that staff have set for this student
+    bool is_closed = false;                    // staff have closed the course for this student
+};
+
+// --- Output ----------------------------------------------------------------------------------------
+
+// What boomstream-grant does with the lesson's grants.
+enum class access_action
+{
+    deliver, // makes its videos play
+    keep,    // leaves what was sent as it is, and sends nothing new
+    suspend, // deletes the buyers, and keeps the grants for the course's reopening
+    revoke,
+};
+
 struct verdict
 {
     bool open = false; // the lesson is unlocked, or all conditions for unlocking it are met
     courses::reason reason = courses::reason::not_passed; // of that status; pages explain it
+    access_action action = access_action::revoke;
 
     // While something unlocks the lesson:
     std::optional<courses::reason> basis{};   // what does so, as soon as no prerequisite is missing
     std::optional<std::size_t> entitlement{}; // index of the entitlement with which the access ends
+    std::vector<unlock> earned{};             // all that unlocks it now, apart from what is recorded
 
     // While nothing does:
-    bool has_lost_access = false; // an entitlement had unlocked it and has ended, or its grant was reset
+    bool has_lost_access = false;               // an entitlement had unlocked it, and has ended
     std::optional<base::time_point> opens_at{}; // the future day that this lesson or its predecessor awaits
     // The date ahead in the author's calendar, if the student waits for it or can meet the rule before it.
     std::optional<base::time_point> not_before{};

@@ -104,6 +104,14 @@ struct media_part
     }
 };
 
+// The author has moved all videos of one lesson to another. Students keep them (unlock_history.hpp).
+struct video_move
+{
+    std::int64_t from_lesson_id = 0;
+    std::int64_t to_lesson_id = 0;
+    base::time_point moved_at{};
+};
+
 // A rule that an author set on a course, a module or a lesson.
 struct access_rule
 {

@@ -9,6 +9,7 @@
 #include "coursegate/courses/library.hpp"
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/courses/sync_requests.hpp"
+#include "coursegate/courses/unlock_history.hpp"
 #include "coursegate/db/pool.hpp"
 
 #include <map>
@@ -24,11 +25,9 @@ struct student_lesson
     // Holds the missing steps whose position is known, or one of them if the student has not begun the lesson. Of the
     // timestamps it holds only earliest_passed_at.
     std::optional<trail_progress> progress{};
-    std::optional<trail_decision> decision{}; // manual decisions only
-    // For a confirmed grant only the subscription, the videos, the state and the time are filled in.
+    // For a confirmed grant only the subscription, the videos, the state, the time and the terms are filled in.
     std::vector<trail_grant> grants;
     std::vector<trail_watching> watching{}; // parts that have been begun
-    bool stays_open = false; // the reason that boomstream-grant has published; read with the manual decisions
 };
 
 // The student's last "Refresh progress" request.
@@ -47,6 +46,7 @@ struct student_course
     std::optional<trail_health> provider{}; // read only if a grant waits for Boomstream
     std::shared_ptr<const courses::syllabus> syllabus;
     std::vector<student_lesson> lessons; // one for each lesson of the syllabus
+    held_lessons held{};
     std::vector<entitlement> entitlements;
     std::optional<base::time_point> own_end{}; // as in `student_status`
     std::optional<student_check> last_check{}; // only a check of the last ten minutes
@@ -75,8 +75,8 @@ std::optional<student_facts> load_student_facts(
 std::map<base::uuid, std::optional<student_facts>> load_facts_for_students(
     db::transaction& tx, const std::vector<base::uuid>& user_ids, bool with_home_items);
 
-// Reads the manual decisions about the student's lessons into the lessons of `c`.
-void read_manual_decisions(db::transaction& tx, const base::uuid& user_id, student_course& c);
+// Replays the history of a course that load_student_facts() has not listed. `c` needs its course and its syllabus.
+void read_held_lessons(db::transaction& tx, const base::uuid& user_id, student_course& c);
 
 // Marks the student's grants that have no devices left.
 void mark_device_limit_reached(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id,

@@ -29,6 +29,7 @@ struct syllabus
     std::vector<entry> lessons;                                    // in course order, vanished ones included
     std::vector<unlock_conditions> terms;                          // parallel to `lessons`
     std::unordered_map<std::int64_t, std::size_t> index_by_lesson; // lesson id → index in `lessons`
+    std::vector<video_move> moves;
 
     struct step
     {
@@ -77,6 +78,8 @@ std::shared_ptr<const syllabus> load_syllabus(
 // empty before the first structure sync.
 std::vector<lesson> load_course_lessons(db::transaction& tx, std::int64_t course_id);
 std::vector<media_part> load_course_media(db::transaction& tx, std::int64_t course_id); // by lesson and part
+// Call it after load_course_media(), so that no video is known to have moved without its students.
+std::vector<video_move> load_video_moves(db::transaction& tx, std::int64_t course_id);
 std::vector<access_rule> load_access_rules(db::transaction& tx, std::int64_t course_id);
 
 } // namespace coursegate::courses
