@@ -1548,8 +1548,8 @@ paths:
       x-scope: grants
       summary: Set a student's access expiry
       description: >-
-        At that time, the student's videos in this course are locked here and in Boomstream. It cannot be later than the
-        course's expiry. Purchases and gifts keep their own expiry and are listed in `stays_open`.
+        At that time, the student's videos in this course are locked here and in Boomstream. The time replaces the course's
+        expiry, so a later one extends access. Purchases and gifts keep their own expiry and are listed in `stays_open`.
       parameters:
         - $ref: '#/components/parameters/Actor'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -2456,6 +2456,15 @@ paths:
                   - type: object
                     properties:
                       students_losing_access: {type: integer, minimum: 0, description: "In a dry run, the number of students who would lose access earlier."}
+                      students_outlasting:
+                        type: array
+                        description: In a dry run of an earlier expiry, the students whose own expiry is later. They keep access until then.
+                        items:
+                          type: object
+                          required: [user_id, access_until]
+                          properties:
+                            user_id: {type: string, format: uuid}
+                            access_until: {type: string, format: date-time}
                       other_courses:
                         type: array
                         description: The other courses that held a replaced key. Absent if there are none.
@@ -4140,7 +4149,7 @@ paths:
       x-stability: beta
       x-scope: grants
       summary: Revoke access for students who left
-      description: Locks all their lessons in the course. A POST to `undo` within an hour reverts it.
+      description: Resets all their lessons in the course, which locks them until the student enrolls again. It cannot be undone.
       parameters:
         - $ref: '#/components/parameters/Actor'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -4155,7 +4164,6 @@ paths:
               properties:
                 people: {type: array, items: {type: string, format: uuid}, description: The students to include. Defaults to the 200 who left most recently. Repeat until lessons is 0.}
                 reason: {$ref: '#/components/schemas/Reason'}
-                message_to_student: {$ref: '#/components/schemas/MessageToStudent'}
             example: {reason: left the course}
       responses:
         '202':
@@ -4164,11 +4172,10 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [lessons, undo]
+                required: [lessons]
                 properties:
                   lessons: {type: integer, minimum: 0, description: The total for all affected users.}
-                  undo: {type: string, nullable: true, description: The path that undoes this action; null if nothing was unlocked.}
-              example: {lessons: 12, undo: /v1/undo/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8a}
+              example: {lessons: 12}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -4745,7 +4752,7 @@ paths:
                         kind:
                           type: string
                           description: |
-                            problem, stuck, stuck_student, stuck_on_tasks, away, ends.
+                            problem, stuck, stuck_student, stuck_on_tasks, away, former, ends.
                             Daemons add their own kinds, such as sales and homework.
                         sentence: {type: string}
                         facts: {type: string, description: May be empty.}

@@ -93,6 +93,10 @@ inline constexpr kept_history kept_histories[]{
         "solve A1; set_rule A1 manual; link_to_new_account; erase other"},
     {"a reset also counts for the next account",
         "solve A1; set_rule A1 manual; reset ann A1; link_to_new_account; erase other"},
+    {"a student's own date outlasts the course's, and new passes count",
+        "solve A1; end_course A yesterday; end_access ann A next_month; solve A4; wait_a_day"},
+    {"a purchase ends with the later of the two dates",
+        "buy_course ann A for_good; end_access ann A tomorrow; end_course A yesterday; wait_a_day"},
 };
 
 } // namespace coursegate::histories

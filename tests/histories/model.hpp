@@ -124,7 +124,7 @@ struct model
     bool has_come(const std::optional<moment>& time) const { return time && *time <= now; }
     // The request that Undo would cancel now.
     std::optional<request_id> undoable_request() const;
-    // Whether the course is closed for the account, or has ended for everybody.
+    // Whether the course is closed for the account, or has ended and the account's own date does not outlast it.
     bool is_shut_out(account_id account, course_name course) const;
 
     moment now{};

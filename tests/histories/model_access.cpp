@@ -210,7 +210,10 @@ expectation model::expect(account_id account, lesson_name lesson) const
 
 bool model::is_shut_out(account_id account, course_name course) const
 {
-    return accounts[account].closed_courses.contains(course) || has_come(courses.at(course).end);
+    const auto& ends = accounts[account].ends;
+    const bool is_extended = ends.contains(course) && !has_come(ends.at(course));
+    return accounts[account].closed_courses.contains(course) ||
+           (has_come(courses.at(course).end) && !is_extended);
 }
 
 } // namespace coursegate::histories

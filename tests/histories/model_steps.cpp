@@ -142,13 +142,11 @@ bool is_student_of(const model& school, account_id account, course_name course)
            });
 }
 
-// The date cannot be later than the course's.
 bool end_access(model& school, account_id account, const step& next)
 {
     auto& ends = school.accounts[account].ends;
     const auto end = moment_of(school, next.date);
-    const auto course_end = school.courses[next.course].end;
-    if (!is_student_of(school, account, next.course) || (end && course_end && *end >= *course_end))
+    if (!is_student_of(school, account, next.course))
         return false;
     if (!end)
         return ends.erase(next.course) > 0;
@@ -164,11 +162,14 @@ account_id sign_up(model& school, account_name name)
     return school.named[name] = school.accounts.size() - 1;
 }
 
-// Closures and end dates follow the person, but an account's own date stays (decision 14).
-void inherit_restrictions(account_facts& heir, const account_facts& former)
+// Closures and end dates follow the person, but an account's own date stays. An extension is no restriction, and stays
+// where it is (decision 14).
+void inherit_restrictions(const model& school, account_facts& heir, const account_facts& former)
 {
     heir.closed_courses.insert(former.closed_courses.begin(), former.closed_courses.end());
-    heir.ends.insert(former.ends.begin(), former.ends.end());
+    for (const auto& [course, end] : former.ends)
+        if (end < school.courses.at(course).end.value_or(moment::max()))
+            heir.ends.emplace(course, end);
 }
 
 // The documents do not say whether a lock or a reset of one account clears what another had then, once the two meet.
@@ -224,7 +225,7 @@ bool link_stepik(model& school, account_id heir)
     std::ranges::copy(moved, std::back_inserter(school.unlocks));
     for (const auto lesson : every<lesson_name>())
         inherit_lock(school, heir, former, lesson);
-    inherit_restrictions(school.accounts[heir], school.accounts[former]);
+    inherit_restrictions(school, school.accounts[heir], school.accounts[former]);
     return true;
 }
 
@@ -269,9 +270,12 @@ bool merge_into(model& school, account_name name)
     std::ranges::copy(
         school.accounts[source].purchases, std::back_inserter(school.accounts[target].purchases));
     std::ranges::sort(school.accounts[target].purchases, {}, &purchase::step_number);
-    inherit_restrictions(school.accounts[target], school.accounts[source]);
+    inherit_restrictions(school, school.accounts[target], school.accounts[source]);
     for (const auto& [course, end] : school.accounts[source].ends) // Of two dates, the later one stays.
-        school.accounts[target].ends[course] = std::max(school.accounts[target].ends[course], end);
+    {
+        auto& own = school.accounts[target].ends.emplace(course, end).first->second;
+        own = std::max(own, end);
+    }
     return erase(school, the_other(name));
 }
 

@@ -21,7 +21,7 @@ MAX_PER_DASHBOARD = Cost(statements=2, plans=0, buffers=60)
 # Each request has another contact and other words, so a plan that is kept only for equal arguments does not pass.
 # The plans that remain are those of small statements and functions. Buffers vary with the last vacuum.
 MAX_PER_STAFF_PAGE = {
-    "/admin": Cost(statements=22, plans=5, buffers=1500),
+    "/admin": Cost(statements=23, plans=5, buffers=1500),
     "/admin/students": Cost(statements=12, plans=0, buffers=10000),
     "/admin/students?audience=guests": Cost(statements=13, plans=0, buffers=300),
     "/admin/students/{user}": Cost(statements=20, plans=4, buffers=6000),

@@ -26,7 +26,7 @@ public:
         if (!calls)
             return;
         for (bool more = true; more;) {
-            more = make_due_calls(course.state == courses::course_state::connected && !course.has_ended(now));
+            more = make_due_calls(course.state == courses::course_state::connected, now);
             const auto p = reconcile(student, courses, now, base::new_uuid);
             apply_plan(p);
             more = more || !p.coverages.empty() || !p.withdrawn.empty();
@@ -99,7 +99,7 @@ private:
     }
 
     // True when something was done. New videos wait where none may be opened.
-    bool make_due_calls(bool may_open)
+    bool make_due_calls(bool may_open, base::time_point now)
     {
         bool done = false;
         for (std::size_t i = 0; i < student.buyers.size();) {
@@ -116,7 +116,7 @@ private:
                 continue;
             }
             const bool is_new = b.state == boomstream_grant::buyer_state::pending;
-            if (is_new ? may_open : buyers.at(b.subscription) != b.ends_at) {
+            if (is_new ? may_open && b.ends_at > now : buyers.at(b.subscription) != b.ends_at) {
                 buyers[b.subscription] = b.ends_at;
                 b.state = boomstream_grant::buyer_state::live;
                 for (auto& g : student.grants)

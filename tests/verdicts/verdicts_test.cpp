@@ -185,22 +185,26 @@ private:
         return now_ + day * *rc::gen::inRange(-1, 4);
     }
 
-    // The student's own expiry locks every lesson that no entitlement covers, and changes nothing else.
+    // The student's own expiry replaces the course's. It locks no lesson that an entitlement covers before both have passed.
     void check_student_expiry() const
     {
         const auto terms = unlock_conditions_of(structure_, rules_, media_);
         auto who = student_status_of(who_, student_course_state());
         const auto with_end = evaluate_access(course_, terms, who, now_);
         who.own_end.reset();
-        const auto without = evaluate_access(course_, terms, who, now_);
+        auto endless = course_;
+        endless.access_until.reset();
+        const auto without = evaluate_access(endless, terms, who, now_);
         for (std::size_t i = 0; i < terms.size(); ++i) {
             const bool is_covered = std::ranges::any_of(who.entitlements, [&](const courses::entitlement& e) {
                 return e.is_active_at(now_) && (e.lesson_id == 0 || e.lesson_id == terms[i].lesson_id);
             });
-            const bool closes = done_.own_end && *done_.own_end <= now_ && !is_covered;
+            const bool closes = done_.own_end
+                                    ? *done_.own_end <= now_ && (!is_covered || course_.has_ended(now_))
+                                    : course_.has_ended(now_);
             RC_ASSERT(with_end[i].open == (without[i].open && !closes));
             if (course_.access_until)
-                RC_ASSERT(with_end[i].ends_at.value() <= *course_.access_until);
+                RC_ASSERT(with_end[i].ends_at.value() <= *std::max(course_.access_until, done_.own_end));
         }
     }
 

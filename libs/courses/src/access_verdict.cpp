@@ -224,17 +224,18 @@ std::optional<base::time_point> end_of_lesson(const lesson_context& context)
 std::optional<base::time_point> end_of_access(const course& course, std::optional<base::time_point> own_end,
     const std::vector<entitlement>& entitlements, std::int64_t lesson_id, base::time_point now)
 {
+    if (!own_end)
+        return course.access_until;
+    auto end = own_end;
     const auto outlasts = [&](const entitlement& candidate) {
         return (candidate.lesson_id == 0 || candidate.lesson_id == lesson_id) &&
-               candidate.is_active_at(std::max(*own_end, now));
+               candidate.is_active_at(std::max(*end, now));
     };
-    while (own_end) {
-        const auto longer = std::ranges::find_if(entitlements, outlasts);
-        if (longer == entitlements.end())
-            return course.access_until ? std::min(*course.access_until, *own_end) : *own_end;
-        own_end = longer->until;
-    }
-    return course.access_until;
+    while (end && std::ranges::any_of(entitlements, outlasts))
+        end = std::ranges::find_if(entitlements, outlasts)->until;
+    if (!course.access_until)
+        return end;
+    return std::min(end.value_or(base::time_point::max()), std::max(*course.access_until, *own_end));
 }
 
 std::vector<verdict> evaluate_access(const course& course, const std::vector<unlock_conditions>& lessons,

@@ -232,8 +232,9 @@ student_status student_status_of(const trail_student& who, const student_course&
 std::optional<base::time_point> access_expired_at(const student_course& c, base::time_point now)
 {
     const auto holds = [now](const entitlement& e) { return e.is_active_at(now); };
-    const auto own_end = std::ranges::any_of(c.entitlements, holds) ? std::nullopt : c.own_end;
-    const auto end = end_of_access(c.course, own_end, {}, 0, now);
+    auto end = c.own_end ? c.own_end : c.course.access_until;
+    if (std::ranges::any_of(c.entitlements, holds)) // a purchase lasts up to the later of the two dates
+        end = c.course.access_until ? std::max(c.course.access_until, c.own_end) : std::nullopt;
     return end && *end <= now ? end : std::nullopt;
 }
 

@@ -19,7 +19,7 @@ struct local_buyer
     // The buyer reached this state before the list was requested, and no call is in flight. A difference
     // counts only for a settled buyer.
     bool settled = false;
-    base::time_point ends_at{};            // when the course's access ends
+    base::time_point ends_at{};            // when the student's access ends
     std::optional<int> activations_left{}; // the last value seen
     std::optional<int> max_activations{};  // the highest value ever seen
 };

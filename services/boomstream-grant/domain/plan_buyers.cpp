@@ -55,12 +55,6 @@ bool planner::is_paused(std::int64_t course_id) const
     return course != courses_.end() && course->second->state == courses::course_state::paused;
 }
 
-bool planner::has_ended(std::int64_t course_id) const
-{
-    const auto course = courses_.find(course_id);
-    return course != courses_.end() && course->second->has_ended(now_);
-}
-
 bool planner::is_in_running_course(const planned_grant& planned) const
 {
     const auto end = lesson_expiry(planned);
@@ -72,6 +66,14 @@ bool planner::serves_running_course(const buyer_slot& slot) const
 {
     return std::ranges::any_of(
         slot.grants, [&](const planned_grant* planned) { return is_in_running_course(*planned); });
+}
+
+bool planner::is_wanted_by(std::int64_t course_id, const buyer_slot& slot) const
+{
+    return std::ranges::any_of(slot.grants, [&](const planned_grant* planned) {
+        const auto end = lesson_expiry(*planned);
+        return planned->course_id == course_id && planned->claims_scopes() && (!end || *end > now_);
+    });
 }
 
 void planner::move_to_running_course(const buyer_slot& slot)
@@ -96,9 +98,9 @@ void planner::reuse_buyer(buyer_slot& slot)
         return;
     if (slot.awaits_call() && slot.pending->boom_code_version != who.boom_code_version)
         discard_pending_buyer(slot);
-    // A course that has ended makes no call, not even to tell Boomstream of its end. A paused one may never make it, and
-    // must not hold up another course with the same video.
-    if (slot.awaits_call() && (has_ended(slot.pending->course_id) ||
+    // A course makes no call for a buyer that it no longer wants. A paused course may never make its call, and must not hold up another
+    // course with the same video.
+    if (slot.awaits_call() && (!is_wanted_by(slot.pending->course_id, slot) ||
                                   (is_paused(slot.pending->course_id) && serves_running_course(slot))))
         discard_pending_buyer(slot);
     if (slot.live || (slot.pending && (!slot.awaits_call() || slot.pending->is_uncertain)))
@@ -255,12 +257,8 @@ std::optional<base::time_point> planner::latest_expiry(const std::vector<planned
 {
     std::optional<base::time_point> out;
     for (const auto* planned : grants)
-        if (const auto course = courses_.find(planned->course_id);
-            planned->is_active() && course != courses_.end())
-        {
-            const auto latest = course->second->ends_at;
-            out = std::max(out, std::optional(std::min(latest, lesson_expiry(*planned).value_or(latest))));
-        }
+        if (planned->is_active() && courses_.contains(planned->course_id))
+            out = std::max(out, std::optional(lesson_expiry(*planned).value_or(no_expiry_date())));
     return out;
 }
 

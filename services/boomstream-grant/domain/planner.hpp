@@ -152,8 +152,9 @@ private:
     void reuse_buyer(buyer_slot& slot);
     void discard_pending_buyer(buyer_slot& slot);
     bool is_paused(std::int64_t course_id) const;
-    bool has_ended(std::int64_t course_id) const;
     bool is_in_running_course(const planned_grant& planned) const;
+    // Whether the course needs the slot's buyer for a lesson whose access has not ended.
+    bool is_wanted_by(std::int64_t course_id, const buyer_slot& slot) const;
     // Nobody maintains the key of a paused or ended course, so its live buyer goes to a running course that needs it.
     void move_to_running_course(const buyer_slot& slot);
     // Whether a course that is not paused needs the slot's buyer.

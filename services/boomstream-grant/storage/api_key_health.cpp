@@ -70,7 +70,7 @@ constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
             select case
               when (
                 c.state = 'connected'
-                or coalesce(c.access_until > now(), true) and c.course_id in (table courses_with_grants)
+                or c.course_id not in (table catalog.v_ended_courses) and c.course_id in (table courses_with_grants)
               ) then 30
               else 600
             end
@@ -87,7 +87,7 @@ constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
           where q.ok
             and (
               c.state = 'connected'
-              or coalesce(c.access_until > now(), true) and c.course_id in (table courses_with_grants)
+              or c.course_id not in (table catalog.v_ended_courses) and c.course_id in (table courses_with_grants)
             )
             and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'
           order by q.last_ok_at
@@ -120,7 +120,7 @@ constexpr db::statement count_unfinished{"access.count_unfinished", R"(
         where not ok
           and (
             c.state = 'connected'
-            or coalesce(c.access_until > now(), true) and c.course_id in (table courses_with_grants)
+            or c.course_id not in (table catalog.v_ended_courses) and c.course_id in (table courses_with_grants)
           )
       ) as bad,
       (

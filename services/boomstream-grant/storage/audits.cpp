@@ -39,7 +39,7 @@ constexpr db::statement insert_daily{"access.insert_daily", R"(
     from catalog.v_courses c
     where (
         c.state = 'connected'
-        or coalesce(c.access_until > now(), true) and c.course_id in (table courses_with_grants)
+        or c.course_id not in (table catalog.v_ended_courses) and c.course_id in (table courses_with_grants)
       )
       and c.boomstream_api_key_ciphertext is not null
       and c.connected_at < now() - interval '1 day'
@@ -116,7 +116,7 @@ constexpr db::statement select_local_buyers{"access.select_local_buyers", R"(
       case
         when course_id <> $3 or extend then '-infinity'
         when own.access_until is null then $4::timestamptz
-        else least($4, ends_at)
+        else ends_at
       end as ends_at -- with an own end, the end that reconcile() has given the buyer
     from buyers
     left join accounts.v_student_expiries own using (user_id, course_id)
@@ -155,12 +155,10 @@ constexpr db::statement extend_buyers{"access.extend_buyers", R"(
         due_at = now(),
         priority = 'backfill',
         settled_at = now(),
-        ends_at = least($2,
-          (
-            select b.ends_at
-            from accounts.v_student_expiries own
-            where own.user_id = b.user_id and own.course_id = b.course_id
-          ))
+        ends_at = case
+          when (b.user_id, b.course_id) in (select user_id, course_id from accounts.v_student_expiries) then b.ends_at
+          else $2
+        end
     where buyer_id = any($1::uuid[]) and state = 'live' and request_deadline is null)"};
 
 // Deletes again a buyer that we deleted and Boomstream still lists, unless the same student has become a
@@ -242,7 +240,7 @@ constexpr db::statement select_subscriptions_to_check{"access.select_subscriptio
     join catalog.v_courses c using (course_id)
     where course_id = $1
       and (c.state = 'connected' or course_id in (table courses_with_grants))
-      and coalesce(c.access_until > now(), true))"};
+      and c.course_id not in (table catalog.v_ended_courses))"};
 
 constexpr db::statement insert_gone_finding{"access.insert_gone_finding", R"(
     insert into audit_findings (course_id, kind, subscription_code, detail)

@@ -269,6 +269,7 @@ constexpr db::statement mark_buyers_deleted{"access.mark_buyers_deleted", R"(
           and r.course_id = g.course_id
           and r.lesson_id = g.lesson_id
           and r.kind = 'revoke'
+          and g.revocation_kind = 'manual'
         order by r.requested_at desc, r.request_id desc
         limit 1
       ))"};

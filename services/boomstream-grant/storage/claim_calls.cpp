@@ -25,13 +25,13 @@ namespace {
 // The conditions under which the due call of buyer `b` in course `c` may be sent. They are SQL fragments, because
 // PostgreSQL does not inline a function that has a subquery.
 
-// A paused or ended course unlocks nothing new, but its revocations and expiry changes are still sent. So are the
+// Nothing is added that has expired, or for a paused course, but revocations and expiry changes are still sent. So are the
 // buyers of lessons that a paused course keeps unlocked. Its other buyers stop here at once, before the planner has
 // dropped them.
 const std::string course_allows_call = R"(
     (
       b.state in ('closing', 'live')
-      or not c.has_ended
+      or b.ends_at > now()
         and (
           c.connected
           or exists (
@@ -85,7 +85,7 @@ const std::string email_is_decided = R"(
 // Reads course by course, so that the query never scans the backlog of a course with a broken key.
 const std::string select_due_calls_sql = fmt::format(R"(
     select d.*
-    from unnest($1::bigint[], $2::boolean[], $5::boolean[]) as c (course_id, connected, has_ended)
+    from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected)
     cross join lateral (
       select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.scope, b.state,
         b.call_number, b.rank, b.due_at, b.position
@@ -458,7 +458,7 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
     const auto priority = options.priority;
     callable_courses callable;
     std::vector<std::int64_t> course_ids;
-    std::vector<bool> connected, ended;
+    std::vector<bool> connected;
     for (const auto& course : courses) {
         auto key = usable_api_key(keys, course);
         if (key.empty() || !options.limiter.has_free_slot(course.course_id, priority))
@@ -466,10 +466,9 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
         callable[course.course_id] = {std::move(key), key_digest_of(course)};
         course_ids.push_back(course.course_id);
         connected.push_back(course.connected);
-        ended.push_back(course.has_ended);
     }
     const auto due = read_calls_in_turn(
-        tx.exec(select_due_calls, course_ids, connected, priority, options.max_calls, ended), options);
+        tx.exec(select_due_calls, course_ids, connected, priority, options.max_calls), options);
     if (due.empty())
         return {};
 

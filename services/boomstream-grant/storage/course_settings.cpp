@@ -9,7 +9,7 @@
 namespace coursegate::boomstream_grant {
 
 BOOST_DESCRIBE_STRUCT(course_row, (),
-    (course_id, connected, default_subscription, has_ended, key_works, writes_paused, opens_to_all, version,
+    (course_id, connected, default_subscription, key_works, writes_paused, opens_to_all, version,
         unlock_on_review))
 
 using db::get;
@@ -96,7 +96,6 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
 
 constexpr db::statement select_courses{"access.select_courses", R"(
     select c.course_id, c.state = 'connected' as connected, c.default_subscription, c.access_until,
-      coalesce(c.access_until <= now(), false) as has_ended,
       c.boomstream_api_key_ciphertext, coalesce(h.ok, true) as key_works,
       coalesce(v.version, 0) + c.media_version as version,
       exists (select from accounts.v_boomstream_pause) as writes_paused,

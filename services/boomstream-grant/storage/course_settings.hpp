@@ -31,7 +31,6 @@ struct course_row
 {
     std::int64_t course_id = 0;
     bool connected = true;
-    bool has_ended = false; // access to its videos has ended, by the database's clock
     std::optional<std::string> default_subscription;
     base::time_point ends_at{};
     std::string api_key_box;    // empty: the author gave no key

@@ -194,6 +194,7 @@ constexpr db::statement revoke_grants{"access.revoke_grants", R"(
           and r.course_id = g.course_id
           and r.lesson_id = g.lesson_id
           and r.kind = 'revoke'
+          and g.revocation_kind = 'manual'
         order by r.requested_at desc, r.request_id desc
         limit 1
       ))"};

@@ -31,7 +31,7 @@ constexpr db::statement select_unresolved{"access.select_unresolved", R"(
               where q.ok
                 and (
                   c.state = 'connected'
-                  or coalesce(c.access_until > now(), true) and c.course_id in (table courses_with_grants)
+                  or c.course_id not in (table catalog.v_ended_courses) and c.course_id in (table courses_with_grants)
                 )
                 and (select max(last_ok_at) from provider_health) < now() - interval '1 minute'
               order by q.last_ok_at

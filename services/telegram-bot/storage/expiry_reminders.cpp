@@ -21,13 +21,15 @@ constexpr db::statement select_page{"telegram.select_page", R"(
 
 // Telegram first, then email if Telegram failed; each channel has its own notification id. `ends` has the courses'
 // ends and the students' own. An end is announced only if it closes an unlocked video: an entitlement keeps its
-// lessons open beyond the student's own end.
+// lessons open beyond an own end that `is_early`, but not beyond the later of the two dates.
 constexpr db::statement select_unnotified_expiries{"telegram.select_unnotified_expiries", R"(
     select s.user_id, c.course_id, coalesce(nullif(c.title, ''), c.course_id::text) as title, ends.access_until,
       first.state = 'failed' as tried, case when first.state = 'failed' then ids.by_mail else ids.by_bot end as notification_id
-    from (select e.course_id, e.access_until, s.user_id, false as is_own from catalog.v_access_expiries e, accounts.v_students s
-      union all select o.course_id, o.access_until, o.user_id, true from accounts.v_student_expiries o where not exists (
-        select from catalog.v_access_expiries e where e.course_id = o.course_id and e.access_until <= o.access_until)) ends
+    from (select e.course_id, e.access_until, s.user_id, false as is_early from catalog.v_access_expiries e, accounts.v_students s
+      where not exists (select from accounts.v_student_expiries o
+        where o.user_id = s.user_id and o.course_id = e.course_id and o.access_until >= e.access_until)
+      union all select o.course_id, o.access_until, o.user_id, not coalesce(e.access_until <= o.access_until, false)
+      from accounts.v_student_expiries o left join catalog.v_access_expiries e using (course_id)) ends
     join catalog.v_course_titles c on c.course_id = ends.course_id
     join accounts.v_students s on s.user_id = ends.user_id and ($1::uuid is null or ends.user_id > $1) and ends.user_id <= $2
     left join accounts.v_student_expiries own on own.user_id = s.user_id and own.course_id = c.course_id
@@ -39,7 +41,7 @@ constexpr db::statement select_unnotified_expiries{"telegram.select_unnotified_e
       and not exists (select from accounts.v_course_closures k where k.user_id = s.user_id and k.course_id = c.course_id)
       and exists (select from access.v_grants g
         where g.user_id = s.user_id and g.course_id = c.course_id and g.state = 'confirmed'
-          and case when ends.is_own or own.access_until < ends.access_until then ends.is_own <> exists (
+          and case when ends.is_early or own.access_until < ends.access_until then ends.is_early <> exists (
             select from access.v_entitlements t where t.user_id = s.user_id and t.course_id = c.course_id
               and coalesce(t.lesson_id = g.lesson_id, true) and t.since <= ends.access_until
               and coalesce(t.until > ends.access_until, true)) else true end)

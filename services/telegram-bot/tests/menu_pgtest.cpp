@@ -380,8 +380,10 @@ TEST_CASE("/my shows the newest video first, /why one lesson for each reason, /n
 TEST_CASE("the bot shows the access expiry date both before and after it", "[telegram]")
 {
     student_fixture s;
-    s.sql("insert into accounts.student_expiries select id, 5, '2099-01-01' from accounts.users");
     const std::string end = GENERATE("catalog.courses", "accounts.student_expiries");
+    if (end == "accounts.student_expiries") // It replaces the course's date, which has passed.
+        s.sql("insert into accounts.student_expiries select id, 5, '2099-01-01' from accounts.users;"
+              "update catalog.courses set access_until = '2026-01-01'");
     s.sql("update " + end + " set access_until = now() + interval '1 day'");
     CHECK_THAT(render_as_text(s.run_command(handle_start)),
         Contains("1 video unlocked\n⏳ Videos available until "));

@@ -193,9 +193,14 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
     query();
     CHECK(s.count_rows("telegram.notifications") == 0);
 
-    // The course's end, or the students' own. Of two ends only the earlier one closes anything.
+    // The students' own end replaces the course's, whether it is earlier or later.
+    s.sql("insert into accounts.student_expiries select id, 5, now() + interval '9 days' from accounts.users;"
+          "update catalog.courses set access_until = now() + interval '1 day'");
+    query();
+    CHECK(s.count_rows("telegram.notifications") == 0);
+    s.sql("delete from accounts.student_expiries");
     const auto [of_course, own] =
-        GENERATE(table<std::string, std::string>({{"1", "2"}, {"2", "1"}, {"8", "1"}}));
+        GENERATE(table<std::string, std::string>({{"-1", "2"}, {"1", "2"}, {"2", "1"}, {"8", "1"}}));
     s.sql("insert into accounts.student_expiries select id, 5, now() + interval '" + own +
           " days' from accounts.users;"
           "update catalog.courses set access_until = now() + interval '" +

@@ -15,7 +15,8 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(undoable_batch, (), (batch_id, opens, course_id, lessons, people, email, at))
+BOOST_DESCRIBE_STRUCT(
+    undoable_batch, (), (batch_id, opens, course_id, lessons, email, at, is_course_paused, lacks_video))
 
 namespace {
 
@@ -26,16 +27,13 @@ constexpr db::statement insert_batch{"accounts.insert_batch", R"(
       case when $1 <> 'grant' then accounts.stepik_id_in_course(t.user_id, $2) end
     from unnest($5::uuid[], $6::uuid[], $7::bigint[]) as t (request_id, user_id, lesson_id))"};
 
-// One of the two is null. $1: batches for this student alone; $2: batches in this course.
 constexpr db::statement select_undoable{"accounts.select_undoable", R"(
-    select r.batch_id, min(r.kind) = 'grant' as opens, r.course_id, count(*)::int as lessons,
-      count(distinct r.user_id)::int as people, coalesce(min(u.email), '') as email, min(r.requested_at) as at
-    from accounts.requests r left join accounts.users u on u.id = r.user_id
-    where r.undone_at is null and r.requested_at > now() - interval '1 hour' and r.batch_id in (
-      select batch_id from accounts.requests
-      where requested_at > now() - interval '1 hour' and (user_id = $1 or course_id = $2) and batch_id is not null)
-    group by r.batch_id, r.course_id having $1 is null or count(distinct r.user_id) = 1 order by at desc limit 5)",
-    db::plan_each_call};
+    select r.batch_id, min(r.kind) = 'grant' as opens, r.course_id, count(*)::int as lessons, coalesce(min(u.email), '') as email,
+      min(r.requested_at) as at, bool_or(c.state = 'paused') as is_course_paused,
+      bool_or(not exists (select from catalog.lesson_media m where (m.course_id, m.lesson_id) = (r.course_id, r.lesson_id))) as lacks_video
+    from accounts.requests r left join accounts.users u on u.id = r.user_id join catalog.courses c using (course_id)
+    where r.user_id = $1 and r.batch_id is not null and r.undone_at is null and r.requested_at > now() - interval '1 hour'
+    group by r.batch_id, r.course_id order by at desc limit 5)"};
 
 constexpr db::statement undo_requests{"accounts.undo_requests", R"(
     update accounts.requests set undone_at = now()
@@ -105,12 +103,7 @@ created_batch create_access_batch(db::transaction& tx, const actor& by, bool ope
 
 std::vector<undoable_batch> undoable_batches_for_user(db::transaction& tx, const base::uuid& user_id)
 {
-    return db::read_all<undoable_batch>(tx.exec(select_undoable, user_id, std::nullopt));
-}
-
-std::vector<undoable_batch> undoable_batches_in_course(db::transaction& tx, std::int64_t course_id)
-{
-    return db::read_all<undoable_batch>(tx.exec(select_undoable, std::nullopt, course_id));
+    return db::read_all<undoable_batch>(tx.exec(select_undoable, user_id));
 }
 
 int undo_access_batch(

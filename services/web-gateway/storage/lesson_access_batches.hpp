@@ -1,4 +1,4 @@
-// Lessons that staff unlocks or locks manually in one action, for one student or many. Each lesson is its own request,
+// Lessons that staff unlocks or locks manually in one action for one student. Each lesson is its own request,
 // but they make one line in a student's timeline and in the audit log, and for a while they can be undone together.
 #pragma once
 
@@ -33,14 +33,14 @@ struct undoable_batch
     base::uuid batch_id{};
     bool opens = false;
     std::int64_t course_id = 0;
-    int lessons = 0; // of all its people together
-    int people = 0;
-    std::string email; // of one of them
+    int lessons = 0;
+    std::string email; // of the student
     base::time_point at{};
+    bool is_course_paused = false;
+    bool lacks_video = false; // one of its lessons does
 };
-// Newest first. undoable_batches_for_user returns only batches that concern no other student.
+// Newest first.
 std::vector<undoable_batch> undoable_batches_for_user(db::transaction& tx, const base::uuid& user_id);
-std::vector<undoable_batch> undoable_batches_in_course(db::transaction& tx, std::int64_t course_id);
 
 // Restores the state before the batch and returns its number of lessons. Throws `request_error`: forbidden, or
 // not_found naming "id" if there is no such batch, it was undone already, or an hour has passed.

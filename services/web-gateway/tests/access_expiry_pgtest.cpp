@@ -113,9 +113,9 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
     CHECK(clara.get(page).contains("Unlocked lessons that this date applies to: 1."));
     CHECK(clara.get(page + "/courses/5/closure").contains("the student will lose: 1."));
     c.g.sql("update catalog.courses set access_until = '2090-01-01'");
-    const auto later = send("set", "2091-01-01");
+    const auto later = send("set", "2101-01-01");
     CHECK(later.status == 422);
-    CHECK((later.contains("later than the course end date.</p>") && later.contains("value=\"2091-01-01\"") &&
+    CHECK((later.contains("Check the year in the end date.</p>") && later.contains("value=\"2101-01-01\"") &&
            later.contains("value=\"spring group\"")));
     CHECK(send("set", "").status == 422);
     CHECK(send("set", "0026-01-05").status == 422);
@@ -167,6 +167,44 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
     CHECK(c.g.query_value("select string_agg(user_id::text, ' ') from accounts.student_expiries") == other);
     c.g.call("DELETE", "/v1/users/" + other, R"({"reason": "asked for it"})");
     CHECK(c.g.count_rows("accounts.student_expiries") == 0);
+}
+
+TEST_CASE(
+    "a student's later date outlasts the course's end, and no unlock is accepted without it", "[own end]")
+{
+    classroom c;
+    c.sign_in();
+    c.add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
+    auto clara = c.signed_in_browser("clara@example.net", "333333333");
+    const auto student = "/v1/users/" + c.anna;
+    const auto unlock = [&] {
+        return c.g.call("POST", student + "/lessons",
+            R"({"course": 5, "action": "open", "lessons": [504], "reason": "ill"})");
+    };
+    c.g.sql("update catalog.courses set access_until = '2026-01-05 12:00+00'");
+    CHECK(unlock().error_summary() == "400 invalid_value course");
+    CHECK(c.g.count_rows("accounts.requests") == 0);
+
+    REQUIRE(c.g.call("PUT", student + "/courses/5/access-expiry",
+                   R"({"access_until": "2080-01-01T12:00:00Z", "reason": "ill"})")
+                .status == 200);
+    CHECK(c.b.get("/lessons/501").contains(">Watch</span></button>"));
+    CHECK_FALSE(c.dashboard().contains("expired"));
+    CHECK(unlock().status == 202);
+
+    c.g.sql("update catalog.courses set access_until = null");
+    const auto tried =
+        c.g.call("PUT", "/v1/courses/5", R"({"access_until": "2070-01-01T00:00:00Z", "dry_run": true})");
+    CHECK(tried.at("/students_losing_access") == "0");
+    CHECK(tried.at("/students_outlasting/0/user_id") == c.anna);
+    const auto question = clara.post(
+        "/admin/courses/5", {{"csrf", clara.csrf()}, {"title", ""}, {"access_until", "2070-01-01"}});
+    CHECK(question.contains(
+        "1 student has their own end date and keeps access longer: Anna (1 January 2080)."));
+    CHECK(c.g.count_rows("catalog.courses where access_until is not null") == 0);
+
+    REQUIRE(c.g.call("PUT", student + "/courses/5/closure", R"({"reason": "x"})").status == 200);
+    CHECK(unlock().error_summary() == "400 invalid_value course");
 }
 
 TEST_CASE("a closed course shows the author's message everywhere and plays nothing, until it is reopened")

@@ -528,6 +528,9 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
                 o.link_telegram(o.anna);
                 once.emplace_back("X-Actor", o.anna);
             }
+            if (name == "updateLessonAccess") // Earlier examples have shut her out.
+                o.g.sql("delete from accounts.course_closures; delete from accounts.student_expiries;"
+                        "update catalog.courses set access_until = null");
             if (name == "resetSecondFactor")
                 o.g.sql(
                     "insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at) values ('" +

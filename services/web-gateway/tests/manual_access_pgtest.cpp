@@ -172,21 +172,23 @@ TEST_CASE("an author sees unenrolled students who still have access, and revokes
     const auto sentence = "1 student left the course on Stepik and still has access to its videos.";
     CHECK(c.clara.get("/admin/courses/5").contains(sentence));
     CHECK(c.clara.get("/admin/students").contains(sentence));
+    CHECK(c.clara.get("/admin").contains(sentence));
     const auto page = c.clara.get("/admin/courses/5/former-students");
+    CHECK(page.contains("This cannot be undone."));
     CHECK(page.contains("Anna"));
     CHECK(page.contains("Lock 2 lessons"));
     fields form{{"csrf", c.clara.csrf()}, {"once", base::to_string(base::new_uuid())},
-        {"people", page.hidden_field("people")}, {"reason", "refunded"}, {"message_to_student", ""}};
+        {"people", page.hidden_field("people")}, {"reason", "refunded"}};
     CHECK(c.clara.post("/admin/courses/5/former-students", form).status == 303);
     CHECK(c.clara.post("/admin/courses/5/former-students", form).status == 303);
-    CHECK(c.g.count_events("grant_revoke_requested") == 2);
+    CHECK(c.g.query_value("select string_agg(kind, ' ') from accounts.requests") == "reset reset");
     const auto after = c.clara.get("/admin/courses/5/former-students?done=closed");
     CHECK(after.contains("No unenrolled students have access to the course videos."));
-    CHECK(after.contains("2 lessons were locked manually for anna@example.org, just now."));
 
     const auto key = c.create_api_key(c.claras_id, {"read", "grants"});
     CHECK(c.call_with_key(key, "GET", "/v1/courses/5/former-students").at("/people") == "[]");
-    c.g.sql("update accounts.requests set requested_at = now() - interval '2 minutes'");
+    c.g.sql(
+        "update accounts.requests set requested_at = now() - interval '2 hours'"); // she has come back, and left again
     CHECK(
         c.call_with_key(key, "GET", "/v1/courses/5/former-students").at("/people/0/lessons") == "[501,502]");
     CHECK(c.call_with_key(key, "POST", "/v1/courses/5/former-students", R"({"reason": "refunded"})")

@@ -38,10 +38,9 @@ begin
             where show_id = m.source::uuid and state = 'cancelled') end;
     is_confirmed_loss := access_loss_cause is not null;
     if access_loss_cause is null and m.access_reason = 'course' then
-        access_loss_cause := case when exists (
-            select from catalog.v_access_expiries where course_id = m.source::bigint and access_until <= now()
-            union all select from accounts.v_student_expiries
-            where user_id = account and course_id = m.source::bigint and access_until <= now()) then 'ended'
+        access_loss_cause := case when coalesce(
+            (select access_until from accounts.v_student_expiries where user_id = account and course_id = m.source::bigint),
+            (select access_until from catalog.v_access_expiries where course_id = m.source::bigint)) <= now() then 'ended'
             when (select is_included_with_course from telegram.channels where channel_id = m.channel_id) then 'course_closed' end;
     elsif access_loss_cause is null and m.access_reason = 'show' then
         access_loss_cause := (select 'ticket_gone' from telegram.channel_shows where channel_id = m.channel_id and show_id = m.source::uuid);

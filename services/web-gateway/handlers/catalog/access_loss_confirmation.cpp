@@ -14,6 +14,11 @@ constexpr auto confirmed_loss_field = "students_losing_access";
 
 } // namespace
 
+bool has_confirmed_loss(const site::form& sent)
+{
+    return sent.all().contains(confirmed_loss_field);
+}
+
 int read_confirmed_loss(site::form& sent)
 {
     return static_cast<int>(

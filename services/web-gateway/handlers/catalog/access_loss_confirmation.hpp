@@ -19,6 +19,8 @@ struct access_loss_question
     std::string back_path;
 };
 
+bool has_confirmed_loss(const site::form& sent);
+
 // The number that the sender has confirmed; 0 if nothing was asked yet. Throws `request_error`.
 int read_confirmed_loss(site::form& sent);
 

@@ -1,6 +1,7 @@
 #include "handlers/catalog/course_settings_page.hpp"
 
 #include "domain/catalog/rule_validation.hpp"
+#include "domain/user.hpp"
 #include "handlers/catalog/access_loss_confirmation.hpp"
 #include "handlers/catalog/connection_test_pages.hpp"
 #include "handlers/catalog/course_pages.hpp"
@@ -17,6 +18,7 @@
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -79,6 +81,35 @@ std::string last_access_day(const course& c, const visitor& who)
                : std::string();
 }
 
+std::string describe_earlier_end(const page_translator& tr, const put_course_result& preview)
+{
+    constexpr std::size_t max_named = 10;
+    const auto end = *preview.course.access_until;
+    std::vector<std::string> sentences;
+    if (preview.students_losing_access > 0) {
+        sentences.push_back(tr.plural(
+            say("{n} person has unlocked videos in this course. Their access will expire earlier, on {day}."),
+            say("{n} people have unlocked videos in this course. Their access will expire earlier, on "
+                "{day}."),
+            preview.students_losing_access, {{"day", tr.format_day(end)}}));
+        if (end <= tr.now())
+            sentences.push_back(tr.text(say("That date has passed, so the videos are locked at once.")));
+    }
+    std::vector<std::string> names;
+    for (const auto& student : preview.students_outlasting)
+        if (names.size() < max_named)
+            names.push_back(name_or_email(student.name, student.email) + " (" +
+                            tr.format_last_day(student.access_until) + ")");
+    if (names.size() < preview.students_outlasting.size())
+        names.emplace_back("…");
+    if (!names.empty())
+        sentences.push_back(tr.plural(
+            say("{n} student has their own end date and keeps access longer: {students}."),
+            say("{n} students have their own end dates and keep access longer: {students}."),
+            std::ssize(preview.students_outlasting), {{"students", fmt::to_string(fmt::join(names, ", "))}}));
+    return fmt::to_string(fmt::join(sentences, " "));
+}
+
 // One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
 async::task<http::response> change_settings(gateway& g, http::request& request, const visitor& who)
 {
@@ -102,37 +133,33 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
         end_of_day = texts::within_last_day(day->to); // in the author's calendar
     desired.state = f.text_or("paused", "") == "on" ? course_state::paused : course_state::connected;
     desired.unlock_on_review = f.text_or("unlock_on_review", "") == "on";
+    const bool is_confirmed = has_confirmed_loss(f);
     desired.students_losing_access = read_confirmed_loss(f);
     f.reject_unread_fields();
     const auto source = credentials_source(desired, g.environment_course);
     const auto by = who.as_actor(request);
     course there;
-    int concerned = 0; // people who lose access earlier, if more than the author was told
+    put_course_result preview;
+    bool needs_confirmation = false;
     co_await g.db.transact([&](db::transaction& tx) {
         there = require_course(tx, desired.id, "course");
         if (there.archived_at)
             desired.state = there.state;
         // An unchanged day keeps the stored time: access may have ended at noon.
         desired.access_until = until == last_access_day(there, who) ? there.access_until : end_of_day;
-        concerned = put_course(tx, g.keys, by, desired, source, true).students_losing_access;
-        if (concerned > desired.students_losing_access)
-            return;
-        concerned = 0;
-        put_course(tx, g.keys, by, desired, source);
+        preview = put_course(tx, g.keys, by, desired, source, true);
+        needs_confirmation = preview.students_losing_access > desired.students_losing_access ||
+                             (!is_confirmed && !preview.students_outlasting.empty());
+        if (!needs_confirmation)
+            put_course(tx, g.keys, by, desired, source);
     });
-    if (concerned == 0)
+    if (!needs_confirmation)
         co_return http::response::redirect(course_settings_path(desired.id) + "?done=settings");
 
     const page_translator tr(g.pages, who);
-    auto sentence = tr.plural(
-        say("{n} person has unlocked videos in this course. Their access will expire earlier, on {day}."),
-        say("{n} people have unlocked videos in this course. Their access will expire earlier, on "
-            "{day}."),
-        concerned, {{"day", tr.format_day(**desired.access_until)}});
-    if (**desired.access_until <= tr.now())
-        sentence += " " + tr.text(say("That date has passed, so the videos are locked at once."));
-    const access_loss_question question{concerned, tr.text(say("Earlier expiry date")), sentence,
-        tr.text(say("Yes, end access earlier")), course_settings_path(desired.id)};
+    const auto sentence = describe_earlier_end(tr, preview);
+    const access_loss_question question{preview.students_losing_access, tr.text(say("Earlier expiry date")),
+        sentence, tr.text(say("Yes, end access earlier")), course_settings_path(desired.id)};
     co_return confirm_access_loss(g, request, who, there, f, question);
 }
 

@@ -284,8 +284,13 @@ async::task<http::response> put_course_route(gateway& g, api_call& c)
         auto out = json_of(done.course);
         for (const auto& update : updates)
             out["other_courses"].push_back(key_update_json(update));
-        if (dry_run)
+        if (dry_run) {
             out["students_losing_access"] = done.students_losing_access;
+            out["students_outlasting"] = nlohmann::json::array();
+            for (const auto& student : done.students_outlasting)
+                out["students_outlasting"].push_back(
+                    {{"user_id", json_of(student.user_id)}, {"access_until", json_of(student.access_until)}});
+        }
         return json_response(done.created && !dry_run ? 201 : 200, out);
     });
 }

@@ -2,6 +2,7 @@
 
 #include "domain/errors.hpp"
 #include "domain/user.hpp"
+#include "handlers/catalog/course_pages.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/operations/problem_alert.hpp"
@@ -11,6 +12,7 @@
 #include "storage/operations/agenda_items.hpp"
 #include "storage/operations/blocked_videos.hpp"
 #include "storage/operations/expiry_calendar.hpp"
+#include "storage/people/former_students.hpp"
 #include "storage/people/student_list.hpp"
 
 #include "coursegate/base/money.hpp"
@@ -196,6 +198,17 @@ struct agenda_writer
                                           say("{n} students have been inactive for two weeks"), people));
     }
 
+    // `people`: by course.
+    void add_former_students(
+        const std::vector<course>& courses, const std::map<std::int64_t, int>& people) const
+    {
+        for (const auto& c : courses)
+            if (const auto found = people.find(c.id);
+                found != people.end() && !c.archived_at && !c.has_ended(tr.now()))
+                lines.push_back({"former", unenrolled_summary(tr, found->second), c.title,
+                    {{tr.text(say("View list")), unenrolled_page_path(c.id)}}});
+    }
+
     void add_expiring_access(db::transaction& tx, const std::vector<std::int64_t>& courses) const
     {
         student_scope scope;
@@ -239,6 +252,7 @@ agenda read_agenda(db::transaction& tx, const visitor& who, const page_translato
     writer.add_blocked_students(count_blocked_students(tx, out.courses));
     writer.add_stuck_students(stuck);
     writer.add_inactive_students(count_student_segments(tx, out.courses).away);
+    writer.add_former_students(courses, count_former_students(tx, out.courses));
     writer.add_expiring_access(tx, out.courses);
     std::stable_partition(out.lines.begin(), out.lines.end(), [](const agenda_line& l) { return l.is_news; });
     return out;

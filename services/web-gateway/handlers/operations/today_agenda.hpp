@@ -23,7 +23,7 @@ struct agenda_line
         std::string label;
         std::string page; // a path on the site
     };
-    std::string kind; // "problem", "stuck", "away", "ends", or the kind of a slice's line
+    std::string kind; // "problem", "stuck", "away", "former", "ends", or the kind of a slice's line
     std::string sentence;
     std::string facts; // may be empty
     std::vector<action> actions;

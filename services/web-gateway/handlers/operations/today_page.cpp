@@ -128,8 +128,10 @@ std::string_view icon_of(const agenda_line& line)
         return "warning";
     if (line.kind == "questions")
         return "chat";
-    return line.kind.starts_with("stuck") || line.kind == "away" || line.kind == "team_applicants" ? "people"
-                                                                                                   : "clock";
+    return line.kind.starts_with("stuck") || line.kind == "away" || line.kind == "former" ||
+                   line.kind == "team_applicants"
+               ? "people"
+               : "clock";
 }
 
 // Splits the sentence around the name that it links.

@@ -4,7 +4,6 @@
 #include "domain/user.hpp"
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/middleware/staff_auth.hpp"
-#include "handlers/people/undo_lesson_access.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/lesson_access_batches.hpp"
 #include "storage/people/former_students.hpp"
@@ -53,24 +52,18 @@ async::task<http::response> former_students_page(gateway& g, http::request& requ
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
     course c;
-    std::vector<undoable_batch> undoable;
     nlohmann::json actions;
     const auto all = co_await g.db.snapshot([&](db::transaction& tx) {
         c = require_course(tx, id, "course");
         actions = site::audience_actions(tx, who, "former", id);
-        undoable = undoable_batches_in_course(tx, id);
         return list_former_students(tx, id);
     });
     const page_translator tr(g.pages, who);
-    const bool may_change = rights_of(who).can_edit(id);
     auto data = course_header_json(g, c, "left", who);
-    if (const auto done = request.query.get("done"))
-        data["done"] = tr.text(
-            *done == "undone" ? say("The change was undone.") : say("Their videos are being locked."));
+    if (request.query.get("done"))
+        data["done"] = tr.text(say("Their videos are being locked."));
     data["audience_actions"] = actions;
     data["from"] = unenrolled_page_path(id);
-    if (may_change)
-        data["undoable"] = undoable_batches_json(tr, undoable);
     data["none"] = all.empty();
     data["rows"] = nlohmann::json::array();
     std::string people;
@@ -93,7 +86,7 @@ async::task<http::response> former_students_page(gateway& g, http::request& requ
     co_return render_admin_page(g, who, "/admin/courses", "unenrolled_students", std::move(data));
 }
 
-// All requests are one transaction: a crash before COMMIT locks nothing. The form's idempotency key makes a repeat
+// It resets the lessons, so a student who enrols again gets them back. All requests are one transaction: a crash before COMMIT locks nothing. The form's idempotency key makes a repeat
 // harmless.
 async::task<http::response> revoke_former_students_form(
     gateway& g, http::request& request, const visitor& who)
@@ -103,13 +96,12 @@ async::task<http::response> revoke_former_students_form(
     auto f = submitted_form(request, form::signed_in_limits);
     const auto call = form_idempotency_key(who, request, f);
     const auto people = parse_user_ids(f.text("people"));
-    auto by = actor_with_reason(who, request, f);
-    by.message_to_student = note_for_student(f);
+    const auto by = actor_with_reason(who, request, f);
     f.reject_unread_fields();
     co_await g.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, g.keys, call, [&] {
             if (const auto what = unlocked_lessons_of(list_former_students(tx, id), people); !what.empty())
-                create_access_batch(tx, by, false, id, what);
+                reset_to_rules(tx, by, id, what);
             return stored_response{200, "{}"};
         });
     });
@@ -143,19 +135,13 @@ async::task<http::response> revoke_former_students_route(gateway& g, api_call& c
             people->insert(validate_uuid(one, "people"));
     }
     c.by.why = body.reason();
-    c.by.message_to_student = body.note_for_student();
     body.reject_unread_fields();
     co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         const auto what = unlocked_lessons_of(list_former_students(tx, id), people);
-        nlohmann::json out;
-        out["lessons"] = what.size();
-        out["undo"] =
-            what.empty()
-                ? nlohmann::json()
-                : nlohmann::json(
-                      "/v1/undo/" + base::to_string(create_access_batch(tx, c.by, false, id, what).batch_id));
-        return json_response(202, out);
+        if (!what.empty())
+            reset_to_rules(tx, c.by, id, what);
+        return json_response(202, {{"lessons", what.size()}});
     });
 }
 

@@ -7,10 +7,37 @@
 #include "storage/people/student_search_and_timeline.hpp"
 #include "storage/stepik_progress.hpp"
 
+#include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/courses/syllabus.hpp"
+#include "coursegate/site/text_validation.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::web_gateway {
 namespace {
+
+// A manual grant outweighs neither a closure nor the end of access, so it would report an effect that it cannot have.
+void require_access(
+    db::transaction& tx, const base::uuid& user_id, const course& c, const std::vector<user_lesson>& what)
+{
+    courses::student_course student;
+    student.course = c;
+    auto facts = courses::load_student_facts(tx, user_id, false);
+    if (const auto found =
+            std::ranges::find(facts->courses, c.id, [](const auto& one) { return one.course.id; });
+        found != facts->courses.end())
+        student = std::move(*found);
+    if (student.closure)
+        throw site::validation_error(
+            "course", texts::say("The course is closed for this student. Reopen it first."));
+    const auto now = base::now();
+    for (const auto& one : what)
+        if (const auto end =
+                end_of_access(student.course, student.own_end, student.entitlements, one.lesson_id, now);
+            end && *end <= now)
+            throw site::validation_error("course",
+                texts::say(
+                    "The student’s access has ended. Set a later date under “Access expiry for this student” first."));
+}
 
 void reject_api_key_for_staff(const staff_member& who, const student_record& found)
 {
@@ -89,6 +116,8 @@ requested_lessons request_lesson_access(
     if (what.empty() || (!params.all && what.size() != params.lessons.size()))
         throw request_error(error_kind::not_found, slug::lesson_not_found,
             "This lesson was not found in the course.", "lessons");
+    if (params.unlocks)
+        require_access(tx, user_id, course, what);
     const auto made = create_access_batch(tx, by, params.unlocks, course.id, what);
     requested_lessons out;
     out.batch_id = made.batch_id;

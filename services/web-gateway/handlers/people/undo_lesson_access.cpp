@@ -15,13 +15,17 @@ namespace {
 
 std::string describe_batch(const page_translator& tr, const undoable_batch& b)
 {
-    const auto target = b.people == 1 ? name_or_email("", b.email)
-                                      : tr.plural(say("{n} student"), say("{n} students"), b.people);
-    const values args{{"whom", target}, {"when", tr.time_ago(b.at)}};
-    return b.opens ? tr.plural(say("{n} lesson was unlocked manually for {whom}, {when}."),
-                         say("{n} lessons were unlocked manually for {whom}, {when}."), b.lessons, args)
-                   : tr.plural(say("{n} lesson was locked manually for {whom}, {when}."),
-                         say("{n} lessons were locked manually for {whom}, {when}."), b.lessons, args);
+    const values args{{"whom", name_or_email("", b.email)}, {"when", tr.time_ago(b.at)}};
+    if (!b.opens)
+        return tr.plural(say("{n} lesson was locked manually for {whom}, {when}."),
+            say("{n} lessons were locked manually for {whom}, {when}."), b.lessons, args);
+    auto out = tr.plural(say("{n} lesson was unlocked manually for {whom}, {when}."),
+        say("{n} lessons were unlocked manually for {whom}, {when}."), b.lessons, args);
+    if (b.is_course_paused)
+        out += " " + tr.text(say("New videos play only after you resume the course."));
+    else if (b.lacks_video)
+        out += " " + tr.text(say("A lesson without a video has nothing to play until you add one."));
+    return out;
 }
 
 } // namespace

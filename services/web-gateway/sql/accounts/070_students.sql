@@ -166,8 +166,8 @@ language sql stable as $$
     left join (select unnest(students) as stepik_user_id, lesson_id from far) f using (stepik_user_id)
     where e.course_id = course and e.left_at is null and not e.is_teacher $$;
 
--- The lessons still unlocked for students who have left their course. Lessons that were just locked are excluded, even
--- before boomstream-grant processes the request. Purchases are kept.
+-- The lessons still unlocked for students who have left their course. Lessons that were locked or reset since are
+-- excluded, even before boomstream-grant processes the request. Purchases are kept.
 create or replace function former_student_lessons() returns table (user_id uuid, course_id bigint, left_at timestamptz, lesson_id bigint)
 language sql stable as $$
     select u.id, e.course_id, e.left_at, g.lesson_id from learning.v_enrollments e
@@ -180,9 +180,9 @@ language sql stable as $$
     where e.left_at is not null and g.revoked_by is null
         and not exists (select from access.v_entitlements b where b.user_id = u.id and b.course_id = g.course_id
             and coalesce(b.lesson_id, g.lesson_id) = g.lesson_id and coalesce(b.until > now(), true))
-        and not exists (select from accounts.requests r where r.user_id = u.id and r.course_id = g.course_id
-            and r.lesson_id = g.lesson_id and r.batch_id is not null and r.kind = 'revoke' and r.undone_at is null
-            and r.requested_at > now() - interval '1 minute') $$;
+        and coalesce((select r.kind = 'grant' from accounts.v_manual_requests r
+            where (r.user_id, r.course_id, r.lesson_id) = (u.id, g.course_id, g.lesson_id) and r.undone_at is null
+                and r.requested_at > e.left_at order by r.requested_at desc limit 1), true) $$;
 
 -- Passes that no first sweep found. The index feed_passes has the same condition.
 create or replace view fresh_passes as

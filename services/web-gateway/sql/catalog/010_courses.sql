@@ -64,10 +64,16 @@ create or replace view v_listed_courses as
 create or replace view v_access_expiries as
     select course_id, access_until from courses where access_until is not null;
 
+-- Published: the courses in which every student's access has ended. A student's own date may outlast the course's.
+create or replace view v_ended_courses as
+    select course_id from courses c
+    where access_until <= now() and not exists (
+        select from accounts.student_expiries own where own.course_id = c.course_id and own.access_until > now());
+
 -- The courses whose videos have to play: those that run, and paused ones in which somebody has a video or is getting it back.
 create or replace view served_courses as
     select course_id from courses c
-    where state = 'connected' or coalesce(access_until > now(), true) and (
+    where state = 'connected' or course_id not in (table v_ended_courses) and (
         exists (select from access.v_grants g where g.course_id = c.course_id and g.state = 'confirmed')
         or exists (select from access.v_grants g where g.course_id = c.course_id and g.state in ('pending', 'requested', 'failed')));
 
@@ -162,7 +168,7 @@ create or replace view v_course_readiness as
         select coalesce(sum(earned_count), 0) as earned, coalesce(sum(ready_count), 0) as ready,
                count(*) filter (where status = 'not_checked' or is_count_stale) as unchecked_videos
         from access.v_video_statuses s where s.course_id = c.course_id) v
-    where (state = 'connected' or v.earned > 0) and coalesce(access_until > now(), true);
+    where (state = 'connected' or v.earned > 0) and course_id not in (table v_ended_courses);
 
 -- The failed attempts that amount to a problem: those of the last five students on one video, or in one course. An attempt
 -- has failed after a minute. A video that Boomstream has reported as broken has a problem of its own.
@@ -195,17 +201,17 @@ create or replace view v_problems as
     cross join lateral (select case when c.state = 'connected' or kind <> 'lesson_without_video' then p.students
         else (select count(distinct user_id) from access.v_grants g -- during a pause, only they would get the video
               where (g.course_id, g.lesson_id, g.state) = (p.course_id, p.lesson_id, 'confirmed')) end as students) affected
-    where coalesce(c.access_until > now(), true) and (c.state = 'connected' or affected.students > 0)
+    where course_id not in (table v_ended_courses) and (c.state = 'connected' or affected.students > 0)
     group by kind, course_id
     union all
     select case when course_id in (select course_id from player_statuses) then 'playback_failing' else 'playback_not_confirmed' end,
         course_id, null, min(started_at), null, count(distinct user_id), left(string_agg(distinct (select lesson_title
         from learning.v_structure s where (s.course_id, s.lesson_id) = (f.course_id, f.lesson_id)), '; '), 300), null
-    from failing_playback f where course_id in (select course_id from courses where coalesce(access_until > now(), true))
+    from failing_playback f where course_id not in (table v_ended_courses)
     group by course_id
     union all
     select 'course_paused', course_id, null, null, null, null, null, null from courses
-    where state = 'paused' and archived_at is null and coalesce(access_until > now(), true)
+    where state = 'paused' and archived_at is null and course_id not in (table v_ended_courses)
     union all
     select 'former_author_keys', course_id, null, null, null, null, null, null from courses c
     where former_author_id is not null

@@ -15,10 +15,11 @@ create or replace view accounts.v_user_enrollments as
     left join (select course_id, min(since) as since from access.v_reserved_courses group by course_id) r
         on r.course_id = e.course_id
     cross join lateral (select coalesce(e.date_joined, e.first_seen_at) as since,
-        least(c.access_until, own.access_until, closure.closed_at) as until) t;
+        least(coalesce(own.access_until, c.access_until), closure.closed_at) as until) t;
 
 -- A student is enrolled on Stepik, or has an entitlement to the whole course. There is a row for each reason.
---   until: when access ends by itself, or was closed. As for lessons, a student's own expiry does not shorten an entitlement.
+--   until: when access ends by itself, or was closed. As for lessons, a student's own expiry replaces the course's,
+--     but does not shorten an entitlement.
 --   has_access: the student may use what comes with the course, such as its live lessons and its channel.
 --   has_accepted: the person has paid, or has asked for access or watched a video since proving the account. An author
 --     can give a course to any address, so an entitlement alone lifts no limit on messages. False for enrollments.
@@ -28,8 +29,8 @@ create or replace view accounts.v_course_students as
         false as has_accepted
     from accounts.v_user_enrollments where left_at is null
     union all
-    select t.course_id, t.user_id, null, false, false, t.since, least(t.until, c.access_until, closure.closed_at), null,
-        coalesce(c.access_until > now(), true) and closure.closed_at is null,
+    select t.course_id, t.user_id, null, false, false, t.since, least(t.until, latest.until, closure.closed_at), null,
+        coalesce(latest.until > now(), true) and closure.closed_at is null,
         exists (select from accounts.v_buyers b where b.user_id = t.user_id and b.course_id = t.course_id offset 0)
             or exists (select from accounts.v_acceptances a where a.user_id = t.user_id and a.course_id = t.course_id
                 and a.accepted_at > least(u.email_verified_at, u.telegram_verified_at, u.stepik_verified_at) offset 0)
@@ -38,6 +39,8 @@ create or replace view accounts.v_course_students as
     from access.v_entitlements t join accounts.users u on u.id = t.user_id and u.deleted_at is null
     left join courses c on c.course_id = t.course_id
     left join accounts.course_closures closure on closure.user_id = t.user_id and closure.course_id = t.course_id
+    left join accounts.student_expiries own on own.user_id = t.user_id and own.course_id = t.course_id
+    cross join lateral (select case when own.access_until > c.access_until then own.access_until else c.access_until end as until) latest
     where t.lesson_id is null and t.since <= now() and (t.until is null or t.until > now())
         and t.source is distinct from 'canary';
 

@@ -1,6 +1,10 @@
 -- The audiences of the core, and the one function that finds the members of any audience.
 -- They belong to `accounts`, but need the tables of `catalog`, which is migrated later.
 
+-- The students whose own date outlasts their course's.
+create or replace view extended_access as
+    select own.* from accounts.student_expiries own join courses c using (course_id) where own.access_until > c.access_until;
+
 -- Each access that ends by itself and is not continued by another or by a subscription. `kind` is student,
 -- entitlement or goods, such as a homework package. A canary's entitlements are trials of a few minutes.
 create or replace view accounts.personal_access_ends as
@@ -11,8 +15,11 @@ create or replace view accounts.personal_access_ends as
             from access.v_entitlements where source is distinct from 'canary'
                 and not exists (select from accounts.v_renewing_orders where order_id::text = source)) e
     join courses c using (course_id)
-    where coalesce(e.until <= c.access_until, true) and not exists (
+    left join accounts.student_expiries own using (user_id, course_id)
+    cross join lateral (select case when own.access_until > c.access_until then own.access_until else c.access_until end as until) latest
+    where coalesce(e.until <= latest.until, true) and not exists (
         select from access.v_entitlements n where n.user_id = e.user_id and n.course_id = e.course_id
+            and (e.until <= c.access_until or c.access_until is null or e.until < latest.until)
             and (n.lesson_id is null or n.lesson_id = e.lesson_id) and n.since <= e.until and coalesce(n.until > e.until, true))
     union all
     select 'goods', 'bought', b.user_id, b.course_id, b.until from accounts.v_bought_goods b
@@ -145,7 +152,8 @@ begin
         return query select user_id, course_id from (
                 select user_id, course_id, until from accounts.personal_access_ends
                 union all select distinct g.user_id, course_id, c.access_until
-                from catalog.courses c join access.v_grants g using (course_id) where g.state = 'confirmed') e
+                from catalog.courses c join access.v_grants g using (course_id) where g.state = 'confirmed'
+                    and (g.user_id, course_id) not in (select user_id, course_id from catalog.extended_access)) e
             join accounts.v_students using (user_id)
             where (user_id, course_id) not in (select user_id, course_id from accounts.course_closures)
                 and course_id = any (in_courses) and until > now() and until <= now() + of_number * interval '1 day';

@@ -17,6 +17,7 @@
 
 namespace coursegate::web_gateway {
 
+BOOST_DESCRIBE_STRUCT(outlasting_student, (), (user_id, name, email, access_until))
 BOOST_DESCRIBE_STRUCT(course, (),
     (title, state, default_subscription, access_until, contact, source, stepik_client_id, has_boomstream_key,
         sweep_interval_seconds, connected_at, updated_at, stepik_keys_updated_at, boomstream_key_updated_at,
@@ -53,9 +54,17 @@ constexpr db::statement update_course{"catalog.update_course", R"(
       unlock_on_review = $14, updated_at = now()
     where course_id = $1 returning *, boomstream_api_key_ciphertext is not null as has_boomstream_key)"};
 
+// $2: the new end. A student's own date replaces it, but a purchase lasts up to the later of the two.
 constexpr db::statement count_open{"catalog.count_open", R"(
-    select count(distinct g.user_id)::int as people from access.v_grants g join catalog.courses c using (course_id)
-    where course_id = $1 and g.state = 'confirmed' and coalesce(c.access_until > now(), true))"};
+    select count(distinct g.user_id)::int as people
+    from access.v_grants g join catalog.courses c using (course_id) left join accounts.student_expiries own using (user_id, course_id)
+    where course_id = $1 and g.state = 'confirmed' and coalesce(c.access_until > now(), true)
+      and (own.access_until is null or g.entitled_by is not null and own.access_until < $2))"};
+
+constexpr db::statement select_outlasting{"catalog.select_outlasting", R"(
+    select u.id as user_id, accounts.visible_name(u.id, array[$1::bigint], '') as name, u.email, own.access_until
+    from accounts.student_expiries own join accounts.users u on u.id = own.user_id
+    where own.course_id = $1 and own.access_until > greatest($2::timestamptz, now()) order by own.access_until desc, u.email)"};
 
 constexpr db::statement claim_expired_courses{"catalog.claim_expired_courses", R"(
     update catalog.courses set published_access_expiry = access_until
@@ -190,12 +199,9 @@ std::string course_audit_target(const course& c)
     return "course/" + std::to_string(c.id);
 }
 
-// People whose unlocked videos would close earlier.
-int count_losing_access(db::transaction& tx, const course& before, const course& after)
+bool ends_earlier(const course& before, const course& after)
 {
-    const bool is_earlier =
-        after.access_until && (!before.access_until || *after.access_until < *before.access_until);
-    return is_earlier ? db::get<int>(tx.exec(count_open, before.id)[0], "people") : 0;
+    return after.access_until && (!before.access_until || *after.access_until < *before.access_until);
 }
 
 request_error unconfirmed_expiry_error(int people)
@@ -285,7 +291,11 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
     out.changed = before_view != after_view;
     if (!out.changed)
         return out;
-    out.students_losing_access = count_losing_access(tx, before->course, after.course);
+    if (const auto& end = after.course.access_until; ends_earlier(before->course, after.course)) {
+        out.students_losing_access = db::get<int>(tx.exec(count_open, desired.id, *end)[0], "people");
+        out.students_outlasting =
+            db::read_all<outlasting_student>(tx.exec(select_outlasting, desired.id, *end));
+    }
     if (dry_run) {
         out.course = after.course;
         return out;

@@ -14,12 +14,22 @@
 
 namespace coursegate::web_gateway {
 
+struct outlasting_student
+{
+    base::uuid user_id{};
+    std::string name;
+    std::string email;
+    base::time_point access_until{}; // the student's own date
+};
+
 struct put_course_result
 {
     web_gateway::course course;
     bool created = false;
     bool changed = false;
     int students_losing_access = 0; // people whose unlocked videos close earlier than before
+    std::vector<outlasting_student>
+        students_outlasting{}; // those whose own dates are later than that earlier end
 };
 
 // Creates or changes a course. `source` is who gives its keys: "admin" or "environment". A changed key, subscription,

@@ -52,9 +52,10 @@ constexpr db::statement count_unlocked_lessons{"access.count_unlocked_lessons", 
         and (e.is_teacher or not exists (select from accounts.v_course_students t where t.course_id = $1 and t.user_id = u.id)))
     select s.lesson_id, (select count(*)::int from (select distinct user_id from access.v_grants g
           where g.course_id = $1 and g.lesson_id = s.lesson_id and g.state = 'confirmed' order by user_id) g
-        where not exists (select from others o where o.user_id = g.user_id)) as people
-    from learning.v_structure s where s.course_id = $1 and not s.is_removed
-      and not exists (select from catalog.courses c where c.course_id = $1 and c.access_until <= now()))"};
+        where not exists (select from others o where o.user_id = g.user_id) and (c.access_until is null or c.access_until > now()
+          or g.user_id in (select user_id from catalog.extended_access where course_id = $1 and access_until > now()))) as people
+    from learning.v_structure s left join catalog.courses c using (course_id)
+    where s.course_id = $1 and not s.is_removed and s.course_id not in (table catalog.v_ended_courses))"};
 
 constexpr db::statement select_grants_per_day{"access.select_grants_per_day", R"(
     select width_bucket(confirmed_at, $2::timestamptz[]) as ordinal, count(*)::int as grants

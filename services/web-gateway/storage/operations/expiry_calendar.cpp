@@ -17,7 +17,8 @@ constexpr db::statement select_expiries{"accounts.select_expiries", R"(
     ends as (
       select 'course' as kind, '' as cause, g.user_id, c.course_id, c.access_until as until from courses c
       left join lateral (select distinct user_id from access.v_grants
-        where course_id = c.course_id and state = 'confirmed') g on true
+        where course_id = c.course_id and state = 'confirmed'
+        except select user_id from catalog.extended_access where course_id = c.course_id) g on true
       where c.access_until > $4 and ($8::timestamptz is null or c.access_until <= $8)
       union all select kind, cause, user_id, course_id, until from accounts.personal_access_ends join courses using (course_id)
       where until > $4),

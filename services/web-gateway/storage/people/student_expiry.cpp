@@ -53,16 +53,12 @@ void store_student_expiry(db::transaction& tx, const actor& by, const base::uuid
     outbox::add(tx, service_name, changed, site::cause_of(by));
 }
 
-void validate_student_expiry(const courses::course& c, base::time_point until)
+void validate_student_expiry(base::time_point until)
 {
     using namespace std::chrono;
-    const auto wrong = [](std::string_view text) {
-        return invalid("access_until", input::error_message{std::string(text), {}});
-    };
     if (until < sys_days(2000y / January / 1) || until >= sys_days(2100y / January / 1))
-        throw wrong(texts::say("Check the year in the end date."));
-    if (c.access_until && until > *c.access_until)
-        throw wrong(texts::say("The access end date cannot be later than the course end date."));
+        throw invalid("access_until",
+            input::error_message{std::string(texts::say("Check the year in the end date.")), {}});
 }
 
 } // namespace
@@ -88,7 +84,7 @@ courses::student_course set_student_expiry(db::transaction& tx, const staff_memb
     if (out.own_end == until)
         return out;
     if (until)
-        validate_student_expiry(out.course, *until);
+        validate_student_expiry(*until);
     store_student_expiry(tx, by, user_id, course_id, {out.own_end, until});
     out.own_end = until;
     return out;

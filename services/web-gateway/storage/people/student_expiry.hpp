@@ -26,7 +26,7 @@ courses::student_course require_student_course(
 // Sets the end, or removes it if `until` is empty, with its audit row and entitlement_changed. A crash before COMMIT
 // changes nothing; after it, the outbox has the event. The same end again changes nothing. Returns the facts after the
 // change. Throws `request_error`: as require_student_course(); forbidden; invalid (naming "access_until") for an end
-// after the course's, or outside the years 2000 to 2099.
+// outside the years 2000 to 2099.
 courses::student_course set_student_expiry(db::transaction& tx, const staff_member& who, const actor& by,
     const base::uuid& user_id, std::int64_t course_id, const std::optional<base::time_point>& until);
 

@@ -99,7 +99,7 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
     batch_end as (select case when count(*) = $3 then max(stepik_user_id) end as last_id from batch),
     found as materialized (
       select e.stepik_user_id, e.last_viewed, case when u.id is null then 'no_account'
-          when least(c.access_until, own.access_until, closure.closed_at) <= now() or e.last_viewed is null
+          when least(coalesce(own.access_until, c.access_until), closure.closed_at) <= now() or e.last_viewed is null
             or c.state = 'paused' then null
           when e.last_viewed > now() - interval '14 days' and (coalesce(e.date_joined, e.first_seen_at) >= now() - interval '7 days'
             or exists (select from learning.v_lesson_state l where l.course_id = $1

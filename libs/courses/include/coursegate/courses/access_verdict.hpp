@@ -12,8 +12,8 @@
 //
 // A lesson's date delays its rule, and nothing else: manual grants and entitlements that unlock at once ignore it.
 //
-// The end of access is the course's, or the student's own if that is earlier. A student's own end never cuts an
-// entitlement short: end_of_access().
+// A student's own end of access replaces the course's, earlier or later, and never cuts an entitlement short:
+// end_of_access().
 //
 // While staff have closed the course for a student, nothing is unlocked. The student's grants are kept for its reopening.
 //
@@ -208,8 +208,8 @@ struct verdict
     std::optional<base::time_point> ends_at{}; // end_of_access() of the lesson
 };
 
-// When access to a lesson ends for a student; empty: never. That is the course's end, or `own_end` if that is
-// earlier. Entitlements to the lesson put `own_end` off for as long as they follow each other without a gap.
+// When access to a lesson ends for a student; empty: never. That is `own_end`, or else the course's end. Entitlements
+// to the lesson put `own_end` off for as long as they follow each other without a gap, up to the later of the two dates.
 // `lesson_id` 0 stands for a lesson that only entitlements to the whole course cover.
 std::optional<base::time_point> end_of_access(const course& course, std::optional<base::time_point> own_end,
     const std::vector<entitlement>& entitlements, std::int64_t lesson_id, base::time_point now);
