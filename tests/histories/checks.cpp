@@ -45,6 +45,20 @@ bool has_unlocked_lesson_without_video(const model& school)
     return false;
 }
 
+bool has_had_course(const model& school, account_id account, course_name course)
+{
+    return std::ranges::any_of(school.unlocks, [&](const unlock& reason) {
+        return reason.account == account && course_of(reason.lesson) == course;
+    });
+}
+
+// An outage of a key takes nothing from a student who is only in its course.
+bool may_yield_to_working_key(const model& school, account_id account, lesson_name lesson)
+{
+    const auto other = course_of(lesson) == course_name::A ? course_name::B : course_name::A;
+    return school.dead_course == course_of(lesson) && has_had_course(school, account, other);
+}
+
 // A replaced video that is attached again belongs to its new place alone.
 bool stops_replaced_video(const step& last, const std::string& video)
 {
@@ -72,12 +86,14 @@ void checker::check_pages(const model& school, const step& last, const std::vect
         const bool is_shown = found != by_place.end();
         const auto subscription =
             part.subscription.value_or(school.courses.at(course_of(lesson)).subscription);
-        if (school.is_settled() && !(is_shown && found->second.video == code_of(part.video) &&
-                                       found->second.subscription == word_of(subscription)))
+        if (school.is_settled(course_of(lesson)) &&
+            !(is_shown && found->second.video == code_of(part.video) &&
+                found->second.subscription == word_of(subscription)))
             throw failure{symptom::earned_video_missing, name()};
         // Neither a replacement nor a change of subscription or code takes anything away, however long it takes.
         const auto before = played_before.find(where);
-        if (!is_shown && before != played_before.end() && !stops_replaced_video(last, before->second))
+        if (!is_shown && before != played_before.end() && !stops_replaced_video(last, before->second) &&
+            !may_yield_to_working_key(school, account, lesson))
             throw failure{symptom::video_interrupted, name()};
         if (is_shown && (school.is_daemon_running || played_before.contains(where)))
             playing_[where] = found->second.video;
@@ -87,6 +103,25 @@ void checker::check_pages(const model& school, const step& last, const std::vect
             if (school.expect(account, lesson) == expectation::plays)
                 for (const auto& [number, part] : facts.parts)
                     check_part({account, lesson, number}, part);
+}
+
+void checker::check_dead_key(const model& school, const step& last, const std::vector<shown_video>& shown,
+    simulated_boomstream& boomstream)
+{
+    const auto before = std::exchange(shown_before_, shown);
+    if (!school.dead_course || !school.is_settled() ||
+        (last.what != action::lock && last.what != action::close_course))
+        return;
+    const auto is_of_working_course = [&](const shown_video& video) {
+        return course_of(video.lesson) != school.dead_course;
+    };
+    for (const auto& video : before)
+        if (is_of_working_course(video) && boomstream.plays(video.video, video.code) &&
+            !has_unlocked_lesson_without_video(school) &&
+            std::ranges::none_of(shown, [&](const shown_video& still) {
+                return is_of_working_course(still) && still.code == video.code;
+            }))
+            throw failure{symptom::stray_code_works, "a dead key keeps " + describe(school, video)};
 }
 
 void checker::check_events(const std::vector<events::envelope>& published)
@@ -111,9 +146,10 @@ void check_boomstream(
     const bool may_lag = !school.is_daemon_running ||
                          (school.boomstream_outage && school.same_email == same_email_rule::replaced);
     for (const auto& video : shown)
-        if (!may_lag && !video.awaits_call && !boomstream.plays(video.video, video.code))
+        if (!may_lag && school.dead_course != course_of(video.lesson) && !video.awaits_call &&
+            !boomstream.plays(video.video, video.code))
             throw failure{symptom::shown_code_refused, describe(school, video)};
-    if (!school.is_settled())
+    if (!school.is_settled() || school.dead_course) // A dead key deletes nothing.
         return;
     // A group's code plays all of its videos, so there only our pages keep the others locked.
     for (const auto& working : boomstream.working_codes())

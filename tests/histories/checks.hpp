@@ -23,13 +23,17 @@ class checker
 {
 public:
     void check_pages(const model& school, const step& last, const std::vector<shown_video>& shown);
+    // A lock or a closure in the working course ends its code, whatever the course with the dead key needs.
+    void check_dead_key(const model& school, const step& last, const std::vector<shown_video>& shown,
+        simulated_boomstream& boomstream);
     void check_events(const std::vector<events::envelope>& published);
 
 private:
     using place = std::tuple<account_id, lesson_name, int>; // of a part
 
     std::map<place, std::string> playing_; // the videos that were shown and earned after the last step
-    std::set<base::uuid> issued_;          // grants whose last event is grant_issued
+    std::vector<shown_video> shown_before_;
+    std::set<base::uuid> issued_;                            // grants whose last event is grant_issued
     std::set<std::pair<base::uuid, lesson_name>> announced_; // by a grant_issued for this user
 };
 

@@ -108,7 +108,7 @@ void gateway::connect_courses(const model& school)
         for (const auto& [name, course] : school.courses) {
             web::course_settings settings{.id = id_of(name), .stepik_client_id = "client"};
             settings.stepik_client_secret = base::secret("the Stepik secret");
-            settings.boomstream_api_key = base::secret("the Boomstream key");
+            settings.boomstream_api_key = base::secret(boomstream_key(school.key_number));
             settings.default_subscription = word_of(course.subscription);
             web::put_course(tx, keys_, administrator(), settings, "admin");
         }
@@ -146,12 +146,12 @@ void gateway::perform(const step& next, const model& before, const model& after)
     session_.transact([&](db::transaction& tx) {
         if (is_linking)
             link_stepik(tx, users_[*after.stepik_owner]);
-        change_course(tx, next, after);
+        change_course(tx, next, before, after);
         change_student(tx, next, before);
     });
 }
 
-void gateway::change_course(db::transaction& tx, const step& next, const model& after)
+void gateway::change_course(db::transaction& tx, const step& next, const model& before, const model& after)
 {
     const auto& by = administrator();
     web::course_settings settings{.id = id_of(next.course)};
@@ -182,6 +182,12 @@ void gateway::change_course(db::transaction& tx, const step& next, const model& 
     case action::resume:
         settings.state =
             next.what == action::pause ? courses::course_state::paused : courses::course_state::connected;
+        break;
+    case action::enter_key:
+        settings.id = id_of(*before.dead_course);
+        [[fallthrough]];
+    case action::rotate_key:
+        settings.boomstream_api_key = base::secret(boomstream_key(after.key_number));
         break;
     case action::set_subscription:
         settings.default_subscription = word_of(next.subscription);
@@ -251,7 +257,7 @@ std::vector<shown_video> gateway::read_pages(const model& school)
             const auto& video = courses::playing_video(trail, part);
             out.push_back({account, user, lesson_with_id(trail.lesson.id), number, video,
                 courses::subscription_of(trail, part).value(), std::string(code.expose()),
-                !school.is_settled() && web::code_awaits_call(tx, user, video)});
+                (!school.is_settled() || school.dead_course) && web::code_awaits_call(tx, user, video)});
         }
     };
     session_.transact([&](db::transaction& tx) {

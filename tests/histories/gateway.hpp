@@ -40,7 +40,7 @@ public:
 
 private:
     void sign_up(db::transaction& tx);
-    void change_course(db::transaction& tx, const step& next, const model& after);
+    void change_course(db::transaction& tx, const step& next, const model& before, const model& after);
     void change_student(db::transaction& tx, const step& next, const model& before);
 
     const base::keyring& keys_;

@@ -3,7 +3,9 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/testkit/run.hpp"
 #include "handlers/on_events.hpp"
+#include "storage/api_key_health.hpp"
 #include "storage/duplicate_email_probes.hpp"
+#include "storage/secret_encryption.hpp"
 #include "storage/unconfirmed_calls.hpp"
 #include "storage/video_metadata.hpp"
 
@@ -78,6 +80,7 @@ void grant_daemon::work(simulated_boomstream& boomstream)
             save(arriving);
         run_timers();
     }
+    check_keys(boomstream);
     inspect_project(boomstream);
     run_until_idle(boomstream);
 }
@@ -113,6 +116,23 @@ void grant_daemon::run_timers()
     session_.transact([&](db::transaction& tx) {
         grants::mark_due_dirty(tx);
         grants::requeue_unknown_outcome_calls(tx, keys_, awaited);
+    });
+}
+
+void grant_daemon::check_keys(const simulated_boomstream& boomstream)
+{
+    session_.transact([&](db::transaction& tx) {
+        std::set<std::int64_t> good;
+        std::map<std::int64_t, std::string> bad;
+        for (const auto& course : grants::read_courses(tx)) {
+            std::string problem;
+            const bool works = boomstream.accepts(grants::decrypt_api_key(keys_, course, problem));
+            if (works && !course.key_works)
+                good.insert(course.course_id);
+            if (!works && course.key_works)
+                bad[course.course_id] = "Invalid API key";
+        }
+        grants::record_api_key_health(tx, good, bad);
     });
 }
 

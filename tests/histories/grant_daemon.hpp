@@ -36,6 +36,7 @@ public:
 
 private:
     void deliver(events::envelope event);
+    void check_keys(const simulated_boomstream& boomstream);
     void inspect_project(const simulated_boomstream& boomstream);
     void run_until_idle(simulated_boomstream& boomstream);
     bool run_round(simulated_boomstream& boomstream, boomstream_grant::call_priority priority);

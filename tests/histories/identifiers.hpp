@@ -29,4 +29,9 @@ inline lesson_name lesson_with_id(std::int64_t lesson_id)
     return static_cast<lesson_name>(lesson_id - id_of(lesson_name::A1));
 }
 
+inline std::string boomstream_key(int number)
+{
+    return "Boomstream key " + std::to_string(number);
+}
+
 } // namespace coursegate::histories

@@ -97,6 +97,12 @@ inline constexpr kept_history kept_histories[]{
         "solve A1; end_course A yesterday; end_access ann A next_month; solve A4; wait_a_day"},
     {"a purchase ends with the later of the two dates",
         "buy_course ann A for_good; end_access ann A tomorrow; end_course A yesterday; wait_a_day"},
+    {"a closure ends a code that a dead key shares",
+        "solve A1; rotate_key A; unlock ann B1; close_course ann A; enter_key"},
+    {"so does a lock, if the dead key has added the buyer",
+        "solve B1; solve A1; rotate_key A; lock ann A1; enter_key"},
+    {"an earned video does not wait for a dead key", "rotate_key A; solve B1; solve A1; enter_key"},
+    {"an outage of a key takes nothing from its cohort", "solve B1; rotate_key A; wait_a_day; enter_key"},
 };
 
 } // namespace coursegate::histories

@@ -121,6 +121,7 @@ struct model
     expectation expect(account_id account, lesson_name lesson) const;
 
     bool is_settled() const { return is_daemon_running && !boomstream_outage; }
+    bool is_settled(course_name course) const { return is_settled() && dead_course != course; }
     bool has_come(const std::optional<moment>& time) const { return time && *time <= now; }
     // The request that Undo would cancel now.
     std::optional<request_id> undoable_request() const;
@@ -143,6 +144,8 @@ struct model
 
     bool is_daemon_running = true;
     std::optional<outage> boomstream_outage;
+    int key_number = 0;                     // of the Boomstream project
+    std::optional<course_name> dead_course; // it has the former key
     bool may_have_failed_calls = false;
     std::optional<same_email_rule> same_email;
 };

@@ -184,7 +184,7 @@ void record_lesson(model& school, account_id account, lesson_name lesson)
         if (!decides.may_watch(lesson))
             continue;
         for (auto reason : decides.new_reasons(lesson)) {
-            reason.is_certain = !is_generous && !school.boomstream_outage;
+            reason.is_certain = !is_generous && school.is_settled(course_of(lesson));
             if (std::ranges::count(school.unlocks, reason) == 0)
                 school.unlocks.push_back(reason);
         }

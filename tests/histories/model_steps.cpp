@@ -327,7 +327,7 @@ bool change_facts(model& school, const step& next)
         return part && assign(part->subscription, next.subscription);
     case action::
         change_subscription_type: // It breaks codes at Boomstream before we can know, so we must be able to act.
-        return school.is_settled() &&
+        return school.is_settled() && !school.dead_course &&
                (school.groups.erase(next.subscription) > 0 || school.groups.insert(next.subscription).second);
 
     case action::unlock:
@@ -371,6 +371,18 @@ bool change_facts(model& school, const step& next)
         return true;
     case action::repair_boomstream:
         return std::exchange(school.boomstream_outage, std::nullopt).has_value();
+    case action::rotate_key: // At Boomstream. Only this course gets the new one.
+        if (school.dead_course)
+            return false;
+        ++school.key_number;
+        school.now += 1min; // A new key has to see the subscriptions first.
+        school.dead_course = next.course == course_name::A ? course_name::B : course_name::A;
+        return true;
+    case action::enter_key:
+        if (!std::exchange(school.dead_course, std::nullopt))
+            return false;
+        school.may_have_failed_calls = true;
+        return true;
     case action::treat_same_email: // The daemon finds it out only once.
         return school.step_count == 0 && assign(school.same_email, next.same_email);
     }
@@ -404,7 +416,7 @@ bool model::apply(const step& next)
         return true;
     for (auto& [name, lesson] : lessons)
         for (auto& [number, part] : lesson.parts)
-            part.awaits_check = false;
+            part.awaits_check &= dead_course == course_of(name);
     record_unlocks(*this);
     return true;
 }

@@ -15,7 +15,7 @@ struct player::progress
 history normalise(const history& steps)
 {
     auto all = steps;
-    all.insert(all.end(), {{action::start_daemon}, {action::repair_boomstream}});
+    all.insert(all.end(), {{action::start_daemon}, {action::repair_boomstream}, {action::enter_key}});
     history out;
     model school;
     std::ranges::copy_if(all, std::back_inserter(out), [&](const step& next) { return school.apply(next); });
@@ -124,6 +124,7 @@ void player::work_and_check(const step& last, progress& state)
         let_daemon_work(state);
     const auto shown = site_.read_pages(state.school);
     state.checks.check_pages(state.school, last, shown);
+    state.checks.check_dead_key(state.school, last, shown, state.boomstream);
     check_boomstream(state.school, shown, state.boomstream);
 }
 

@@ -11,9 +11,9 @@ namespace {
 constexpr std::size_t history_length = 22;
 // States that random steps seldom reach in time. The other seeds begin with nothing.
 constexpr std::array openings{"reserve A", "reserve B", "treat_same_email replaced", "treat_same_email kept",
-    "solve A1; buy_lesson other A4 for_good; end_access other A tomorrow",
+    "solve A1; solve B1; rotate_key A", "solve A1; buy_lesson other A4 for_good; end_access other A tomorrow",
     "solve A1; end_access ann A yesterday; link_to_new_account; end_access ann A tomorrow"};
-constexpr std::size_t seeds_per_cycle = 10;
+constexpr std::size_t seeds_per_cycle = 11;
 // It shows what a history has left hidden: the terms of each unlock, and locks of lessons that nobody has earned.
 constexpr auto ending = "wait_a_day; buy_course ann A for_good; buy_course ann B for_good";
 constexpr int max_attempts = 200;
@@ -57,6 +57,7 @@ private:
         case action::refund:
         case action::start_daemon:
         case action::repair_boomstream:
+        case action::enter_key:
         case action::stop_replaced_video: // These are possible only after another action.
             return pick({0, 1, 3});
         case action::break_boomstream:

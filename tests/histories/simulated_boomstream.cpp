@@ -23,6 +23,7 @@ void simulated_boomstream::follow(const model& school)
     if (school.same_email)
         same_email_ = school.same_email == same_email_rule::kept ? sandbox::project::same_email::kept
                                                                  : sandbox::project::same_email::replaced;
+    project_.set_key(boomstream_key(school.key_number));
     outage_ = school.boomstream_outage;
 }
 
@@ -63,6 +64,8 @@ boomstream_grant::call_outcome simulated_boomstream::respond_to(call sent)
 
 std::optional<call_error> simulated_boomstream::carry_out(const call& sent)
 {
+    if (!accepts(sent.request.api_key))
+        return call_error{boomstream::outcome::misconfigured, "Invalid API key", {}};
     sandbox::buyer_request buyer;
     buyer.subscription = sent.request.subscription;
     buyer.media = sent.request.media;

@@ -17,11 +17,12 @@ struct working_code
 class simulated_boomstream
 {
 public:
-    // Takes over the types of subscription and the outage.
+    // Takes over the types of subscription, the key and the outage.
     void follow(const model& school);
     void pass_time(std::chrono::seconds elapsed) { elapsed_ += elapsed; }
 
     boomstream_grant::call_outcome respond_to(boomstream_grant::call sent);
+    bool accepts(const base::secret& key) const { return key.expose() == project_.key(); }
     bool responds_late_to(const boomstream_grant::call& sent) const;
     bool allows_duplicate_email() const { return same_email_ == sandbox::project::same_email::second; }
 

@@ -27,7 +27,8 @@ BOOST_DEFINE_ENUM_CLASS(action,
     // The student's accounts.
     unlink_stepik, link_stepik, link_to_new_account, merge_into, erase,
     // The circumstances.
-    wait_a_day, stop_daemon, start_daemon, break_boomstream, repair_boomstream, treat_same_email)
+    wait_a_day, stop_daemon, start_daemon, break_boomstream, repair_boomstream, treat_same_email, rotate_key,
+    enter_key)
 
 // The student has two accounts at a time. When one is merged or erased, a new one takes its name.
 BOOST_DEFINE_ENUM_CLASS(account_name, ann, other)
@@ -76,6 +77,7 @@ void visit_arguments(auto& one, auto visit)
     case reserve:
     case pause:
     case resume:
+    case rotate_key:
         return visit(one.course);
     case solve:
     case stop_replaced_video:
@@ -128,6 +130,7 @@ void visit_arguments(auto& one, auto visit)
     case stop_daemon:
     case start_daemon:
     case repair_boomstream:
+    case enter_key:
         return visit();
     }
 }

@@ -143,7 +143,7 @@ private:
         }
         out.entitlements = done_.entitlements;
         out.own_end = done_.own_end;
-        out.is_closed = done_.is_closed;
+        out.is_closed = done_.closed_at.has_value();
         return out;
     }
 

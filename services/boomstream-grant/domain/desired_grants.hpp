@@ -42,6 +42,8 @@ struct course_settings : courses::course
     std::vector<courses::unlock_conditions> terms;
     std::map<std::int64_t, std::vector<courses::media_part>> media; // by lesson, in order of parts
     std::vector<courses::video_move> moves;
+    // Set while its API key is rejected or removed: the last time at which the key may still have worked.
+    std::optional<base::time_point> key_dead_since;
     // When we first saw a video of this subscription attached to this lesson. No entry: the video is new.
     std::map<std::pair<std::int64_t, std::string>, base::time_point> media_first_seen;
     std::map<std::string, subscription_type> types; // by subscription, as the catalog stores them
@@ -95,8 +97,8 @@ struct progress
     std::optional<enrollment> enrolled;
     std::map<std::int64_t, pass> passed; // by lesson
     std::vector<courses::entitlement> entitlements;
-    std::optional<base::time_point> own_end{}; // as in courses::student_facts
-    bool is_closed = false;                    // staff have closed the course for this student
+    std::optional<base::time_point> own_end{};   // as in courses::student_facts
+    std::optional<base::time_point> closed_at{}; // staff have closed the course for this student
     std::map<std::int64_t, base::time_point> in_review_since{}; // by lesson; see courses::lesson_status
     courses::unlock_history history{};
 };

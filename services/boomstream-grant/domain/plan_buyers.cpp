@@ -11,16 +11,20 @@ void planner::plan_buyers()
     for (auto& [key, slot] : slots_)
         withhold_slot(slot);
     for (auto& [key, slot] : slots_)
-        if (slot.is_needed())
+        if (slot.is_needed()) {
             reuse_buyer(slot);
+            take_from_dead_keys(slot);
+        }
     for (auto& planned : grants_)
         confirm_or_reopen_grant(planned);
     leave_former_subscriptions(); // needs the grants confirmed above
-    for (auto& [key, slot] : slots_)
+    for (auto& [key, slot] : slots_) {
+        hand_over_buyers(slot);
         if (slot.is_needed())
             ensure_slot_buyer(slot);
         else
             remove_slot_buyers(slot);
+    }
     for (auto& planned : grants_)
         finish_closing(planned);
 }
@@ -49,48 +53,6 @@ void planner::fill_buyer_slots()
     }
 }
 
-bool planner::is_paused(std::int64_t course_id) const
-{
-    const auto course = courses_.find(course_id);
-    return course != courses_.end() && course->second->state == courses::course_state::paused;
-}
-
-bool planner::is_in_running_course(const planned_grant& planned) const
-{
-    const auto end = lesson_expiry(planned);
-    return planned.is_active() && courses_.contains(planned.course_id) && !is_paused(planned.course_id) &&
-           (!end || *end > now_);
-}
-
-bool planner::serves_running_course(const buyer_slot& slot) const
-{
-    return std::ranges::any_of(
-        slot.grants, [&](const planned_grant* planned) { return is_in_running_course(*planned); });
-}
-
-bool planner::is_wanted_by(std::int64_t course_id, const buyer_slot& slot) const
-{
-    return std::ranges::any_of(slot.grants, [&](const planned_grant* planned) {
-        const auto end = lesson_expiry(*planned);
-        return planned->course_id == course_id && planned->claims_scopes() && (!end || *end > now_);
-    });
-}
-
-void planner::move_to_running_course(const buyer_slot& slot)
-{
-    std::vector<std::int64_t> running;
-    for (const auto* planned : slot.grants)
-        if (is_in_running_course(*planned) &&
-            (planned->course_id == slot.live->course_id || has_seen(planned->course_id, slot)))
-            running.push_back(planned->course_id);
-    if (running.empty() || std::ranges::count(running, slot.live->course_id) > 0)
-        return;
-    if (slot.live->in_flight)
-        recheck_soon(); // the outcome of the call concerns the former key
-    else
-        plan_.course_changes.push_back({slot.live->id, running.front()});
-}
-
 void planner::reuse_buyer(buyer_slot& slot)
 {
     const auto& who = student_.who;
@@ -98,10 +60,9 @@ void planner::reuse_buyer(buyer_slot& slot)
         return;
     if (slot.awaits_call() && slot.pending->boom_code_version != who.boom_code_version)
         discard_pending_buyer(slot);
-    // A course makes no call for a buyer that it no longer wants. A paused course may never make its call, and must not hold up another
-    // course with the same video.
-    if (slot.awaits_call() && (!is_wanted_by(slot.pending->course_id, slot) ||
-                                  (is_paused(slot.pending->course_id) && serves_running_course(slot))))
+    // A course that may never make its call must not hold up another with the same video.
+    if (slot.awaits_call() && best_standing(slot, slot.pending->course_id) <
+                                  std::max(best_standing(slot), course_standing::dead_key))
         discard_pending_buyer(slot);
     if (slot.live || (slot.pending && (!slot.awaits_call() || slot.pending->is_uncertain)))
         return;
@@ -172,10 +133,8 @@ void planner::ensure_slot_buyer(buyer_slot& slot)
         add_buyer(slot, outdated ? call_priority::fresh : call_priority::backfill);
     if (slot.awaits_call())
         reschedule_buyer(*slot.pending, slot.grants, outdated);
-    if (slot.live)
-        move_to_running_course(slot);
-    update_expiry(slot.live, slot.grants);
-    update_expiry(slot.pending, slot.grants);
+    update_expiry(slot.live, slot);
+    update_expiry(slot.pending, slot);
     // With a live buyer that another lesson needs, closing a lesson needs no call to Boomstream.
     for (auto* planned : slot.grants)
         planned->awaits_deletion = planned->awaits_deletion || (!slot.live && !slot.closing.empty());
@@ -187,7 +146,7 @@ void planner::remove_slot_buyers(buyer_slot& slot)
         return planned->closing == closing_step::starting || planned->is_closing();
     });
     if (slot.live)
-        (is_closing || progress_in(slot.live->course_id).is_closed ? plan_.buyers_to_close
+        (is_closing || progress_in(slot.live->course_id).closed_at ? plan_.buyers_to_close
                                                                    : plan_.buyers_to_leave)
             .push_back(slot.live->id);
     if (slot.awaits_call())
@@ -225,25 +184,18 @@ void planner::add_buyer(const buyer_slot& slot, call_priority priority)
     for (const auto* planned : slot.grants) {
         if (planned->needs_buyer())
             out.priority = higher_priority(out.priority, planned->priority);
-        if (is_paused(planned->course_id) && serves_running_course(slot))
-            continue;
         if (!has_seen(planned->course_id, slot) && is_claimed_by_right(slot))
             continue;
-        // Never call Boomstream for a lesson whose access has ended.
-        const auto end = lesson_expiry(*planned);
-        const bool has_ended = end && *end <= now_;
-        if (planned->is_active() && !has_ended &&
-            (!first || (!first->needs_buyer() && planned->needs_buyer())))
+        const auto standing = standing_of(*planned);
+        if (planned->is_active() && standing != course_standing::unwilling &&
+            standing == best_standing(slot) && (!first || (!first->needs_buyer() && planned->needs_buyer())))
             first = planned;
     }
     if (!first)
         return;
     out.course_id = first->course_id;
     out.boom_media = slot.scope == whole_group ? first->boom_media : slot.scope;
-    const auto course = courses_.find(out.course_id);
-    if (course == courses_.end())
-        return; // the catalog no longer has the course, so there is no API key
-    out.ends_at = latest_expiry(slot.grants).value_or(course->second->ends_at);
+    out.ends_at = *latest_expiry(slot, out.course_id);
     plan_.buyers.push_back(std::move(out));
 }
 
@@ -253,20 +205,21 @@ std::optional<base::time_point> planner::lesson_expiry(const planned_grant& plan
     return lesson == decided_.end() ? std::nullopt : lesson->second.ends_at;
 }
 
-std::optional<base::time_point> planner::latest_expiry(const std::vector<planned_grant*>& grants) const
+std::optional<base::time_point> planner::latest_expiry(const buyer_slot& slot, std::int64_t owner) const
 {
     std::optional<base::time_point> out;
-    for (const auto* planned : grants)
-        if (planned->is_active() && courses_.contains(planned->course_id))
+    for (const auto* planned : slot.grants)
+        if (planned->is_active() && courses_.contains(planned->course_id) &&
+            (has_dead_key(owner) || !has_dead_key(planned->course_id)))
             out = std::max(out, std::optional(lesson_expiry(*planned).value_or(no_expiry_date())));
     return out;
 }
 
-void planner::update_expiry(const buyer* existing, const std::vector<planned_grant*>& grants)
+void planner::update_expiry(const buyer* existing, const buyer_slot& slot)
 {
     if (existing == nullptr)
         return;
-    if (const auto end = latest_expiry(grants); end && *end != existing->ends_at)
+    if (const auto end = latest_expiry(slot, owner_of(*existing)); end && *end != existing->ends_at)
         plan_.expiry_changes.push_back({existing->id, *end});
 }
 

@@ -72,6 +72,15 @@ struct planned_grant
     bool needs_buyer() const { return is_active() && awaits_request(state); }
 };
 
+// How likely a course is to make its calls. A buyer that courses share is in the hands of the best one that wants it.
+enum class course_standing
+{
+    unwilling, // has no lesson that needs the buyer and has not expired
+    dead_key,  // its key is rejected or removed
+    paused,    // nobody may maintain its key
+    running,
+};
+
 using lesson_key = std::pair<std::int64_t, std::int64_t>; // (course, lesson)
 
 // Whether `video` is the part's video, or one that it has replaced.
@@ -151,14 +160,6 @@ private:
     // Keeps a buyer that was about to be deleted, and discards a pending one whose code is outdated.
     void reuse_buyer(buyer_slot& slot);
     void discard_pending_buyer(buyer_slot& slot);
-    bool is_paused(std::int64_t course_id) const;
-    bool is_in_running_course(const planned_grant& planned) const;
-    // Whether the course needs the slot's buyer for a lesson whose access has not ended.
-    bool is_wanted_by(std::int64_t course_id, const buyer_slot& slot) const;
-    // Nobody maintains the key of a paused or ended course, so its live buyer goes to a running course that needs it.
-    void move_to_running_course(const buyer_slot& slot);
-    // Whether a course that is not paused needs the slot's buyer.
-    bool serves_running_course(const buyer_slot& slot) const;
     // Confirms or reopens the grant if its buyers allow that.
     void confirm_or_reopen_grant(planned_grant& planned);
     void ensure_slot_buyer(buyer_slot& slot);
@@ -167,9 +168,10 @@ private:
     void add_buyer(const buyer_slot& slot, call_priority priority);
     // When access to the grant's lesson ends for this student. Empty: never.
     std::optional<base::time_point> lesson_expiry(const planned_grant& planned) const;
-    // Lessons and courses may share a subscription: its buyer stays until the last of them ends.
-    std::optional<base::time_point> latest_expiry(const std::vector<planned_grant*>& grants) const;
-    void update_expiry(const buyer* existing, const std::vector<planned_grant*>& grants);
+    // Lessons and courses may share a subscription: its buyer stays until the last of them ends. A dead key does not
+    // extend the buyer of an `owner` whose key works.
+    std::optional<base::time_point> latest_expiry(const buyer_slot& slot, std::int64_t owner) const;
+    void update_expiry(const buyer* existing, const buyer_slot& slot);
 
     // Sorts new buyers in course order. Of those needed by entitlements, all but the first lesson's are deferred.
     void sort_new_buyers();
@@ -178,7 +180,21 @@ private:
     void reschedule_buyer(const buyer& existing, const std::vector<planned_grant*>& grants, bool outdated);
 
     // shared_buyers.cpp
+    bool has_dead_key(std::int64_t course_id) const;
+    course_standing standing_of(const planned_grant& planned) const;
+    // The best of the slot's grants, or of those of one course.
+    course_standing best_standing(const buyer_slot& slot, std::optional<std::int64_t> course_id = {}) const;
+    // The course whose key the buyer's calls use once this plan is stored.
+    std::int64_t owner_of(const buyer& existing) const;
+    void hand_over(const buyer& existing, std::int64_t course_id);
+    // Gives the live buyer to a course of better standing, and those that await deletion to any whose key works.
+    void hand_over_buyers(const buyer_slot& slot);
+    // Whether the grant had the slot's buyer, and its course has revoked or closed it after that time.
+    bool was_taken_away(const planned_grant& planned, const buyer_slot& slot, base::time_point since) const;
+    // Closes a live buyer that only dead keys still need, if a working course has taken its grant of it away.
+    void take_from_dead_keys(buyer_slot& slot);
     sighting sighting_of(std::int64_t course_id, const buyer_slot& slot) const;
+    // With a key that still works.
     bool has_seen(std::int64_t course_id, const buyer_slot& slot) const;
     // Whether a course that has seen the subscription needs the slot's buyer.
     bool is_claimed_by_right(const buyer_slot& slot) const;

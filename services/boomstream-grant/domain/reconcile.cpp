@@ -362,7 +362,7 @@ void planner::sync_grant_videos(planned_grant& planned)
         return;
     const auto& course = *courses_.at(planned.course_id);
     auto next = planned.covers;
-    const bool is_closed = progress_in(planned.course_id).is_closed;
+    const bool is_closed = progress_in(planned.course_id).closed_at.has_value();
     if (is_closed) {
         next.videos = course.videos_of(planned.lesson_id);
         next.scopes.clear();

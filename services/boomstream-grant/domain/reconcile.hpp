@@ -159,7 +159,7 @@ struct plan
         std::string boom_media;
         bool now = false; // call at once: a person changed something, or a new lesson needs the buyer
     };
-    struct course_change // a live buyer whose calls now use another course's key
+    struct course_change // a live or closing buyer whose calls now use another course's key
     {
         base::uuid buyer_id{};
         std::int64_t course_id = 0;

@@ -3,6 +3,7 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/texts/phrase.hpp"
+#include "storage/dirty_students.hpp"
 #include "storage/secret_encryption.hpp"
 
 #include <algorithm>
@@ -23,7 +24,8 @@ constexpr db::statement mark_healthy{"access.mark_healthy", R"(
     set ok = true,
         problem = null,
         last_ok_at = now(),
-        updated_at = case when h.ok then h.updated_at else now() end)"};
+        updated_at = case when h.ok then h.updated_at else now() end
+    returning course_id, updated_at = now() as has_changed)"};
 
 constexpr db::statement mark_unhealthy{"access.mark_unhealthy", R"(
     insert into provider_health as h (course_id, ok, problem, reasons, next_probe_at)
@@ -43,7 +45,8 @@ constexpr db::statement mark_unhealthy{"access.mark_unhealthy", R"(
         select c.updated_at
         from catalog.v_courses c
         where c.course_id = h.course_id
-      ))"};
+      )
+    returning course_id, updated_at = now() as has_changed)"};
 
 constexpr db::statement make_rows{"access.make_rows", R"(
     insert into provider_health (course_id)
@@ -155,6 +158,14 @@ constexpr db::statement count_unfinished{"access.count_unfinished", R"(
 constexpr db::statement select_pause{
     "access.select_pause", "select exists (select from accounts.v_boomstream_pause) as paused"};
 
+// A buyer that courses share is in the hands of those whose keys work.
+void mark_changed_courses(db::transaction& tx, const pqxx::result& health)
+{
+    for (const auto& row : health)
+        if (get<bool>(row, "has_changed"))
+            mark_shared_students_dirty(tx, get<std::int64_t>(row, "course_id"));
+}
+
 void record_problems(db::transaction& tx, const std::map<std::int64_t, texts::phrase>& by_course)
 {
     std::vector<std::int64_t> ids;
@@ -165,7 +176,7 @@ void record_problems(db::transaction& tx, const std::map<std::int64_t, texts::ph
         reasons.push_back(texts::to_json({problem}));
     }
     if (!ids.empty())
-        tx.exec(mark_unhealthy, ids, sentences, reasons);
+        mark_changed_courses(tx, tx.exec(mark_unhealthy, ids, sentences, reasons));
 }
 
 } // namespace
@@ -185,7 +196,7 @@ void record_api_key_health(
     record_problems(tx, problems);
     if (!fine.empty()) {
         const std::vector<std::int64_t> ids(fine.begin(), fine.end());
-        tx.exec(mark_healthy, ids);
+        mark_changed_courses(tx, tx.exec(mark_healthy, ids));
     }
 }
 

@@ -9,8 +9,8 @@
 namespace coursegate::boomstream_grant {
 
 BOOST_DESCRIBE_STRUCT(course_row, (),
-    (course_id, connected, default_subscription, key_works, writes_paused, opens_to_all, version,
-        unlock_on_review))
+    (course_id, connected, default_subscription, key_works, key_dead_since, writes_paused, opens_to_all,
+        version, unlock_on_review))
 
 using db::get;
 using db::get_optional;
@@ -55,6 +55,7 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
     if (course.ends_at != no_expiry_date())
         out->access_until = course.ends_at;
     out->reserved = course.reserved;
+    out->key_dead_since = course.key_dead_since;
     out->sightings = load_sightings(tx, course);
     out->unlock_on_review = course.unlock_on_review;
     const auto media = courses::load_course_media(tx, course.course_id);
@@ -97,6 +98,8 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
 constexpr db::statement select_courses{"access.select_courses", R"(
     select c.course_id, c.state = 'connected' as connected, c.default_subscription, c.access_until,
       c.boomstream_api_key_ciphertext, coalesce(h.ok, true) as key_works,
+      -- A key is checked every three minutes.
+      case when not h.ok then greatest(h.last_ok_at, h.updated_at - interval '5 minutes') end as key_dead_since,
       coalesce(v.version, 0) + c.media_version as version,
       exists (select from accounts.v_boomstream_pause) as writes_paused,
       exists (
@@ -153,6 +156,7 @@ loaded_settings settings_cache::get(
                 (it->second.what->state == courses::course_state::connected) == course.connected &&
                 it->second.what->ends_at == course.ends_at && it->second.what->reserved == course.reserved &&
                 it->second.what->unlock_on_review == course.unlock_on_review &&
+                it->second.what->key_dead_since == course.key_dead_since &&
                 it->second.what->default_subscription == course.default_subscription)
             {
                 out.all.emplace(course.course_id, it->second.what);

@@ -33,9 +33,10 @@ struct course_row
     bool connected = true;
     std::optional<std::string> default_subscription;
     base::time_point ends_at{};
-    std::string api_key_box;    // empty: the author gave no key
-    bool key_works = true;      // provider_health.ok
-    bool writes_paused = false; // to Boomstream, for all courses, by an operator
+    std::string api_key_box;                          // empty: the author gave no key
+    bool key_works = true;                            // provider_health.ok
+    std::optional<base::time_point> key_dead_since{}; // as in course_settings
+    bool writes_paused = false;                       // to Boomstream, for all courses, by an operator
     std::optional<courses::reservation> reserved;
     // Some rule of the course is `always`: it concerns accounts that are not enrolled too.
     bool opens_to_all = false;

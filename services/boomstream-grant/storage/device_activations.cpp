@@ -83,6 +83,8 @@ constexpr db::statement renew_buyers{"access.renew_buyers", R"(
             and g.course_id = $2
             and g.state = 'confirmed'
         )
+        -- A course without a working key adds nothing to another course's buyer.
+        and (b.course_id = $2 or $2 not in (select course_id from provider_health where not ok))
     )
     update buyers b
     set renew = true,

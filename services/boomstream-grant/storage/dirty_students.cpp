@@ -113,6 +113,24 @@ const std::string insert_dirty_withheld_sql = marking(R"(
 const db::statement insert_dirty_withheld{
     "access.insert_dirty_withheld", insert_dirty_withheld_sql, db::plan_each_call};
 
+// Somebody waits for a grant that is not confirmed.
+const std::string insert_dirty_shared_sql = marking(R"(
+        select user_id, case when state = 'pending' and priority = 'fresh' then 'single_change' else 'backfill' end
+        from grants
+        where course_id <> $1
+          and exists ( -- most courses share nothing, and then no grant is read
+            select from catalog.v_subscriptions own
+            join catalog.v_subscriptions other using (subscription_code)
+            where own.course_id = $1 and other.course_id <> $1
+          )
+          and (user_id, subscription_code) in (
+            select user_id, subscription_code from grants where course_id = $1
+            union all
+            select user_id, subscription_code from buyers where course_id = $1 and state <> 'gone'
+          ))");
+const db::statement insert_dirty_shared{
+    "access.insert_dirty_shared", insert_dirty_shared_sql, db::plan_each_call};
+
 // A request that waits for a missing prerequisite may wait for weeks.
 const std::string insert_dirty_unfinished_sql = marking(R"(
         select user_id, case when at > now() - interval '1 minute' then 'single_change' else 'backfill' end
@@ -215,6 +233,11 @@ int mark_withheld_grants_dirty(db::transaction& tx, std::int64_t course_id, cons
 {
     tx.exec(bump_version, course_id);
     return mark(tx, insert_dirty_withheld, course_id, subscription);
+}
+
+int mark_shared_students_dirty(db::transaction& tx, std::int64_t course_id)
+{
+    return mark(tx, insert_dirty_shared, course_id);
 }
 
 int mark_unfinished_dirty(db::transaction& tx)

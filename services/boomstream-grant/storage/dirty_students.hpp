@@ -50,6 +50,9 @@ int mark_course_dirty(db::transaction& tx, std::int64_t course_id);
 // Like that, but only the students whose grant waits for the right to share a buyer (domain/shared_buyers.cpp).
 int mark_withheld_grants_dirty(db::transaction& tx, std::int64_t course_id, const std::string& subscription);
 
+// The students who use one subscription both in this course and in another.
+int mark_shared_students_dirty(db::transaction& tx, std::int64_t course_id);
+
 // Marks students who have requests without an outcome. (Due calls and calls of unknown outcome have their own
 // lists, see provider_call_queue.hpp.)
 int mark_unfinished_dirty(db::transaction& tx);

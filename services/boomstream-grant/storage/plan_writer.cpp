@@ -268,14 +268,14 @@ constexpr db::statement reschedule_buyers{"access.reschedule_buyers", R"(
     from unnest($1::uuid[], $2::text[], $3::text[], $4::boolean[]) as t (buyer_id, priority, media, now)
     where b.buyer_id = t.buyer_id and b.state = 'pending')"};
 
-// An update that has failed with the former course's key is due at once.
+// A call that has failed with the former course's key is due at once.
 constexpr db::statement change_buyer_courses{"access.change_buyer_courses", R"(
     update buyers b
     set course_id = t.course_id,
         failures = 0,
-        due_at = case when b.extend then least(b.due_at, now()) else b.due_at end
+        due_at = case when b.extend or b.state = 'closing' then least(b.due_at, now()) else b.due_at end
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, course_id)
-    where b.buyer_id = t.buyer_id and b.state = 'live')"};
+    where b.buyer_id = t.buyer_id and b.state in ('live', 'closing'))"};
 
 // An update is urgent if the old or the new end is near. If a call is in flight, another call follows it.
 constexpr db::statement update_expiries{"access.update_expiries", R"(
@@ -472,9 +472,9 @@ public:
 
     write_result write_changes(db::transaction& tx)
     {
-        if (!buyers_closed_.empty())
+        if (!buyers_closed_.empty() || !course_of_.empty())
             out_.queues_with_calls.insert(call_priority::fresh);
-        if (!buyers_left_.empty() || !expiry_of_.empty())
+        if (!buyers_left_.empty() || !expiry_of_.empty() || !course_of_.empty())
             out_.queues_with_calls.insert(call_priority::backfill);
         // Buyers first: confirming a grant needs its buyer's row.
         write_buyers();

@@ -53,8 +53,10 @@ std::map<std::string, sighting> load_sightings(db::transaction& tx, const course
 void record_seen_subscription(db::transaction& tx, std::int64_t course_id, const std::string& key_digest,
     const std::string& subscription)
 {
-    if (tx.exec(upsert_sighting, course_id, subscription, key_digest).affected_rows() > 0)
-        mark_withheld_grants_dirty(tx, course_id, subscription);
+    if (tx.exec(upsert_sighting, course_id, subscription, key_digest).affected_rows() == 0)
+        return;
+    mark_withheld_grants_dirty(tx, course_id, subscription);
+    mark_shared_students_dirty(tx, course_id); // it may now take over a dead key's buyers
 }
 
 void record_unknown_subscription(db::transaction& tx, std::int64_t course_id, const std::string& key_digest,

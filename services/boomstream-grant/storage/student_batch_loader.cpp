@@ -99,13 +99,12 @@ constexpr db::statement select_entitlements{"access.select_entitlements", R"(
       and (until is null or until > now())
     group by 1, 2)"};
 
-// A row without a date is a closure.
 constexpr db::statement select_restrictions{"access.select_restrictions", R"(
-    select user_id, course_id, access_until
+    select user_id, course_id, access_until, null as closed_at
     from accounts.v_student_expiries
     where user_id = any (array(table named_students))
     union all
-    select user_id, course_id, null
+    select user_id, course_id, null, closed_at
     from accounts.v_course_closures
     where user_id = any (array(table named_students)))"};
 
@@ -305,7 +304,7 @@ private:
             if (auto* learner = student_of_row(row); learner != nullptr) {
                 auto& done = learner->done[get<std::int64_t>(row, "course_id")];
                 if (row["access_until"].is_null())
-                    done.is_closed = true;
+                    done.closed_at = get<base::time_point>(row, "closed_at");
                 else
                     done.own_end = get<base::time_point>(row, "access_until");
             }

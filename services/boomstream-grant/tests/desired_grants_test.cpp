@@ -49,7 +49,7 @@ TEST_CASE("a purchased grant names its entitling slice, and ends only with that 
 TEST_CASE("a closure outweighs passes, purchases and manual grants, but locks and lapses still revoke")
 {
     world w;
-    w.done.is_closed = true;
+    w.done.closed_at = t0;
     pass_lesson(w, 12);
     w.done.entitlements = {gift_entitlement(12)};
     w.manual[12] = make_manual_decision(true);

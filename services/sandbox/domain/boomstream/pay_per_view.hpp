@@ -107,6 +107,7 @@ public:
     project(std::string key, std::string name) : key_(std::move(key)), name_(std::move(name)) {}
 
     const std::string& key() const { return key_; }
+    void set_key(std::string key) { key_ = std::move(key); }
     const std::string& name() const { return name_; }
     const std::vector<media_item>& media() const { return media_; }
     const std::deque<subscription>& subscriptions() const { return subscriptions_; }

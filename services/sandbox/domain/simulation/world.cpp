@@ -312,6 +312,14 @@ project* world::find_project(std::string_view key) const
     return at == projects_.end() ? nullptr : at->get();
 }
 
+void world::rotate_project_key(project& rotated, const std::string& key)
+{
+    for (const auto& entry : classrooms_)
+        if (entry->project_key == rotated.key())
+            entry->project_key = key;
+    rotated.set_key(key);
+}
+
 project* world::project_with_media(std::string_view code) const
 {
     const auto at =

@@ -145,6 +145,8 @@ public:
     // Boomstream --------------------------------------------------------------------------------------------
     const std::vector<std::unique_ptr<project>>& projects() const { return projects_; }
     project* find_project(std::string_view key) const;
+    // The former key is rejected from now on. Videos, subscriptions and buyers stay.
+    void rotate_project_key(project& rotated, const std::string& key);
     project* project_with_media(std::string_view code) const;
     // Makes sure every lesson of the course has a video and a single subscription in its project.
     void ensure_lesson_videos(const classroom& c);

@@ -78,6 +78,18 @@ http::response set_video(world& w, const http::request& r)
     return control_response(json{{"media", code}, {"state", base::name_of(state)}});
 }
 
+http::response rotate_key(world& w, const http::request& r)
+{
+    fields f(r.body);
+    auto& p = project_of(w, require_classroom(w, f));
+    const auto key = f.required_text("boomstream_api_key");
+    f.reject_unknown();
+    if (w.find_project(key) != nullptr)
+        throw bad_field("boomstream_api_key", "is the key of a project already");
+    w.rotate_project_key(p, key);
+    return control_response(json{{"boomstream_api_key", key}});
+}
+
 } // namespace
 
 std::vector<http::route> subscription_routes(world& w)
@@ -85,6 +97,7 @@ std::vector<http::route> subscription_routes(world& w)
     static const std::vector<control_route> all{
         {"GET", "subscriptions", show_subscriptions},
         {"POST", "subscriptions", add_subscription},
+        {"POST", "project/rotate-key", rotate_key},
         {"PUT", "videos/{code}", set_video},
     };
     return control_routes(w, all);
