@@ -249,6 +249,24 @@ LONG_HISTORIES = {
         copy_course A
         """,
     ),
+    "cohort-with-a-dead-key": (
+        "A",
+        """
+        copy_course A
+        rotate_key A
+        solve ann C1 all
+        solve ann A1 all
+        close_course ann A
+        """,
+    ),
+    "moved-video-in-a-new-account": (
+        "A",
+        """
+        solve ann A1 all
+        move_video A1 A3
+        link_to_new_account ann
+        """,
+    ),
     "manual-grant-after-a-merge": (
         "B",
         """

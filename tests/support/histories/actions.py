@@ -117,6 +117,8 @@ def move_video(school, lesson, target):
             new.stays_unlocked |= old.stays_unlocked
             new.may_stay_unlocked |= old.may_stay_unlocked
             new.may_predate_rule |= old.may_stay_unlocked
+            new.by_stepik_id = max(new.by_stepik_id, old.by_stepik_id)
+            new.may_be_accounts |= old.may_be_accounts or old.manual is True
     lesson.video, target.video = None, lesson.video
 
 
@@ -167,6 +169,7 @@ def decide(school, student, lesson, decision):
     access = school.access[student, lesson]
     require_listed(lesson)
     require(lesson.video and not lesson.course.has_expired and student.is_linked)  # else the form does not offer it
+    require(decision != "open" or lesson.course not in student.closed_courses)
     fields = {"course": lesson.course.id, f"lesson-{lesson.id}": "on", "what": decision, "reason": "a test"}
     school.submit(f"/admin/students/{student.user_id}/lessons", once=uuid.uuid4(), **fields)
     access.manual = {"open": True, "close": False, "reset": None}[decision]
@@ -175,6 +178,7 @@ def decide(school, student, lesson, decision):
         access.stays_unlocked &= still_allowed == YES and not school.causes(student, lesson)
         access.may_stay_unlocked &= still_allowed != NO
         access.predates_rule = access.may_predate_rule = False
+        access.by_stepik_id, access.may_be_accounts = NO, False
 
 
 @action(AT_ONCE, 3)
@@ -236,10 +240,24 @@ def enter_wrong_key(school, course, provider):
     course.wrong_key = provider
 
 
+@action(NEXT_SWEEP, 4)
+def rotate_key(school, course):
+    """At Boomstream. Only this course gets the new key, so its cohorts keep a dead one."""
+    sharing = school.sharing(course)
+    require(not school.faults["boomstream"] and not any(other.wrong_key == "stepik" for other in sharing))
+    (course.original or course).key_number += 1
+    school.control(course, "/project/rotate-key", boomstream_api_key=school.boomstream_key(course))
+    school.change_course(course, boomstream_api_key=school.boomstream_key(course))
+    for other in sharing:
+        other.wrong_key = None if other is course else "boomstream"
+
+
 @action(NEXT_SWEEP, 20)
 def enter_right_key(school, course):
     require(course.wrong_key)
-    school.change_course(course, stepik_client_secret=school.key(course), boomstream_api_key=school.key(course))
+    school.change_course(
+        course, stepik_client_secret=school.key(course), boomstream_api_key=school.boomstream_key(course)
+    )
     course.wrong_key = None
 
 
@@ -292,7 +310,8 @@ def transfer(school, course):
     school.add_account(heir)
     school.control(course, "/course/application", client_id=heir, client_secret=key)
     school.world.gateway("PUT", f"/v1/courses/{course.id}/transfer", {"email": f"{heir}@example.org"})
-    school.visitor(heir).send(path, path, stepik_client_id=heir, stepik_client_secret=key, boomstream_api_key=key)
+    keys = {"stepik_client_secret": key, "boomstream_api_key": school.boomstream_key(course)}
+    school.visitor(heir).send(path, path, stepik_client_id=heir, **keys)
     with pytest.raises(Refused, match="404"):
         school.visitor("author").get(f"/admin/courses/{course.id}")
     if school.sharing(course) == [course]:
@@ -576,20 +595,24 @@ def link_to_new_account(school, student):
     school.connect_stepik(student)
     for lesson in school.lessons:
         old = school.access[student, lesson]
-        new = school.access[student, lesson] = Access(manual=False if old.manual is False else None, passed=old.passed)
-        school.access[former, lesson] = old if old.manual is not None else Access()
-        # In a paused course and before a date, nothing new unlocks, but what the Stepik ID has earned moves with it.
-        is_held_back = lesson.course.is_paused or school.is_ahead(lesson.not_before)
-        if is_held_back and (allows := school.meets_rule(student, lesson)):
-            is_read = lesson.rule == "on_enrollment" or lesson.rule == "on_pass" and old.passed == YES
-            new.stays_unlocked = old.stays_unlocked and old.manual is None and allows == YES and is_read
-            may_move = lesson.course.is_paused or old.manual is None  # a manual grant stays where it is
-            new.may_stay_unlocked = new.may_predate_rule = old.may_stay_unlocked and may_move
-        elif lesson.rule == "with_previous" and school.is_ahead(lesson.module.begins_at):
-            new.may_stay_unlocked = new.may_predate_rule = old.may_stay_unlocked
-        elif school.is_barred(student, lesson) and old.manual is None and school.meets_rule(student, lesson):
-            # It moves although it cannot play now, so a later date or pause does not hold it back.
-            new.may_stay_unlocked = new.may_predate_rule = old.may_stay_unlocked
+        # The new account has what the Stepik ID holds, and the locks. Manual grants stay where they are.
+        may_move = old.may_stay_unlocked and old.by_stepik_id != NO
+        school.access[student, lesson] = Access(
+            manual=False if old.manual is False else None,
+            passed=old.passed,
+            stays_unlocked=old.stays_unlocked and old.by_stepik_id == YES,
+            may_stay_unlocked=may_move,
+            may_predate_rule=may_move,
+            by_stepik_id=old.by_stepik_id if may_move else NO,
+        )
+        may_stay = old.may_stay_unlocked and old.may_be_accounts
+        school.access[former, lesson] = Access(
+            manual=old.manual,
+            stays_unlocked=old.stays_unlocked and old.manual is True,
+            may_stay_unlocked=may_stay,
+            may_predate_rule=may_stay,
+            may_be_accounts=may_stay,
+        )
 
 
 def merge(school, source_id, student):
@@ -601,7 +624,7 @@ def merge(school, source_id, student):
 def merge_accounts(school, student):
     require(former := student.former_account)
     pairs = [(school.access[former, lesson], school.access[student, lesson]) for lesson in school.lessons]
-    # If both accounts have a record of a lesson, the one that stays keeps its own.
+    # Of two decisions the later one wins, and the model does not keep their times.
     require(
         all(
             old.manual in (None, own.manual) or not (own.may_stay_unlocked or own.manual is not None)
@@ -614,6 +637,7 @@ def merge_accounts(school, student):
         own.stays_unlocked |= old.stays_unlocked
         own.may_stay_unlocked |= old.may_stay_unlocked
         own.may_predate_rule |= old.may_stay_unlocked
+        own.may_be_accounts |= old.may_be_accounts
     student.closed_courses = former.closed_courses | student.closed_courses
     school.former_accounts.remove(former)
     student.former_account = None

@@ -25,6 +25,7 @@ class Course:
     is_free: bool  # it has no gradebook, so each student's own token is needed
     modules: list = field(default_factory=list)
     has_expired: bool = False
+    key_number: int = 0  # how often its project's key has been rotated; a copy has that of its original
     wrong_key: str = None  # "stepik" or "boomstream"
     original: "Course" = None  # a copy shares its keys, subscription and videos
     is_paused: bool = False  # also while it is archived
@@ -106,6 +107,8 @@ class Access:
     stays_unlocked: bool = False
     # It was earned only while something failed, and the rules do not say how far it got.
     may_stay_unlocked: bool = False
+    by_stepik_id: int = NO  # whether its Stepik ID holds it, and so takes it to the next account
+    may_be_accounts: bool = False  # it may follow from a manual grant, and then stays in the account
     predates_rule: bool = False  # so taking the rule back does not lock it
     may_predate_rule: bool = False
     watched: Video = None  # it has to keep playing until its replacement does
@@ -285,3 +288,12 @@ class Model:
                 if self.has_earned(student, lesson):
                     access.stays_unlocked |= bool(access.watched)
                     access.may_stay_unlocked = True
+                    self._remember_holders(student, lesson)
+
+    def _remember_holders(self, student, lesson):
+        access, allows = self.access[student, lesson], self.rule_allows(student, lesson)
+        previous = lesson.rule == "with_previous" and not lesson.is_deleted and lesson.previous()
+        follows_grant = bool(previous and allows and self.access[student, previous].may_be_accounts)
+        access.may_be_accounts |= bool(access.manual) or follows_grant
+        is_sure = access.watched and not follows_grant and not lesson.course.is_paused
+        access.by_stepik_id = max(access.by_stepik_id, min(allows, YES if is_sure else MAYBE))

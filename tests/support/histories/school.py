@@ -169,6 +169,9 @@ class School(Model):
     def key(self, course):
         return f"key-of-course-{(course.original or course).id}"
 
+    def boomstream_key(self, course):
+        return self.key(course) + "x" * (course.original or course).key_number
+
     def control(self, course, path, method="POST", **fields):
         return self.world.control(method, path, {"course": course.id, **fields})
 
@@ -177,7 +180,7 @@ class School(Model):
 
     def at_boomstream(self, course, method, **fields):
         body = {"code": course.subscription, **fields}
-        response = call(self.world.sandbox_url, "POST", f"/api/ppv/{method}", body, self.key(course))[1]
+        response = call(self.world.sandbox_url, "POST", f"/api/ppv/{method}", body, self.boomstream_key(course))[1]
         assert response["Status"] == "Success", response
 
     def buyers(self, course):
