@@ -92,6 +92,11 @@ TEST_CASE("subscriptions with one video each share one trial")
     sandboxed_course c("GROUP1");
     c.attach_video(11, c.video_code(1), "SINGLE1");
     c.attach_video(12, c.video_code(2), "SINGLE2");
+    if (GENERATE(false, true)) // three attempts have failed, and the other subscription has taken that over
+        c.sql(
+            "insert into access.duplicate_email_probes (course_id, subscription_code, videos, claim_count, failures, due_at)"
+            " select course_id, subscription_code, array[boom_media], 3 * (lesson_id = 11)::int, 3,"
+            " case when lesson_id = 11 then now() end from catalog.lesson_media");
     c.run_with_sandbox([&] {
         return c.until("both results", [&] {
             return c.query_number(

@@ -27,7 +27,7 @@ constexpr db::statement insert_email_probes{"access.insert_email_probes", R"(
     set videos = excluded.videos)"};
 
 // An author may have a subscription for each of fifty videos. One probe serves all of those, also if it has
-// failed without a result.
+// failed without a result so far. A later result then replaces that failure.
 constexpr db::statement share_results{"access.share_results", R"(
     update duplicate_email_probes a
     set allows_duplicate_email = o.allows_duplicate_email,
@@ -40,12 +40,12 @@ constexpr db::statement share_results{"access.share_results", R"(
           when count(allows_duplicate_email) > 0 then bool_and(coalesce(allows_duplicate_email, false))
         end as allows_duplicate_email
       from duplicate_email_probes
-      where admits_buyers
+      where admits_buyers and claim_count > 0
       group by 1
     ) o
     where a.course_id = o.course_id
       and a.claim_count = 0
-      and a.due_at is not null
+      and (a.due_at is not null or a.allows_duplicate_email is null and o.allows_duplicate_email is not null)
       and cardinality(a.videos) = 1)"};
 
 constexpr db::statement claim_next_probe{"access.claim_next_probe", R"(
