@@ -137,7 +137,7 @@ struct on_course_connected
         const events::course_connected& event, events::message_context& context) const
     {
         const int marked = co_await db.transact([&event](db::transaction& tx) {
-            // Lock students before buyers, as the workers do, to avoid deadlocks.
+            // Queue rows before buyers, as in a round, to avoid deadlocks.
             const int out = mark_course_dirty(tx, event.course_id);
             delete_obsolete_findings(tx, event.course_id);
             schedule_key_probe_now(tx, event.course_id);

@@ -1,4 +1,6 @@
 // A student's row guards their grants and buyers. Rows are locked in id order, so that transactions cannot deadlock.
+// For the same reason students are locked before they are marked in reconcile_queue. Only a round does it the other way
+// round, and it never waits for a student's row.
 #pragma once
 
 #include "coursegate/db/statement.hpp"

@@ -138,3 +138,49 @@ TEST_CASE("is_idle() is false while work moves from a call to a dirty student")
     CHECK_FALSE(w.is_idle());
     settled.get();
 }
+
+TEST_CASE("no handler waits for a student's row while it holds their place in the queue")
+{
+    world w;
+    add_small_course(w);
+    const auto anna = w.add_user(101);
+    const std::string request = GENERATE("grant", "revoke", "devices");
+    CAPTURE(request);
+    w.run_scenario([&]() -> async::task<void> {
+        co_await w.record_and_deliver_pass(101, 11);
+        co_await w.until(
+            "confirmed", [&] { return w.grant_states_of(anna, 11) == "confirmed" && w.is_idle(); });
+
+        // As a settlement does, it locks the student and then marks them. The handler has finished by then, or waits.
+        std::promise<void> is_locked;
+        auto settled = std::async(std::launch::async, [&] {
+            db::session worker(instance::pool_settings(w));
+            worker.transact([&](db::transaction& tx) {
+                tx.exec_script("select from students for update");
+                is_locked.set_value();
+                tx.exec_script(R"(
+    do $$ begin
+      while not exists (select from requests)
+          and not exists (select from pg_locks where pg_backend_pid() = any (pg_blocking_pids(pid))) loop
+        perform pg_sleep(0.01);
+      end loop;
+    end $$;
+    set local lock_timeout = '900ms'; -- before PostgreSQL looks for deadlocks
+    insert into reconcile_queue (user_id, rank) select user_id, 'new_pass' from students
+    on conflict (user_id) do update set rank = excluded.rank)");
+            });
+        });
+        is_locked.get_future().wait();
+        events::device_reset_requested stalled;
+        stalled.request_id = base::new_uuid();
+        stalled.user_id = anna;
+        stalled.course_id = course_id;
+        stalled.lesson_id = 11;
+        stalled.actor = "anna";
+        if (request == "devices")
+            co_await w.deliver(stalled, "boomstream-grant.requests");
+        else
+            co_await w.request_manual_change(anna, 11, request == "grant");
+        CHECK_NOTHROW(settled.get());
+    });
+}
