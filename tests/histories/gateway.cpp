@@ -39,10 +39,10 @@ web::course load_course(db::transaction& tx, course_name course)
     return web::require_course(tx, id_of(course), "course");
 }
 
-std::optional<base::time_point> time_of(date_name date)
+std::optional<base::time_point> time_of(date_name date, std::chrono::minutes offset = {})
 {
     const auto distance = distance_to(date);
-    return distance ? std::optional(base::now() + *distance) : std::nullopt;
+    return distance ? std::optional(base::now() + *distance + offset) : std::nullopt;
 }
 
 void save_videos(db::transaction& tx, const model& school, lesson_name lesson)
@@ -224,7 +224,7 @@ void gateway::change_student(db::transaction& tx, const step& next, const model&
         web::reopen_course(tx, staff, by, user, id_of(next.course));
         break;
     case action::end_access:
-        web::set_student_expiry(tx, staff, by, user, id_of(next.course), time_of(next.date));
+        web::set_student_expiry(tx, staff, by, user, id_of(next.course), time_of(next.date, own_date_offset));
         break;
     case action::rotate_code:
         web::rotate_access_code(tx, keys_, by, user);

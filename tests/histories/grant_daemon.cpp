@@ -183,7 +183,7 @@ bool grant_daemon::run_round(simulated_boomstream& boomstream, grants::call_prio
     }
     if (!responses.empty())
         save(responses);
-    return has_students || !round.claimed.calls.empty();
+    return has_students || round.claimed.more || !round.claimed.calls.empty();
 }
 
 void grant_daemon::save(const std::vector<grants::call_outcome>& responses)

@@ -103,6 +103,10 @@ inline constexpr kept_history kept_histories[]{
         "solve B1; solve A1; rotate_key A; lock ann A1; enter_key"},
     {"an earned video does not wait for a dead key", "rotate_key A; solve B1; solve A1; enter_key"},
     {"an outage of a key takes nothing from its cohort", "solve B1; rotate_key A; wait_a_day; enter_key"},
+    {"a lesson that returns while its buyer is being deleted plays again",
+        "solve A1; link_stepik other; break_boomstream lost_response odd_videos; link_stepik ann; link_stepik other; repair_boomstream"},
+    {"an account that gets the Stepik ID keeps its own manual unlock",
+        "unlock other A4; lock ann A4; link_stepik other"},
 };
 
 } // namespace coursegate::histories

@@ -19,6 +19,8 @@ using request_id = std::size_t;      // an index of model::requests
 
 // Each step of an outage takes so long, so that failed calls are retried.
 inline constexpr std::chrono::minutes retry_delay{20};
+// A student's own date is so much later than a course's date of the same name, so that the two never tie.
+inline constexpr std::chrono::minutes own_date_offset{10};
 
 struct video_part
 {

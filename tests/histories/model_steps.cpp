@@ -150,8 +150,8 @@ bool end_access(model& school, account_id account, const step& next)
         return false;
     if (!end)
         return ends.erase(next.course) > 0;
-    const auto [place, is_new] = ends.emplace(next.course, *end);
-    return assign(place->second, *end) || is_new;
+    const auto [place, is_new] = ends.emplace(next.course, *end + own_date_offset);
+    return assign(place->second, *end + own_date_offset) || is_new;
 }
 
 // --- Accounts ---
@@ -185,7 +185,7 @@ void doubt_if_decided(const model& school, unlock& reason, account_id other)
 // say what happens if the last decision is about another of the student's accounts.
 void inherit_lock(model& school, account_id heir, account_id former, lesson_name lesson)
 {
-    std::optional<request> last, last_of_former;
+    std::optional<request> last, last_of_former, last_of_heir;
     for (const auto& decision : school.requests)
         if (decision.lesson == lesson && !decision.is_undone &&
             school.accounts[decision.account].had_stepik_id)
@@ -193,9 +193,13 @@ void inherit_lock(model& school, account_id heir, account_id former, lesson_name
             last = decision;
             if (decision.account == former)
                 last_of_former = decision;
+            if (decision.account == heir && decision.is_certain)
+                last_of_heir = decision;
         }
     const auto is_lock = [](const auto& decision) { return decision && decision->what == action::lock; };
-    if (!is_lock(last) && !is_lock(last_of_former))
+    // Manual unlocks stay (decision 111).
+    if ((!is_lock(last) && !is_lock(last_of_former)) ||
+        (last_of_heir && last_of_heir->what == action::unlock))
         return;
     add_request(school, action::lock, heir, lesson);
     school.requests.back().is_certain = last->account == former && last->is_certain;

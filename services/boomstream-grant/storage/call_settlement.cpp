@@ -40,10 +40,10 @@ constexpr db::statement lock_students_of_calls{"access.lock_students_of_calls", 
             )
           )
       )
-      -- An entitlement may have changed meanwhile.
+      -- A lesson may have been unlocked again meanwhile, or its entitlement may have ended.
       or exists (
         select from grants g
-        where g.user_id = s.user_id and g.entitled_by is not null and (g.state = 'requested' or g.closing)
+        where g.user_id = s.user_id and (g.closing or g.entitled_by is not null and g.state = 'requested')
       )
       -- A lesson that has moved to another subscription leaves the former one once it is open there.
       or exists (
