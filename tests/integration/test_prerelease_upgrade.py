@@ -20,6 +20,7 @@ from support.world import COURSE, ROOT, World, cookie_of, eventually
 pytestmark = pytest.mark.long("prerelease-upgrade")
 
 COMMIT = "a4c2aed7"
+LAST_CANDIDATE = "d3cebf46", "debug", "programs"
 COPY = SECOND_COURSE + 1
 DEAD_LETTERS = 3
 # Migrations reset these, so that the daemons read new facts from Stepik and Boomstream.
@@ -30,7 +31,8 @@ RESET_COLUMNS = [
 ]
 # Migrations drop these.
 DROPPED_COLUMNS = r"""access\.(code_migrations\..*|group_migrations\..*|grants\.is_migration|buyers\.(verify_after
-    |migration_due_at|replaced_buyer_id|needs_migration_from_group|is_selected_for_migration|is_deferred))"""
+    |migration_due_at|replaced_buyer_id|needs_migration_from_group|is_selected_for_migration|is_deferred))
+    |accounts\.(merged_grants|moved_lessons)\..*"""
 SELECT_COLUMNS = """
     select c.oid::regclass::text, string_agg(quote_ident(attname), ', ')
     from pg_class c join pg_attribute on attrelid = c.oid and attnum > 0 and not attisdropped
@@ -206,7 +208,7 @@ def test_a_school_keeps_its_data_and_its_videos():
 
 def test_a_gradual_move_from_a_group_goes_on():
     """One student has moved and still has the old code. The others have yet to move."""
-    with World("prerelease-move", build_earlier_programs("d3cebf46", "debug", "core_programs"), modules=()) as world:
+    with World("prerelease-move", build_earlier_programs(*LAST_CANDIDATE), modules=()) as world:
         world.start_all()
         lessons = [lesson for lesson, steps in world.connect_course() if steps > 0][:2]
         world.attach_videos(lessons, single=False)

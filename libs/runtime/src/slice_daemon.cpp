@@ -44,16 +44,26 @@ struct handled_message
 
 // Delays the start until the database is migrated for this build and its modules. Ends it if MODULES omits a module
 // of the database, because the daemon would not know what to do with that module's messages and requests.
+//
+// It waits on a connection with a name of its own, so that `migrate` can tell this daemon from one that is at work.
 class migration_check final : public async::component
 {
 public:
-    explicit migration_check(db::pool& db) : db_(db) {}
+    migration_check(const async::executor& ex, db::settings database)
+    {
+        database.application_name += " (starting)";
+        database.connections = 1;
+        db_.emplace(ex, std::move(database));
+    }
 
-    std::string_view name() const override { return "migration"; }
+    std::string_view name() const override { return is_connected_ ? "migration" : "postgresql"; }
     async::task<void> start() override
     {
-        const auto missing = co_await db_.transact(slices::missing_migration);
-        const auto installed = co_await db_.transact(slices::installed_modules);
+        is_connected_ = false;
+        co_await db_->start();
+        is_connected_ = true;
+        const auto missing = co_await db_->transact(slices::missing_migration);
+        const auto installed = co_await db_->transact(slices::installed_modules);
         const auto mismatch = modules_mismatch(installed);
         if (!std::ranges::includes(slices::enabled_modules(), installed))
             throw base::bad_configuration(
@@ -67,12 +77,18 @@ public:
             metrics::get_gauge("coursegate_module_enabled", "1 if the daemon was started with this module",
                 {{"module", one}})
                 .set(installed.contains(one) ? 1 : 0);
+        db_.reset();
     }
-    async::task<void> stop() override { co_return; }
+    async::task<void> stop() override
+    {
+        if (db_)
+            co_await db_->stop();
+    }
     async::health check() const override { return {}; }
 
 private:
-    db::pool& db_;
+    std::optional<db::pool> db_;
+    bool is_connected_ = false;
 };
 
 // Loads the lookup key before any other component needs it.
@@ -101,7 +117,7 @@ struct slice_daemon::parts
     parts(const async::executor& ex, slice_settings s)
         : configuration(with_search_path(std::move(s))), keys(configuration.secret_key),
           topology(slices::topology_of(slices::find(configuration.service))),
-          database(ex, configuration.database), migration(database),
+          database(ex, configuration.database), migration(ex, configuration.database),
           lookup(database, configuration.service, keys), publisher(ex, configuration.broker, topology),
           relay(ex, database, publisher, relay_settings_for(configuration.instance)),
           handled_batcher(ex, max_handled_batch,
@@ -192,7 +208,7 @@ void slice_daemon::run_when(
 int slice_daemon::run(const components& work, const components& listeners)
 {
     auto& p = *parts_;
-    components all{p.database, p.migration, p.lookup, p.publisher, p.relay};
+    components all{p.migration, p.database, p.lookup, p.publisher, p.relay};
     all.insert(all.end(), work.begin(), work.end());
     // accounts.v_handled_messages shows monitor that no message was lost, and shows the person who redrove a dead
     // letter that it was handled. The queue's name stands for all its handlers. After a crash following this record,

@@ -13,6 +13,7 @@
 
 #include "clients/url_credentials.hpp"
 #include "storage/database_allowance.hpp"
+#include "storage/upgrade_state.hpp"
 
 #include "coursegate/amqp/capacity.hpp"
 #include "coursegate/amqp/queue_inspector.hpp"
@@ -43,6 +44,18 @@ namespace {
 
 // A quorum queue killed with its broker within about a second of its declaration loses confirmed messages.
 constexpr auto delay_after_declaration = std::chrono::seconds(3);
+
+// An older daemon would go on granting lessons without recording their unlocks, and ours would revoke those.
+void require_stopped_daemons(db::session& owner, const migration_plan& plan)
+{
+    const auto is_pending = [&](const char* name) { return std::ranges::count(plan.pending, name) > 0; };
+    if (!is_pending("catalog/0008_recorded_unlocks.sql") || is_pending("access/0001_grants.sql"))
+        return;
+    if (const auto running = connected_daemons(owner); !running.empty())
+        throw std::runtime_error(fmt::format(
+            "this upgrade needs all daemons stopped, but these are connected to the database: {}. Nothing was changed",
+            fmt::join(running, ", ")));
+}
 
 bool is_declared(const amqp::settings& broker, const amqp::topology& topology)
 {
@@ -107,6 +120,7 @@ migration_plan plan_migration(db::session& owner, const amqp::settings& broker)
     owner.transact(slices::require_removable);
     require_no_leftover_work(broker);
     migration_plan out{state.pending, {}, state.newer_version};
+    require_stopped_daemons(owner, out);
     for (const auto& name : owner.transact(slices::installed_modules))
         if (!slices::is_enabled(name))
             out.removed_modules.push_back(name);

@@ -1,6 +1,8 @@
 #include "storage/upgrade_state.hpp"
 
+#include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/slices/slices.hpp"
 
 namespace coursegate::ctl {
 namespace {
@@ -14,6 +16,10 @@ constexpr db::statement select_backup_problem{"ctl.select_backup_problem", R"(
       else '' end as problem
     from accounts.backups where kind = 'backup')"};
 
+constexpr db::statement select_connected_daemons{"ctl.select_connected_daemons", R"(
+    select distinct application_name from pg_stat_activity
+    where datname = current_database() and application_name = any ($1::text[]) order by 1)"};
+
 constexpr db::statement select_database_time{"ctl.select_database_time",
     R"(select to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') as time)"};
 
@@ -26,6 +32,16 @@ std::string backup_problem(db::session& owner)
             if (const auto rows = tx.exec(select_backup_problem); !rows.empty())
                 return db::get<std::string>(rows[0], "problem");
         return "Coursegate has made no backup";
+    });
+}
+
+std::vector<std::string> connected_daemons(db::session& owner)
+{
+    std::vector<std::string> names;
+    for (const auto& slice : slices::all())
+        names.push_back(slice.service);
+    return owner.transact([&](db::transaction& tx) {
+        return db::column<std::string>(tx.exec(select_connected_daemons, names), "application_name");
     });
 }
 
