@@ -107,6 +107,8 @@ inline constexpr kept_history kept_histories[]{
         "solve A1; link_stepik other; break_boomstream lost_response odd_videos; link_stepik ann; link_stepik other; repair_boomstream"},
     {"an account that gets the Stepik ID keeps its own manual unlock",
         "unlock other A4; lock ann A4; link_stepik other"},
+    {"an erased account passes on no lock that has been undone",
+        "link_to_new_account; lock other B1; erase other; undo; solve B1; link_to_new_account"},
 };
 
 } // namespace coursegate::histories

@@ -92,7 +92,8 @@ create or replace function restrictions_of(person uuid) returns table (course_id
 language sql stable as $$
     select d.course_id, d.lesson_id, null::timestamptz
     from accounts.manual_decisions d join accounts.users u on u.id = d.user_id
-    where d.user_id = person and d.kind = 'revoke' and u.deleted_at is null and d.actor <> 'user/' || person
+    where d.user_id = person and d.kind = 'revoke' and d.actor <> 'user/' || person
+        and coalesce(d.requested_at < u.deleted_at, true) -- erasure used to lock every lesson
     union all
     select e.course_id, null, e.access_until from accounts.student_expiries e where e.user_id = person
         and not exists (select from catalog.v_access_expiries c where c.course_id = e.course_id and c.access_until <= e.access_until)

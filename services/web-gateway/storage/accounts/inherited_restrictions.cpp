@@ -8,9 +8,10 @@
 namespace coursegate::web_gateway {
 namespace {
 
+// Locks need no copy: their requests stay, and may still be undone.
 constexpr db::statement insert_retained_restrictions{"accounts.insert_retained_restrictions", R"(
     insert into accounts.retained_restrictions (user_id, course_id, lesson_id, access_until)
-    select $1::uuid, * from accounts.restrictions_of($1))"};
+    select $1::uuid, * from accounts.restrictions_of($1) where coalesce(lesson_id, 0) = 0)"};
 
 constexpr db::statement insert_unverified_id{"accounts.insert_unverified_id", R"(
     insert into accounts.former_identities (user_id, identity_hmac, restriction_course_ids)
