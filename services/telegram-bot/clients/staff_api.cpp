@@ -119,6 +119,8 @@ lesson_trail parse_access_trail(const nlohmann::json& j)
     out.lesson_title = string_field(j.at("lesson"), "title");
     out.sentence = string_field(j, "sentence");
     out.is_paused = state_field<courses::course_state>(j.at("course")) == courses::course_state::paused;
+    out.is_closed = string_field(j, "stage") == "course_closed";
+    out.has_ended = string_field(j, "stage") == "access_ended";
     const auto& trail = j.at("trail");
     for (const auto& m : trail.at("media")) {
         out.has_video = true;

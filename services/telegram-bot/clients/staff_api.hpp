@@ -107,6 +107,8 @@ struct lesson_trail
     std::string lesson_title;
     std::string sentence;   // as the student reads it
     bool is_paused = false; // the course
+    bool is_closed = false; // the course, for this student
+    bool has_ended = false; // the student's access
     bool has_video = false;
     bool has_subscription = false; // a Boomstream subscription unlocks one of its videos
     std::int64_t steps_passed = 0;

@@ -147,6 +147,12 @@ TEST_CASE("an unlock request that cannot complete immediately says what it is wa
         const std::string soon = "The video will unlock in a few seconds.";
         const std::string moves = "Still in progress.";
         co_await ask(soon, moves);
+        w.responses["GET /v1/access-explanation"]["stage"] = "access_ended";
+        const std::string ended = "The video will unlock once you extend the student’s access.";
+        co_await ask(ended, ended);
+        w.responses["GET /v1/access-explanation"]["stage"] = "course_closed";
+        const std::string closed = "The video will unlock once you reopen the course for this student.";
+        co_await ask(closed, closed);
     });
 }
 

@@ -57,6 +57,10 @@ async::task<std::string> describe_unlock_condition(staff_api& gateway, const tex
     base::uuid user, std::int64_t course_id, std::int64_t lesson_id)
 {
     const auto why = co_await gateway.explain_access(user, course_id, lesson_id, v.language());
+    if (why && why->is_closed)
+        co_return v.text(say("The video will unlock once you reopen the course for this student."));
+    if (why && why->has_ended)
+        co_return v.text(say("The video will unlock once you extend the student’s access."));
     if (why && why->is_paused)
         co_return v.text(say("The video will unlock when the course is resumed."));
     if (why && !why->has_video)
