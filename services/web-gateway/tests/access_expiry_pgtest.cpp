@@ -160,12 +160,15 @@ TEST_CASE("an individual expiry locks unpurchased lessons on every page until it
 
     // The expiry survives an account merge, and is removed with a deleted account.
     CHECK(send("set", "2026-01-05").status == 303);
+    c.b.post("/dashboard/check", {{"csrf", c.b.csrf()}, {"course", "5"}});
+    REQUIRE(c.g.count_rows("accounts.requests where stepik_user_id is not null") == 1);
     const auto other = c.add_member("other@example.org", "555555555");
     CHECK(c.g.call("POST", "/v1/users/" + other + "/merge",
                  R"({"from": "anna@example.org", "dry_run": false, "reason": "x"})")
               .status == 200);
     CHECK(c.g.query_value("select string_agg(user_id::text, ' ') from accounts.student_expiries") == other);
     c.g.call("DELETE", "/v1/users/" + other, R"({"reason": "asked for it"})");
+    CHECK(c.g.count_rows("accounts.requests where stepik_user_id is not null") == 0);
     CHECK(c.g.count_rows("accounts.student_expiries") == 0);
 }
 

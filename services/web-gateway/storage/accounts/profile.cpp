@@ -225,11 +225,16 @@ constexpr db::statement delete_attempts_of_user{
 constexpr db::statement delete_watching{
     "accounts.delete_watching", "delete from accounts.playback_positions where user_id = $1"};
 
-// A reset keeps its Stepik ID while another account has that ID, or the lesson would return there.
+// A lock or a reset keeps its Stepik ID while another account has that ID, or the lesson would return there. So the
+// erasure of that account also clears the rows of those that were erased before it.
 constexpr db::statement anonymize_requests{"accounts.anonymize_requests", R"(
     update accounts.requests r set reason = '', message_to_student = null, stepik_user_id = (
-      select stepik_user_id from accounts.v_stepik_links l where l.stepik_user_id = r.stepik_user_id and l.user_id <> $1 limit 1)
-    where user_id = $1)"};
+      select stepik_user_id from accounts.v_stepik_links l
+      where l.stepik_user_id = r.stepik_user_id and l.user_id <> $1 and r.kind in ('revoke', 'reset') limit 1)
+    where request_id = any (array(
+      select request_id from accounts.requests where user_id = $1
+      union all select request_id from accounts.v_stepik_links l join accounts.v_manual_requests q using (stepik_user_id)
+        join accounts.users u on u.id = q.user_id where l.user_id = $1 and u.deleted_at is not null)))"};
 
 // The audit rows stay, but lose their details about the person and the person's addresses. That includes the
 // address of a row by an identity provider (`sign-in/google`), which is the person's own. No database login
