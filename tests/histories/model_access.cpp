@@ -124,12 +124,15 @@ struct judge
         const auto& ends = school.accounts[account].ends;
         if (school.accounts[account].is_deleted || is_locked(lesson) || school.is_shut_out(account, course))
             return false;
+        const bool is_doubtful = school.accounts[account].doubtful_courses.contains(course);
+        if (is_doubtful && !is_generous)
+            return false;
         const auto all = reasons(lesson);
         // A student's own end date ends manual grants, but never what was bought (14).
         const bool is_bought =
             !purchases_of(lesson).empty() ||
             std::ranges::any_of(all, [](const unlock& reason) { return !!reason.bought_as; });
-        if (ends.contains(course) && school.has_come(ends.at(course)) && !is_bought)
+        if (ends.contains(course) && school.has_come(ends.at(course)) && !is_bought && !is_doubtful)
             return false;
         return !all.empty() && !(school.courses.at(course).is_paused && is_new(lesson));
     }
@@ -211,7 +214,8 @@ expectation model::expect(account_id account, lesson_name lesson) const
 bool model::is_shut_out(account_id account, course_name course) const
 {
     const auto& ends = accounts[account].ends;
-    const bool is_extended = ends.contains(course) && !has_come(ends.at(course));
+    const bool is_extended = (ends.contains(course) && !has_come(ends.at(course))) ||
+                             accounts[account].doubtful_courses.contains(course);
     return accounts[account].closed_courses.contains(course) ||
            (has_come(courses.at(course).end) && !is_extended);
 }

@@ -170,6 +170,19 @@ void inherit_restrictions(const model& school, account_facts& heir, const accoun
     for (const auto& [course, end] : former.ends)
         if (end < school.courses.at(course).end.value_or(moment::max()))
             heir.ends.emplace(course, end);
+    heir.doubtful_courses.insert(former.doubtful_courses.begin(), former.doubtful_courses.end());
+}
+
+// The documents do not say whether those of an account count that had the Stepik ID before its last owner.
+void doubt_restrictions(account_facts& heir, const account_facts& earlier, const account_facts& former)
+{
+    const auto end_in = [](const account_facts& account, course_name course) {
+        return account.ends.contains(course) ? std::optional(account.ends.at(course)) : std::nullopt;
+    };
+    for (const auto course : every<course_name>())
+        if ((earlier.closed_courses.contains(course) && !former.closed_courses.contains(course)) ||
+            (earlier.ends.contains(course) && end_in(earlier, course) != end_in(former, course)))
+            heir.doubtful_courses.insert(course);
 }
 
 // The documents do not say whether a lock or a reset of one account clears what another had then, once the two meet.
@@ -197,9 +210,8 @@ void inherit_lock(model& school, account_id heir, account_id former, lesson_name
                 last_of_heir = decision;
         }
     const auto is_lock = [](const auto& decision) { return decision && decision->what == action::lock; };
-    // Manual unlocks stay (decision 111).
-    if ((!is_lock(last) && !is_lock(last_of_former)) ||
-        (last_of_heir && last_of_heir->what == action::unlock))
+    // An account keeps its own manual decisions (decision 14).
+    if ((!is_lock(last) && !is_lock(last_of_former)) || (last_of_heir && last_of_heir->what != action::reset))
         return;
     add_request(school, action::lock, heir, lesson);
     school.requests.back().is_certain = last->account == former && last->is_certain;
@@ -229,6 +241,9 @@ bool link_stepik(model& school, account_id heir)
     std::ranges::copy(moved, std::back_inserter(school.unlocks));
     for (const auto lesson : every<lesson_name>())
         inherit_lock(school, heir, former, lesson);
+    for (account_id earlier = 0; earlier < school.accounts.size(); ++earlier)
+        if (earlier != heir && school.accounts[earlier].had_stepik_id)
+            doubt_restrictions(school.accounts[heir], school.accounts[earlier], school.accounts[former]);
     inherit_restrictions(school, school.accounts[heir], school.accounts[former]);
     return true;
 }
@@ -280,6 +295,7 @@ bool merge_into(model& school, account_name name)
         auto& own = school.accounts[target].ends.emplace(course, end).first->second;
         own = std::max(own, end);
     }
+    school.accounts[source].had_stepik_id = false;
     return erase(school, the_other(name));
 }
 
