@@ -170,6 +170,9 @@ TEST_CASE("an author sees unenrolled students who still have access, and revokes
     CHECK_FALSE(c.clara.get("/admin/courses/5").contains("left the course"));
     c.g.sql("delete from fixture.v_entitlements");
     const auto sentence = "1 student left the course on Stepik and still has access to its videos.";
+    c.g.sql("update catalog.courses set access_until = now()");
+    CHECK_FALSE(c.clara.get("/admin/students").contains(sentence));
+    c.g.sql("insert into accounts.student_expiries select id, 5, '2090-01-01' from accounts.users");
     CHECK(c.clara.get("/admin/courses/5").contains(sentence));
     CHECK(c.clara.get("/admin/students").contains(sentence));
     CHECK(c.clara.get("/admin").contains(sentence));

@@ -203,8 +203,7 @@ struct agenda_writer
         const std::vector<course>& courses, const std::map<std::int64_t, int>& people) const
     {
         for (const auto& c : courses)
-            if (const auto found = people.find(c.id);
-                found != people.end() && !c.archived_at && !c.has_ended(tr.now()))
+            if (const auto found = people.find(c.id); found != people.end() && !c.archived_at)
                 lines.push_back({"former", unenrolled_summary(tr, found->second), c.title,
                     {{tr.text(say("View list")), unenrolled_page_path(c.id)}}});
     }

@@ -178,6 +178,8 @@ language sql stable as $$
             where (n.course_id, n.stepik_user_id) = (e.course_id, o.stepik_user_id))) u
     join access.v_grants g on g.user_id = u.id and g.course_id = e.course_id and g.state <> 'revoked'
     where e.left_at is not null and g.revoked_by is null
+        and coalesce((select access_until from accounts.student_expiries o where (o.user_id, o.course_id) = (u.id, e.course_id)),
+            (select access_until from catalog.v_access_expiries c where c.course_id = e.course_id), 'infinity') > now()
         and not exists (select from access.v_entitlements b where b.user_id = u.id and b.course_id = g.course_id
             and coalesce(b.lesson_id, g.lesson_id) = g.lesson_id and coalesce(b.until > now(), true))
         and coalesce((select r.kind = 'grant' from accounts.v_manual_requests r
