@@ -226,6 +226,8 @@ class Person:
             self.press(self.find("Send code"))
         elif control := self.find(*CONFIRMATIONS, *METHOD_BUTTONS[self.method], *self._ways_on()):
             self.press(control)
+        elif "I will notify you when a video unlocks" in self.text:  # The link may precede the first grant.
+            eventually(30, f"the bot has a video after {self.trail}", lambda: self.say("/start") or self.find("Watch"))
         else:
             return False
         return True
