@@ -53,10 +53,12 @@ bool has_had_course(const model& school, account_id account, course_name course)
 }
 
 // An outage of a key takes nothing from a student who is only in its course.
-bool may_yield_to_working_key(const model& school, account_id account, lesson_name lesson)
+bool may_yield_to_working_key(
+    const model& school, std::optional<course_name> dead_before, account_id account, lesson_name lesson)
 {
     const auto other = course_of(lesson) == course_name::A ? course_name::B : course_name::A;
-    return school.dead_course == course_of(lesson) && has_had_course(school, account, other);
+    return (school.dead_course == course_of(lesson) || dead_before == course_of(lesson)) &&
+           has_had_course(school, account, other);
 }
 
 // A replaced video that is attached again belongs to its new place alone.
@@ -79,6 +81,11 @@ void checker::check_pages(const model& school, const step& last, const std::vect
     }
 
     const auto played_before = std::exchange(playing_, {});
+    // A key that is entered while the daemon is down counts as dead until the daemon has checked it.
+    const auto dead_before = unchecked_course_;
+    unchecked_course_ = school.is_daemon_running ? std::nullopt : dead_course_;
+    if (school.is_daemon_running)
+        dead_course_ = school.dead_course;
     const auto check_part = [&](const place& where, const video_part& part) {
         const auto& [account, lesson, number] = where;
         const auto name = [&] { return describe(school, get<0>(where), get<1>(where), code_of(part.video)); };
@@ -93,7 +100,7 @@ void checker::check_pages(const model& school, const step& last, const std::vect
         // Neither a replacement nor a change of subscription or code takes anything away, however long it takes.
         const auto before = played_before.find(where);
         if (!is_shown && before != played_before.end() && !stops_replaced_video(last, before->second) &&
-            !may_yield_to_working_key(school, account, lesson))
+            !may_yield_to_working_key(school, dead_before, account, lesson))
             throw failure{symptom::video_interrupted, name()};
         if (is_shown && (school.is_daemon_running || played_before.contains(where)))
             playing_[where] = found->second.video;

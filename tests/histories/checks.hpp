@@ -33,6 +33,8 @@ private:
 
     std::map<place, std::string> playing_; // the videos that were shown and earned after the last step
     std::vector<shown_video> shown_before_;
+    std::optional<course_name> dead_course_;                 // when the daemon last ran
+    std::optional<course_name> unchecked_course_;            // that course, while the daemon is down
     std::set<base::uuid> issued_;                            // grants whose last event is grant_issued
     std::set<std::pair<base::uuid, lesson_name>> announced_; // by a grant_issued for this user
 };

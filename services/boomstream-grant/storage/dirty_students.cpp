@@ -116,7 +116,11 @@ const db::statement insert_dirty_withheld{
 // Somebody waits for a grant that is not confirmed.
 const std::string insert_dirty_shared_sql = marking(R"(
         select user_id, case when state = 'pending' and priority = 'fresh' then 'single_change' else 'backfill' end
-        from grants
+        from (
+          select user_id, course_id, subscription_code, state, priority from grants
+          union all -- a buyer can outlast the grants of its course
+          select user_id, course_id, subscription_code, state, priority from buyers where state = 'live'
+        ) used
         where course_id <> $1
           and exists ( -- most courses share nothing, and then no grant is read
             select from catalog.v_subscriptions own
