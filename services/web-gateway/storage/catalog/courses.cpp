@@ -221,6 +221,20 @@ void publish_course_connected(db::transaction& tx, const actor& by, const course
     outbox::add(tx, service_name, connected, cause_of(by));
 }
 
+void require_stepik_application(const course_settings& desired)
+{
+    const auto missing = [](const char* field) {
+        return request_error(error_kind::invalid, slug::missing_field,
+            "Course not found. To connect a new course, provide the client ID and secret of its Stepik "
+            "application.",
+            field);
+    };
+    if (!desired.stepik_client_id)
+        throw missing("stepik_client_id");
+    if (!desired.stepik_client_secret)
+        throw missing("stepik_client_secret");
+}
+
 } // namespace
 
 const db::due_condition course_access_has_ended{std::chrono::seconds(1), R"(
@@ -231,16 +245,7 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
 {
     auto before = load_course_for_update(tx, desired.id);
     if (!before) {
-        const auto missing = [](const char* field) {
-            return request_error(error_kind::invalid, slug::missing_field,
-                "Course not found. To connect a new course, provide the client ID and secret of its Stepik "
-                "application.",
-                field);
-        };
-        if (!desired.stepik_client_id)
-            throw missing("stepik_client_id");
-        if (!desired.stepik_client_secret)
-            throw missing("stepik_client_secret");
+        require_stepik_application(desired);
         course_with_keys blank;
         blank.course.state = course_state::connected;
         const auto fresh = apply_settings(keys, blank, desired, source);
