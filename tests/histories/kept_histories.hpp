@@ -113,6 +113,8 @@ inline constexpr kept_history kept_histories[]{
         "unlock other A4; lock ann A4; link_stepik other"},
     {"an erased account passes on no lock that has been undone",
         "link_to_new_account; lock other B1; erase other; undo; solve B1; link_to_new_account"},
+    {"a manual unlock in an account without the Stepik ID need not lift the lock of its owner",
+        "link_stepik other; lock other A1; unlock ann A1; link_stepik ann; link_to_new_account; buy_course ann A for_good"},
 };
 
 } // namespace coursegate::histories

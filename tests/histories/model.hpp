@@ -65,6 +65,7 @@ struct account_facts
 {
     bool is_deleted = false;
     bool had_stepik_id = false;
+    request_id first_request_after_stepik_id = 0; // the first since another account took that ID from it
     std::vector<purchase> purchases{};
     std::set<course_name> closed_courses{};
     std::map<course_name, moment> ends{};

@@ -194,27 +194,45 @@ void doubt_if_decided(const model& school, unlock& reason, account_id other)
             reason.is_certain = false;
 }
 
+// Staff lift an account's lock by a decision about that account, or about another once the Stepik ID has moved on.
+bool has_unlifted_lock(const model& school, account_id account, lesson_name lesson)
+{
+    bool is_locked = false;
+    for (request_id id = 0; id < school.requests.size(); ++id) {
+        const auto& decision = school.requests[id];
+        if (decision.lesson != lesson || decision.is_undone ||
+            !school.accounts[decision.account].had_stepik_id)
+            continue;
+        if (decision.account == account)
+            is_locked = decision.what == action::lock;
+        else if (decision.what != action::lock &&
+                 id >= school.accounts[account].first_request_after_stepik_id)
+            is_locked = false;
+    }
+    return is_locked;
+}
+
 // A lock of the last owner follows the Stepik ID, and one that staff have lifted does not return. The documents do not
 // say what happens if the last decision is about another of the student's accounts.
 void inherit_lock(model& school, account_id heir, account_id former, lesson_name lesson)
 {
-    std::optional<request> last, last_of_former, last_of_heir;
+    std::optional<request> last, last_of_heir;
+    bool may_be_locked = false;
     for (const auto& decision : school.requests)
         if (decision.lesson == lesson && !decision.is_undone &&
             school.accounts[decision.account].had_stepik_id)
         {
             last = decision;
-            if (decision.account == former)
-                last_of_former = decision;
+            may_be_locked |= has_unlifted_lock(school, decision.account, lesson);
             if (decision.account == heir && decision.is_certain)
                 last_of_heir = decision;
         }
-    const auto is_lock = [](const auto& decision) { return decision && decision->what == action::lock; };
     // An account keeps its own manual decisions (decision 14).
-    if ((!is_lock(last) && !is_lock(last_of_former)) || (last_of_heir && last_of_heir->what != action::reset))
+    if (!may_be_locked || (last_of_heir && last_of_heir->what != action::reset))
         return;
     add_request(school, action::lock, heir, lesson);
-    school.requests.back().is_certain = last->account == former && last->is_certain;
+    school.requests.back().is_certain =
+        last->what == action::lock && last->account == former && last->is_certain;
 }
 
 // The earned videos move to the account that proves the Stepik ID, and it inherits the locks. Purchases and manual
@@ -227,6 +245,7 @@ bool link_stepik(model& school, account_id heir)
     if (former == heir)
         return true;
     school.accounts[heir].had_stepik_id = true;
+    school.accounts[former].first_request_after_stepik_id = school.requests.size();
     std::vector<unlock> moved;
     for (auto& reason : school.unlocks)
         if (reason.follows_stepik_id && reason.account == former && !reason.has_left_account) {
@@ -284,6 +303,8 @@ bool merge_into(model& school, account_name name)
         transfer(decision.account);
     transfer(school.last_stepik_owner);
     school.accounts[target].had_stepik_id |= school.accounts[source].had_stepik_id;
+    auto& released_at = school.accounts[target].first_request_after_stepik_id;
+    released_at = std::max(released_at, school.accounts[source].first_request_after_stepik_id);
     if (school.stepik_owner)
         transfer(*school.stepik_owner);
     std::ranges::copy(
