@@ -115,6 +115,8 @@ inline constexpr kept_history kept_histories[]{
         "link_to_new_account; lock other B1; erase other; undo; solve B1; link_to_new_account"},
     {"a manual unlock in an account without the Stepik ID need not lift the lock of its owner",
         "link_stepik other; lock other A1; unlock ann A1; link_stepik ann; link_to_new_account; buy_course ann A for_good"},
+    {"a purchase in a paused course does not revive the code of a video that has moved",
+        "solve A1; end_access ann A yesterday; link_to_new_account; move_video A2 A3; pause A; buy_course other A for_a_day"},
 };
 
 } // namespace coursegate::histories

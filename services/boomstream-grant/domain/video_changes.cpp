@@ -12,6 +12,12 @@ bool plays_video(const coverage& covers, const std::string& video)
     return covers.is_scope_open(video) || (covers.is_scope_open(whole_group) && covers.has_video(video));
 }
 
+// A pause holds back only a lesson that the student never had, so its video has nothing to wait for.
+bool may_keep_video(const lesson_decision& new_place)
+{
+    return new_place.action != access_action::revoke && new_place.reason != reason::course_paused;
+}
+
 } // namespace
 
 bool is_version_of(const courses::media_part& part, const std::string& video)
@@ -62,8 +68,7 @@ void planner::keep_outgoing_videos(planned_grant& planned, coverage& next) const
                     continue;
                 const bool is_moved =
                     (lesson_id == planned.lesson_id || was_moved_from(part, planned.lesson_id)) &&
-                    is_version_of(part, video) &&
-                    decided_.at({course.id, lesson_id}).action != access_action::revoke;
+                    is_version_of(part, video) && may_keep_video(decided_.at({course.id, lesson_id}));
                 if ((is_replaced && !part.was_ready) ||
                     ((is_replaced || is_moved) && !has_video_in_lesson(course, part)))
                     keep(video);
