@@ -136,7 +136,7 @@ async function checkGuestPurchase(page, user, watchesFirst, checkPage) {
   const { checkout } = await tap(() => control('pay', { user, invoice: slug }));
   await pollUntil('the payment', async () => (await control(`checkouts/${checkout}`)).state === 'paid');
   await postTelegramEvent(page, 'invoice_closed', { slug, status: 'paid' });
-  await frame.locator('iframe.player[src^="/app/play/"]').waitFor();
+  await frame.locator('.playback:has([data-retry])').waitFor(); // the buyer's own player
   await plays();
   assert.ok(await frame.locator('#existing-account-hint').isHidden());
   await checkPage(frame, 'bought');
@@ -259,15 +259,16 @@ try {
     await frame.getByRole('button', { name: /^Watch/ }).waitFor();
     await checkPage(frame, 'lesson');
     assert.equal(await mainButton.textContent(), 'Watch');
+    const watchRequest = page.waitForRequest(`**/app/lessons/${student.lesson}/watch`);
     await mainButton.click();
     const player = frame.frameLocator('iframe.player');
     await player.locator('body[data-state=plays]').waitFor();
     await mainButton.waitFor({ state: 'hidden' });
     await checkPage(frame, 'lesson-playing');
-    const link = await frame.locator('iframe.player').getAttribute('src');
+    const link = `/app/play/${(await watchRequest).postDataJSON().link}`;
     assert.match(link, /^\/app\/play\/[0-9a-f]{64}$/);
     await frame.evaluate((src) => { document.querySelector('iframe.player').src = `${src}?again`; }, link);
-    await player.getByText('This video link has expired').waitFor();
+    await frame.locator('.playback-help').getByText('This video link has expired').waitFor();
     await backButton.click();
     await heading(frame, 'Home');
     await backButton.waitFor({ state: 'hidden' });

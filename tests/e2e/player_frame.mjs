@@ -54,13 +54,40 @@ async function skipStartTimeout(page) {
   await page.clock.runFor(START_TIMEOUT_MS);
 }
 
+// The whole help is on the screen with the player, either way up. It has this sentence, and one filled button.
+async function assertHelp(page, sentence, button) {
+  const help = page.locator('.playback-help');
+  await help.getByText(sentence).waitFor();
+  assert.deepEqual(await help.locator(':is(button, .button):not(.plain)').allTextContents(), [button]);
+  for (const size of [SIDEWAYS[0], UPRIGHT]) {
+    await page.setViewportSize(size);
+    await page.waitForFunction(() => {
+      const { top, bottom } = document.querySelector('.playback').getBoundingClientRect();
+      return top > -1 && bottom < window.innerHeight + 1;
+    });
+  }
+}
+
 async function onTheSite(page) {
   await page.setViewportSize(UPRIGHT);
   await signInByLink(page, site, email);
   await page.goto(`${site}/lessons/${lesson}`);
   assert.equal(await page.locator('.up-next :is(button, .button):not(.plain)').count(), 0, 'a filled button skips the video');
+  await page.setViewportSize(SIDEWAYS[1]);
+  const label = await watchButton(page).locator('span').boundingBox();
+  assert.ok(label.y + label.height <= SIDEWAYS[1].height, 'sideways, nothing shows that the poster plays');
+  await page.setViewportSize(UPRIGHT);
+
+  await page.context().setOffline(true);
   await watchButton(page).click();
+  await assertHelp(page, 'There is no connection', 'Try again');
+  await page.context().setOffline(false);
+  const playerRequest = page.waitForRequest(/id_recovery/);
+  const pagesInHistory = await page.evaluate(() => window.history.length);
+  await page.getByRole('button', { name: 'Try again' }).click();
+  assert.equal((await playerRequest).redirectedFrom().method(), 'POST', 'the tap takes a second round trip');
   await turnPhone(page, page, 'site');
+  assert.equal(await page.evaluate(() => window.history.length), pagesInHistory);
 
   // Live updates add and remove elements before the player and beside it.
   const position = await positionOf(videoIn(page));
@@ -104,8 +131,11 @@ async function inTelegram(page) {
     await assertMoves(videoIn(app));
     await assertMoves(videoIn(app)); // by now the page listens to the button again
   }
+  await videoIn(app).evaluate((one) => { one.currentTime = 84; });
+  while (await assertMoves(videoIn(app)) < 87); // a position is stored only with played time
   await page.locator('#app-back').click();
   await app.getByRole('heading', { name: 'Home', exact: true }).waitFor();
+  await app.getByText(/^Resume from 1:[2-5]/).waitFor();
 
   // Telegram Web passes on no DRM, so the way out is offered at once.
   await page.setViewportSize(screens.phone.viewport);
@@ -117,6 +147,13 @@ async function inTelegram(page) {
   await window.locator('#play').click();
   await assertMoves(window.locator('video'));
   await window.close();
+  await app.getByText('does not play in the new window either').waitFor();
+
+  // The next time, this browser gets the window at once, and no frame spends an activation.
+  await app.getByRole('link', { name: 'Home' }).click();
+  await app.locator('.turn form.poster button').click();
+  await app.locator('.window-offer').getByRole('button', { name: 'Open in a new window' }).waitFor();
+  assert.equal(await app.locator('iframe.player').count(), 0);
   await control('PUT', 'settings', { player_is_silent: false });
 }
 
@@ -137,7 +174,7 @@ async function withLostBuyer(page) {
   assert.ok((await control('GET', 'ledger')).buyers.some((buyer) => buyer.live && buyer.created === 2), 'the buyer was not restored');
   await assertAccessible(page, 'the offer of help');
   await page.screenshot({ path: `${images}/player-help.png`, scale: 'css' });
-  await page.getByRole('button', { name: 'Fix playback' }).click();
+  await assertHelp(page, 'You have access to this video, so try again', 'Try again');
   await page.getByRole('button', { name: 'Try again' }).click();
   await assertMoves(videoIn(page));
 }
@@ -154,7 +191,7 @@ async function inPreview(page) {
   await skipStartTimeout(page);
   await page.screenshot({ path: `${images}/player-preview.png`, scale: 'css', fullPage: true });
   await control('PUT', 'settings', { player_is_silent: false });
-  await page.getByRole('button', { name: 'The video is playing' }).click();
+  await page.getByRole('button', { name: 'The video is playing here' }).click();
   await page.getByText('playback is not monitored').waitFor();
   await page.getByText('Playback is confirmed.').waitFor();
   await page.goto(`${site}/admin/problems`);

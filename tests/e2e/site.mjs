@@ -76,7 +76,7 @@ async function watch(page, lesson, checkPage) {
   assert.equal((await reported).status(), 200);
   const source = await page.content();
   assert.ok(!source.includes('id_recovery') && !page.url().includes('play/'), 'a link stands in the page or its address');
-  const link = await page.locator('iframe.player').getAttribute('src');
+  const link = new URL((await reported).url()).pathname.replace(/\/watched$/, '');
   await page.goto(`${site}${link}`); // as a page of its own it is rejected
   await page.getByRole('heading', { name: 'Request not allowed' }).waitFor();
   await page.goBack();

@@ -56,7 +56,7 @@ def test_a_passed_lesson_plays_in_full_screen_and_resumes_on_another_device(worl
 def test_without_third_party_cookies_the_video_plays_in_a_window_of_its_own(world, school, engine):
     world.control("PUT", "/settings", {"player_cookie": "required", "allowed_domain": "127.0.0.1"})
     watch(school, engine, blocksCookies=True)
-    assert not world.sql("select 1 from accounts.playback_attempts")
+    assert world.sql("select left_for_window from accounts.playback_attempts") == [(True,)]
 
 
 def test_the_picture_fits_a_phone_and_survives_turns_updates_and_telegrams_full_screen(world, school):
@@ -65,7 +65,7 @@ def test_the_picture_fits_a_phone_and_survives_turns_updates_and_telegrams_full_
     button = {
         "type": "web_app",
         "text": "Watch",
-        "web_app": {"url": f"{world.gateway_url}/app/watch/{school.lesson}/1"},
+        "web_app": {"url": f"{world.gateway_url}/app/watch/{school.lesson}/next"},
     }
     assert call(world.sandbox_url, "POST", f"/bot{BOT_TOKEN}/setChatMenuButton", {"menu_button": button})[0] == 200
     run_node("player_frame.mjs", "screens", SCREENSHOTS, school.facts())

@@ -157,7 +157,15 @@ def watch_and_age(school, student):
         for n, lesson in enumerate(school.videos[course][: progress.watched + progress.is_halfway]):
             world.sql(
                 "insert into accounts.playback_positions (user_id, course_id, lesson_id, part, position, last_at, ended_at) values %s",
-                (user, course, lesson, 1, 60, then, then if n < progress.watched else None),
+                (
+                    user,
+                    course,
+                    lesson,
+                    1,
+                    0 if n < progress.watched else 60,
+                    then,
+                    then if n < progress.watched else None,
+                ),
             )
 
 

@@ -25,7 +25,7 @@ def check_unlock_notification(world, phone, stepik_id, lesson, title):
     before = phone.messages()[-1]["message_id"]
     world.pass_lesson(stepik_id, lesson)
     notification = phone.wait_for_message(title, after=before, limit=60)
-    watch = phone.button(notification, f"/app/watch/{lesson}/1")
+    watch = phone.button(notification, f"/app/watch/{lesson}/next")
     assert call(world.gateway_url, "GET", watch.removeprefix(world.gateway_url))[0] == 200, f"{watch} leads nowhere"
     phone.send("/my")
     phone.button(phone.wait_for_message("🎬", after=notification["message_id"]), f"lesson_{COURSE}_{lesson}")

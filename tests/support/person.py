@@ -46,6 +46,7 @@ class Page(html.parser.HTMLParser):
         super().__init__()
         self.text, self.controls = "", []
         self._form = self._control = None
+        source = re.sub(r"(?s)<template.*?</template>", "", source)
         self.feed(re.sub(r"(?s)^.*?<main|</main>.*", "<main", source))
 
     def handle_starttag(self, tag, attributes):

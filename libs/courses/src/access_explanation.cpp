@@ -387,14 +387,6 @@ access_explanation explain_closure(const texts::localizer& tr, const course& c, 
     return explain_access(tr, t, stage::course_closed);
 }
 
-access_explanation explain_device_limit(const texts::localizer& tr, std::string_view lesson)
-{
-    access_explanation out;
-    out.sentence = tr.text(no_devices.sentence, {{"lesson", std::string(lesson)}});
-    out.action = tr.text(no_devices.action);
-    return out;
-}
-
 std::string access_expiry_text(const texts::localizer& tr, const course& c)
 {
     constexpr std::chrono::days near{7}; // the same period as the notification about the end of access

@@ -2,6 +2,7 @@
 
 #include "coursegate/courses/entitlements.hpp"
 #include "coursegate/courses/library_items.hpp"
+#include "coursegate/courses/recording_length.hpp"
 #include "coursegate/db/transaction.hpp"
 
 #include <nlohmann/json.hpp>
@@ -97,7 +98,7 @@ constexpr db::statement select_students{"student.select_students", R"(
           as entitlements from access.v_entitlements
         where user_id = u.user_id and course_id = c.course_id and (until is null or until > now())) had
       cross join lateral (select array_agg(array[lesson_id, part, position, to_the_end::int,
-          (date_part('epoch', last_at) * 1000000)::bigint]) as watching
+          (date_part('epoch', last_at) * 1000000)::bigint, length]) as watching
         from accounts.v_playback_positions where user_id = u.user_id and course_id = c.course_id) seen
       where e.course_id is not null or open is not null or not_open is not null or entitlements is not null
         or own.access_until is not null or closure.closed_at is not null) s on true
@@ -310,12 +311,20 @@ private:
 
     void read_watch_progress()
     {
-        constexpr std::size_t width = 5;
+        constexpr std::size_t width = 6;
         const auto numbers = read_array<std::int64_t>("watching");
-        for (const auto* n = numbers.data(); n != numbers.data() + numbers.size(); n += width)
-            if (auto* l = find_lesson(n[0]))
-                l->watching.push_back({static_cast<int>(n[1]), static_cast<int>(n[2]), n[3] != 0,
-                    base::time_point(base::duration(n[4]))});
+        for (const auto* n = numbers.data(); n != numbers.data() + numbers.size(); n += width) {
+            const auto index = into_.syllabus->index_by_lesson.find(n[0]);
+            if (index == into_.syllabus->index_by_lesson.end())
+                continue;
+            trail_watching watching{static_cast<int>(n[1]), static_cast<int>(n[2]), n[3] != 0,
+                base::time_point(base::duration(n[4]))};
+            for (const auto& video : into_.syllabus->lessons[index->second].media)
+                if (video.part == watching.part && !video.awaits_replacement() &&
+                    is_other_recording(video.seconds.value_or(0), static_cast<int>(n[5])))
+                    watching.position = 0;
+            into_.lessons[index->second].watching.push_back(watching);
+        }
     }
 
     static trail_grant read_grant(const nlohmann::json& from)

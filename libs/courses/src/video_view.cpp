@@ -13,35 +13,55 @@ const trail_watching* watch_progress_of(const access_trail& t, int part)
     return found == t.watching.end() ? nullptr : &*found;
 }
 
+bool has_ended(const access_trail& t, const media_part& video)
+{
+    const auto* progress = watch_progress_of(t, video.part);
+    return progress != nullptr && progress->to_the_end;
+}
+
+// The part that the student has left in its middle, else the first that they have not finished. A second viewing goes on
+// with the part after the last one seen. The lesson must have a part.
+const media_part& part_to_watch(const access_trail& t)
+{
+    const trail_watching* latest = nullptr;
+    auto last_seen = t.media.end();
+    for (auto video = t.media.begin(); video != t.media.end(); ++video) {
+        const auto* progress = watch_progress_of(t, video->part);
+        if (progress != nullptr && (latest == nullptr || progress->last_at >= latest->last_at)) {
+            latest = progress;
+            last_seen = video;
+        }
+    }
+    if (latest != nullptr && latest->position > 0)
+        return *last_seen;
+    for (const auto& video : t.media)
+        if (!has_ended(t, video))
+            return video;
+    return last_seen + 1 == t.media.end() ? t.media.front() : *(last_seen + 1);
+}
+
 } // namespace
 
 video_view make_video_view(const access_trail& t, bool is_open)
 {
     video_view out;
-    const media_part* next = nullptr;
-    bool knows_length = true;
-    for (const auto& m : t.media) {
-        knows_length = knows_length && m.seconds.has_value();
-        out.seconds += m.seconds.value_or(0);
-        const auto* w = watch_progress_of(t, m.part);
-        if (next == nullptr && (w == nullptr || !w->to_the_end))
-            next = &m;
-        if (next == nullptr)
-            out.elapsed += m.seconds.value_or(0);
-    }
-    if (!knows_length)
-        out.seconds = 0;
-    out.is_watched = !t.media.empty() && next == nullptr;
-    if (next == nullptr && !t.media.empty())
-        next = &t.media.front();
-    if (next == nullptr)
+    if (t.media.empty())
         return out;
-    out.part = next->part;
-    if (const auto* w = watch_progress_of(t, next->part); w != nullptr && !w->to_the_end)
-        out.position = w->position;
-    out.elapsed += out.position;
+    const auto& next = part_to_watch(t);
+    out.part = next.part;
+    if (const auto* progress = watch_progress_of(t, next.part))
+        out.elapsed = out.position = progress->position;
+    for (const auto& video : t.media) {
+        out.seconds += video.seconds.value_or(0);
+        if (video.part < next.part)
+            out.elapsed += video.seconds.value_or(0);
+    }
+    if (std::ranges::any_of(t.media, [](const media_part& video) { return !video.seconds; }))
+        out.seconds = 0;
+    out.is_watched =
+        std::ranges::all_of(t.media, [&](const media_part& video) { return has_ended(t, video); });
     if (is_open)
-        out.poster = next->poster;
+        out.poster = next.poster;
     return out;
 }
 

@@ -26,13 +26,28 @@ TEST_CASE("a video resumes in the part that was not watched to the end")
     auto v = make_video_view(t, true);
     CHECK((v.part == 1 && v.position == 0 && v.seconds == 1800 && v.poster == "/posters/1"));
 
-    t.watching = {{1, 595, true}, {2, 760, false}};
+    t.watching = {{1, 0, true}, {2, 760, false}};
     v = make_video_view(t, true);
     CHECK((v.part == 2 && v.position == 760 && v.poster == "/posters/2" && !v.is_watched));
 
-    t.watching[1].to_the_end = true;
+    t.watching[1] = {2, 0, true};
     v = make_video_view(t, true);
     CHECK((v.part == 1 && v.position == 0 && v.is_watched)); // once more
+}
+
+TEST_CASE("a video resumes in the part that was seen last, also on a second viewing")
+{
+    auto lesson = lesson_of_two_parts();
+    const coursegate::base::time_point later(std::chrono::hours(1));
+    lesson.watching = {{2, 84, false, later}}; // the first part was skipped
+    CHECK(make_video_view(lesson, true).part == 2);
+
+    lesson.watching = {{1, 0, true}, {2, 84, true, later}};
+    const auto video = make_video_view(lesson, true);
+    CHECK((video.part == 2 && video.position == 84 && video.elapsed == 684 && video.is_watched));
+
+    lesson.watching = {{1, 0, true, later}, {2, 0, true}};
+    CHECK(make_video_view(lesson, true).part == 2);
 }
 
 TEST_CASE("a locked lesson shows no poster, and a partly known duration is omitted")

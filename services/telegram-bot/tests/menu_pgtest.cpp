@@ -55,7 +55,7 @@ TEST_CASE("/start shows the student's name, progress and next lesson", "[telegra
     student_fixture s;
     s.sql("update access.grants set confirmed_at = now() - interval '2 days' where lesson_id = 501");
     CHECK_THAT(render_as_text(s.run_command(handle_start)),
-        Contains("👉 Next: <b>Loops</b>\n[▶️ Watch](https://site.example/app/watch/502/1)"));
+        Contains("👉 Next: <b>Loops</b>\n[▶️ Watch](https://site.example/app/watch/502/next)"));
     finish_unlocking(s);
     for (const auto& [language, text] : wanted) {
         s.sql("update accounts.users set locale = '" + language + "'");
@@ -75,7 +75,8 @@ TEST_CASE("Home begins with what is next, and Library lists what the person has"
       null::timestamptz as until, null::text as time_zone, false as is_at_venue from accounts.users)");
     const std::string exam = "Final <1>](https://site.example/app/exams/7)\n";
     CHECK_THAT(render_as_text(s.press_button("home")),
-        Contains("Final &lt;1&gt;\n\n📚") && Contains("/watch/502/1)\n[Take exam · " + exam)); // not urgent
+        Contains("Final &lt;1&gt;\n\n📚") &&
+            Contains("/watch/502/next)\n[Take exam · " + exam)); // not urgent
     CHECK_THAT(render_as_text(s.press_button("library")),
         Contains("[📚 C++ from the start](back_5_1)\n[🎬 My videos](my)") &&
             Contains("Exam: Final &lt;1&gt;") && Contains("[Home](home)[• Library]"));
@@ -363,7 +364,7 @@ TEST_CASE("/my shows the newest video first, /why one lesson for each reason, /n
     CHECK_THAT(render_as_text(s.run_command(handle_start)),
         Contains("🎉 <b>Course completed!</b>\n"
                  "\n👉 Next: <b>Hello</b>\n"
-                 "[▶️ Watch](https://site.example/app/watch/501/1)"));
+                 "[▶️ Watch](https://site.example/app/watch/501/next)"));
     CHECK_THAT(render_as_text(s.run_command(show_next_lesson)),
         Contains("[▶️ Part 1](https://site.example/app/watch/501/1)"));
     s.sql(

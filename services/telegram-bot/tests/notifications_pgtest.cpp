@@ -33,8 +33,9 @@ TEST_CASE("an unlocked video is announced once, however often its grants and eve
     s.notify_due_students();
     REQUIRE(s.count_rows("telegram.messages where bot = 'main' and chat_id = 900 and priority = 1") == 1);
     CHECK(s.last_message() == "🎬 <b>The video for “Lesson &lt;501&gt;” is unlocked</b>");
-    CHECK(s.query_value("select body from telegram.messages").find("https://example.org/app/watch/501/1") !=
-          std::string::npos);
+    CHECK(
+        s.query_value("select body from telegram.messages").find("https://example.org/app/watch/501/next") !=
+        std::string::npos);
     CHECK(s.count_rows("telegram.v_notifications") == 0);
 
     s.simulate_send_outcome("sent");
@@ -60,7 +61,8 @@ TEST_CASE("an unlocked video is announced once, however often its grants and eve
     s.notify_due_students();
     CHECK(s.last_message().starts_with("🎉 <b>You have completed “C++ &amp; more”!</b>"));
     CHECK(s.count_rows("telegram.messages") == 3); // the video is announced separately
-    CHECK(s.count_rows("telegram.messages where body like '%Start with%/watch/501/1%/watch/509/1%'") == 1);
+    CHECK(s.count_rows("telegram.messages where body like '%Start with%/watch/501/next%/watch/509/next%'") ==
+          1);
 }
 
 TEST_CASE("course completion is announced once to a student whose videos were already unlocked")
@@ -120,9 +122,9 @@ TEST_CASE("videos that unlock within a minute come in one message, in the order 
     CHECK(s.count_rows("telegram.messages") == 2);
     CHECK(
         s.last_message() == "🎬 <b>2 new videos unlocked</b>\n\n• Lesson &lt;503&gt;\n• Lesson &lt;505&gt;");
-    CHECK(
-        s.count_rows(
-            "telegram.messages where body like '%/app/watch/503/1%' and body not like '%/watch/505%'") == 1);
+    CHECK(s.count_rows(
+              "telegram.messages where body like '%/app/watch/503/next%' and body not like '%/watch/505%'") ==
+          1);
 }
 
 TEST_CASE("a video that unlocks on its date is announced by name, behind the notifications of new passes")

@@ -123,5 +123,5 @@ TEST_CASE(
     CHECK(hear() == 1);
     CHECK(hear() == 1);
     CHECK_THAT(s.query_value("select body from telegram.messages"),
-        Contains("Your account is linked, Anna") && Contains("/app/watch/502/1"));
+        Contains("Your account is linked, Anna") && Contains("/app/watch/502/next"));
 }

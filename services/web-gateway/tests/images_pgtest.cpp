@@ -135,6 +135,15 @@ TEST_CASE("a video resumes at the student's position, and completion is recorded
               "select played_seconds || ' ' || (ended_at is not null) from accounts.playback_positions") ==
           "430 true");
     CHECK(c.report_playback(next, 400, 750) == "0");
+    CHECK_FALSE(c.b.get("/lessons/501").contains("Resume from"));
+
+    // A second viewing resumes, too, unless the recording has been replaced.
+    c.report_playback(next, 484, 84);
+    CHECK(c.b.get("/lessons/501").contains("Resume from 1:24"));
+    CHECK(c.report_playback(c.open_player(), 0, 0) == "84");
+    c.g.sql("update fixture.v_media set seconds = 300; insert into fixture.v_media_versions values (5, 2)");
+    CHECK_FALSE(c.b.get("/lessons/501").contains("Resume from"));
+    CHECK(c.report_playback(c.open_player(), 0, 0, 300) == "0");
     const auto numbers = c.g.call("GET", "/v1/courses/5/analytics");
     CHECK(numbers.at("/lessons/0/watched") == "1");
 }

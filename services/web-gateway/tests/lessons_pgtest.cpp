@@ -188,6 +188,34 @@ TEST_CASE("a video is played through a link that works once and is kept nowhere"
     CHECK(iframe_url(c.b.get("/lessons/501")) != link);
 }
 
+TEST_CASE("a form that is posted into the frame leads to the player at once, with the guarantees of a link")
+{
+    classroom c;
+    c.sign_in();
+    const auto post = [&](char digit, const header_list& headers, const std::string& csrf) {
+        return c.b.post("/lessons/501/watch",
+            {{"csrf", csrf}, {"course", "5"}, {"part", "1"}, {"link", std::string(64, digit)}}, headers);
+    };
+    CHECK(post('a', iframe_headers, "guessed").status == 403);
+    CHECK(post('a', {{"Sec-Fetch-Dest", "document"}}, c.b.csrf()).status == 403);
+    CHECK(post('a', {{"Sec-Fetch-Dest", "empty"}}, c.b.csrf()).status == 403);
+
+    const auto playback = post('a', iframe_headers, c.b.csrf());
+    CHECK(playback.header("Location") == "https://play.boomstream.com/AAAAAAAA?id_recovery=731904652");
+    CHECK(playback.header("Cache-Control") == "no-store");
+    CHECK(playback.header("Referrer-Policy") == "strict-origin");
+    CHECK(c.g.last_audit().at("/action") == "video.watch");
+    CHECK(c.g.count_rows("accounts.lesson_views, accounts.playback_attempts") == 1);
+    const std::string secret(64, 'a');
+    CHECK(c.g.database_snapshot().find(secret) == std::string::npos);
+    CHECK(c.b.post("/play/" + secret, {}).status == 202);
+
+    CHECK(post('a', iframe_headers, c.b.csrf()).status == 410);
+    CHECK(c.b.get("/play/" + secret, iframe_headers).status == 410);
+    c.g.sql("update fixture.v_grants set state = 'revoked', revoked_at = now()");
+    CHECK(post('b', iframe_headers, c.b.csrf()).contains("no longer have access to this video"));
+}
+
 TEST_CASE("a link is for a frame, for a minute, and for the session that asked")
 {
     classroom c;
@@ -295,7 +323,7 @@ TEST_CASE("a stalled player is diagnosed once, and the page shows the result")
 
     c.g.sql("insert into fixture.v_buyer_requests values ('" + event.at("/data/request_id") + "', '" +
             c.anna + "', 5, 'done', '', now())");
-    CHECK(c.b.post(frame, {}).contains("We have renewed it with Boomstream"));
+    CHECK(c.b.post(frame, {}).contains("so try again if it does not start"));
     const auto use_up = [&] {
         c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna +
                 "', 5, 'SAAAAAAAA', now(), false)");
@@ -304,9 +332,13 @@ TEST_CASE("a stalled player is diagnosed once, and the page shows the result")
     const auto reported = c.b.post(frame, {});
     CHECK(reported.status == 200);
     CHECK(reported.contains("reached the device limit"));
+    CHECK(reported.contains("\"remedy\":\"contact\""));
     CHECK(reported.contains("\"lacks_devices\":true"));
     c.g.sql("delete from fixture.v_exhausted_activations");
     CHECK(c.b.post(frame, {}).contains("\"lacks_devices\":false")); // the page offers the video again
+    const auto retried = click_watch(c.b);
+    REQUIRE(c.b.get(retried, iframe_headers).status == 302);
+    CHECK(c.b.post(retried, {{"automatic", "1"}}).contains("\"remedy\":\"window\""));
     use_up();
 
     // The next link to the same video finds what is known.

@@ -439,6 +439,17 @@ TEST_CASE("a video is played in the Mini App by a link that works once, without 
     CHECK(has(again.header("Content-Security-Policy"), "frame-ancestors 'self' https://web.telegram.org"));
     CHECK(c.telegram.get("/app/play/none", app_iframe_headers).status == 410);
 
+    // The app posts its form into the frame, with the token as a field. No other site may do that.
+    const auto post_into_frame = [&](const std::string& path, const char* site) {
+        return c.telegram.post(path,
+            {{"csrf", ""}, {"course", "5"}, {"part", "1"}, {"link", std::string(64, 'a')}, {"token", token}},
+            {{"Sec-Fetch-Dest", "iframe"}, {"Sec-Fetch-Site", site}});
+    };
+    CHECK(post_into_frame("/app/lessons/501/watch", "cross-site").status == 401);
+    CHECK(post_into_frame("/app/dashboard/check", "same-origin").status == 401);
+    CHECK(post_into_frame("/app/lessons/501/watch", "same-origin").header("Location") ==
+          playback.header("Location"));
+
     // A browser that Telegram opens needs a page of ours for its referrer.
     json_document for_window;
     for_window.text = c.post(token, "/app/lessons/501/watch",

@@ -19,12 +19,13 @@ struct watching_class : classroom
 
     std::string request_link(int lesson, const std::string& window = "0")
     {
-        json_document made;
-        made.text = b.post("/lessons/" + std::to_string(lesson) + "/watch",
-                         {{"csrf", b.csrf()}, {"course", "5"}, {"part", "1"}, {"window", window}},
-                         {{"Accept", "application/json"}})
-                        .text;
-        return made.at("/url");
+        const auto next = b.post("/lessons/" + std::to_string(lesson) + "/watch",
+                               {{"csrf", b.csrf()}, {"course", "5"}, {"part", "1"}, {"window", window}})
+                              .header("Location");
+        const auto text =
+            next.starts_with("/play/") ? next : b.get("/lessons/" + std::to_string(lesson)).text;
+        const auto start = text.find("/play/");
+        return start == std::string::npos ? "" : text.substr(start, 70);
     }
 
     page_response open_in(const std::string& link, const char* destination)
@@ -106,7 +107,7 @@ TEST_CASE("the failed attempts of the last five students are one problem, which 
     c.b.post(stalled, {});
     c.g.sql(
         "insert into fixture.v_buyer_requests select request_id, user_id, 5, 'done', '', now() from accounts.requests");
-    CHECK(c.b.post(stalled, {}).contains("Other students could not start the player either."));
+    CHECK(c.b.post(stalled, {}).contains("Other students could not start the player either"));
     c.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
     auto author = c.signed_in_browser("author@example.org", "223456789");
     CHECK(author.get("/admin/problems").contains("href=\"/admin/courses/5/preview\""));
@@ -119,11 +120,9 @@ TEST_CASE("the failed attempts of the last five students are one problem, which 
 }
 
 TEST_CASE(
-    "a link for a window works once, only there and only while the lesson is unlocked, and is no failed attempt")
+    "a link for a window works once, only there and only while the lesson is unlocked, and is no attempt")
 {
     watching_class c;
-    c.open_player(501);
-    CHECK(c.g.count_rows("accounts.playback_attempts") == 1);
     const auto link = c.request_link(501, "1");
     CHECK_FALSE(c.b.get("/lessons/501").contains(link));
     CHECK(c.open_in(link, "iframe").status == 410);
@@ -148,14 +147,15 @@ TEST_CASE(
     c.g.sql(
         "insert into fixture.v_buyer_requests select request_id, user_id, 5, 'refused', '', now() from accounts.requests;"
         "update accounts.requests set requested_at = now() - interval '59 minutes'");
-    CHECK(c.b.post(c.open_player(501), automatic).contains("\"sentence\":\"\"")); // no cause is known
+    CHECK(c.b.post(c.open_player(501), automatic).contains("\"is_failure\":false")); // no cause is known
     CHECK(c.g.count_rows("accounts.v_requests where is_automatic") == 1);
     c.g.sql("update accounts.requests set requested_at = now()");
     CHECK(c.b.post(link, {}).status == 202);
     CHECK(c.g.count_rows("accounts.v_requests where not is_automatic") == 1);
 }
 
-TEST_CASE("the author's word turns off the alarm and the silent repair for a project, until a player reports")
+TEST_CASE(
+    "the author's word turns off the alarm and the silent repair for a project, until her own preview reports")
 {
     watching_class c;
     c.set_key(5, "one-key");
@@ -181,10 +181,51 @@ TEST_CASE("the author's word turns off the alarm and the silent repair for a pro
     CHECK(c.g.count_rows("accounts.playback_attempts") + c.g.count_events("device_reset_requested") == 0);
 
     c.report(link, 1);
+    CHECK(c.statuses() == "5 silent, 6 silent");
+    confirm(author, "player");
     CHECK(c.statuses() == "5 reporting, 6 reporting");
     c.set_key(7, "one-key");
     c.set_key(6, "third-key");
     CHECK(c.statuses() == "5 reporting, 7 reporting");
+}
+
+TEST_CASE(
+    "leaving for the window ends no failed attempt, and if all have left, the author's preview there does")
+{
+    watching_class c;
+    c.report(c.open_player(501), 1);
+    c.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
+    auto author = c.signed_in_browser("author@example.org", "223456789");
+    const auto confirm_window = [&] {
+        author.post(
+            "/admin/courses/5/lessons/501/playback", {{"csrf", author.csrf()}, {"witness", "window"}});
+    };
+    c.four_others_try("AAAAAAAA");
+    c.open_player(501);
+    c.let_a_minute_pass();
+    REQUIRE(c.open_in(c.request_link(501, "1"), "document").status == 302);
+    confirm_window();
+    CHECK(c.problems() == "playback_failing 5 Hello");
+
+    c.g.sql("update accounts.playback_attempts set left_for_window = true where user_id <> '" + c.anna + "'");
+    CHECK(c.problems() == "playback_not_confirmed 5 Hello");
+    confirm_window();
+    CHECK(c.problems().empty());
+}
+
+TEST_CASE("a report from a lesson that has been locked ends no alarm, and finishes no video")
+{
+    watching_class c;
+    const auto played = c.open_player(501);
+    c.report(played, 1);
+    const auto stalled = c.open_player(501);
+    c.four_others_try("AAAAAAAA");
+    c.let_a_minute_pass();
+    c.g.sql("update catalog.courses set access_until = now() - interval '1 hour' where course_id = 5");
+    c.report(stalled, 1);
+    c.b.post(played + "/watched", {{"played", "2"}, {"position", "150"}, {"length", "150"}});
+    CHECK(c.g.count_rows("accounts.playback_attempts") == 5);
+    CHECK(c.g.count_rows("accounts.playback_positions where ended_at is not null") == 0);
 }
 
 TEST_CASE("a link that was made before a replacement reports on the video that it plays")

@@ -82,7 +82,8 @@ TEST_CASE("a video resumes at its position, and counts as finished from the outr
     apply_heartbeat(whole, one, {20, 210, 600});
     CHECK((whole.position == 210 && !whole.to_the_end));
     apply_heartbeat(whole, one, {40, 571, 600});
-    CHECK(whole.to_the_end);
-    apply_heartbeat(whole, one, {60, 10, 600}); // once more
-    CHECK(whole.to_the_end);
+    CHECK((whole.to_the_end && resume_position(whole, 600) == 0));
+    apply_heartbeat(whole, one, {60, 84, 600}); // once more
+    CHECK((whole.to_the_end && resume_position(whole, 601) == 84));
+    CHECK(resume_position(whole, 450) == 0); // another recording
 }

@@ -23,7 +23,7 @@ function menu({courses: [course], next}) {
     html += `\n\n🎉 <b>${finished}</b>`;
   if (next && next.state !== 'locked') {
     html += `\n\n👉 ${comesNext} <b>${escaped(next.title)}</b>`;
-    rows.unshift([{text: `▶️ ${watch}`, web_app: {url: `${process.env.APP_URL}/app/watch/${next.lesson_id}/1`}}]);
+    rows.unshift([{text: `▶️ ${watch}`, web_app: {url: `${process.env.APP_URL}/app/watch/${next.lesson_id}/next`}}]);
   } else if (next) {
     const step = next.link?.split('/step/')[1];
     html += `\n\n👉 ${comesNext} <b>${escaped(next.title)}</b>${step ? `, ${atStep({step})}` : `\n${escaped(next.action)}`}`;

@@ -28,10 +28,10 @@ button play_button(const bot_context& ctx, std::int64_t course_id, std::int64_t 
     const auto lesson = std::to_string(lesson_id);
     const auto page = "/lessons/" + lesson + (names_course ? "?course=" + course : "");
     // The player's URL names no course, so a lesson in several courses links to its own page, which has the
-    // player.
+    // player. The part is chosen at the tap, because the student may have watched on since the message.
     if (ctx.has_mini_app)
         return {std::move(text), button::kind::web_app,
-            ctx.site + "/app" + (names_course ? page : "/watch/" + lesson + "/1")};
+            ctx.site + "/app" + (names_course ? page : "/watch/" + lesson + "/next")};
     if (!ctx.site.empty())
         return {std::move(text), button::kind::link, ctx.site + page};
     return {std::move(text), button::kind::callback, "lesson_" + course + "_" + lesson};

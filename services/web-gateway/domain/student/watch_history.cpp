@@ -1,5 +1,7 @@
 #include "domain/student/watch_history.hpp"
 
+#include "coursegate/courses/recording_length.hpp"
+
 #include <algorithm>
 
 namespace coursegate::web_gateway {
@@ -13,6 +15,11 @@ int outro_seconds(int length)
 
 } // namespace
 
+int resume_position(const watched_part& whole, int length)
+{
+    return courses::is_other_recording(whole.length, length) ? 0 : whole.position;
+}
+
 bool apply_heartbeat(watched_part& whole, playback_session& one, const player_heartbeat& beat)
 {
     const int played = std::min(beat.played, one.elapsed + heartbeat_seconds);
@@ -20,9 +27,10 @@ bool apply_heartbeat(watched_part& whole, playback_session& one, const player_he
         return false;
     whole.played += played - one.counted;
     one.counted = played;
-    whole.position = std::max(0, beat.position);
-    if (beat.length > 0 && beat.position >= beat.length - outro_seconds(beat.length))
-        whole.to_the_end = true;
+    const bool is_at_end = beat.length > 0 && beat.position >= beat.length - outro_seconds(beat.length);
+    whole.position = is_at_end ? 0 : std::max(0, beat.position);
+    whole.length = beat.length;
+    whole.to_the_end = whole.to_the_end || is_at_end;
     return true;
 }
 

@@ -24,10 +24,14 @@ struct playback_session
 // The total for one part of a lesson, over all devices.
 struct watched_part
 {
-    int played = 0; // seconds, repeats included
-    int position = 0;
-    bool to_the_end = false;
+    int played = 0;          // seconds, repeats included
+    int position = 0;        // 0: the student was last at its beginning or end
+    bool to_the_end = false; // at some time
+    int length = 0;          // of the recording that `position` is in; 0: not known
 };
+
+// Where a player whose recording has this length resumes, in seconds.
+int resume_position(const watched_part& whole, int length);
 
 // Adds the report to the totals. False: the report holds nothing new.
 bool apply_heartbeat(watched_part& whole, playback_session& one, const player_heartbeat& beat);

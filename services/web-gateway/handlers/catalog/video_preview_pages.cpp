@@ -60,8 +60,10 @@ async::task<http::response> video_preview_page(gateway& g, http::request& reques
     const bool may_watch = rights_of(who).can_edit(id); // support opens the page, but gets no code
     std::map<std::string, video_preview> previews;
     player_status status{};
+    bool needs_window_check = false;
     const auto v = co_await g.db.snapshot([&](db::transaction& tx) {
         status = load_player_status(tx, id);
+        needs_window_check = have_all_left_for_window(tx, id);
         if (may_watch)
             previews = load_video_previews(tx, g.keys, id);
         return read_media_view(tx, g, id);
@@ -87,6 +89,7 @@ async::task<http::response> video_preview_page(gateway& g, http::request& reques
             part["frame"] = g.urls.player_frame_json(
                 g.urls.player_url(video.boom_media, preview->code.expose()), part["caption"]);
             part["frame"]["autoplay"] = !data.contains("parts");
+            part["frame"]["needs_window_check"] = needs_window_check;
             part["frame"]["confirm_path"] = lesson_admin_path(id, l.id) + "/playback";
         }
         data["parts"].push_back(std::move(part));
@@ -141,13 +144,15 @@ async::task<http::response> confirm_playback_form(gateway& g, http::request& req
     require_can_edit(who, id);
     const auto lesson_id = path_id(request, "lesson_id");
     auto f = submitted_form(request);
-    const auto witness = site::validate_one_of(f.text("witness"), "witness", {"player", "author"});
+    const auto witness = site::validate_one_of(f.text("witness"), "witness", {"player", "author", "window"});
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     co_await g.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course");
         if (witness == "player")
-            record_reporting_player(tx, g.keys, id);
+            record_report_of_preview(tx, g.keys, id);
+        else if (witness == "window")
+            record_working_window(tx, id);
         else if (load_player_status(tx, id) != player_status::silent) {
             record_silent_player(tx, g.keys, id);
             write_audit(tx, by, "course.silent_player", "course/" + std::to_string(id), nullptr, nullptr);

@@ -143,7 +143,7 @@ private:
     static int resume_position(const access_trail& t, int part)
     {
         for (const auto& w : t.watching)
-            if (w.part == part && !w.to_the_end && w.position > 0)
+            if (w.part == part)
                 return w.position;
         return 0;
     }
@@ -190,9 +190,10 @@ private:
         const found_lesson& p, const std::optional<play_link>& waiting, const codes_by_part& codes = {}) const
     {
         auto out = nlohmann::json::array();
+        const int part_to_resume = courses::make_video_view(p.t, true).part;
         std::string last; // consecutive parts with the same code show it once
         for (const auto& m : p.t.media) {
-            if (watchable_part(p.t, m.part) == nullptr)
+            if (watchable_part(p.t, m.part) == nullptr || courses::is_unavailable(p.t, m))
                 continue;
             nlohmann::json one;
             one["part"] = m.part;
@@ -205,14 +206,18 @@ private:
                 if (m.seconds > 0)
                     one["seconds"] = *m.seconds;
             }
-            if (waiting && waiting->part == m.part)
-                one["frame"] = earned_frame_json(g_, player_host::site, *waiting, one["part_title"]);
+            one["is_next"] = m.part == part_to_resume;
+            one["has_link"] = waiting && waiting->part == m.part;
+            one["frame"] = earned_frame_json(g_, one["part_title"], one["has_link"] ? &*waiting : nullptr);
             if (const auto code = codes.find(m.part); code != codes.end() && code->second.expose() != last) {
                 last = code->second.expose();
                 one["typed_code"] = input::format_access_code(last);
             }
             out.push_back(std::move(one));
         }
+        if (!out.empty() &&
+            std::ranges::none_of(out, [](const auto& part) { return part["is_next"] == true; }))
+            out.front()["is_next"] = true;
         return out;
     }
 

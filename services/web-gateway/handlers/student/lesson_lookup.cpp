@@ -48,6 +48,15 @@ std::optional<found_lesson> find_lesson(
     return out;
 }
 
+std::optional<found_lesson> find_lesson(
+    const student_snapshot& v, std::int64_t course_id, std::int64_t lesson_id)
+{
+    for (const auto& own : v.courses)
+        if (own.course.id == course_id)
+            return find_lesson(v, own, lesson_id);
+    return std::nullopt;
+}
+
 std::vector<found_lesson> require_lesson_matches(
     const student_snapshot& v, std::int64_t lesson_id, std::optional<std::int64_t> course_id)
 {

@@ -33,6 +33,8 @@ struct found_lesson
 
 std::optional<found_lesson> find_lesson(
     const student_snapshot& v, const student_course& c, std::int64_t lesson_id);
+std::optional<found_lesson> find_lesson(
+    const student_snapshot& v, std::int64_t course_id, std::int64_t lesson_id);
 
 // Finds the lesson in all of the student's courses, or only in `course_id`. Throws `request_error` (lesson_not_found)
 // if no course has it.

@@ -18,6 +18,10 @@ namespace {
 std::optional<std::string> app_bearer_token(const http::request& request)
 {
     auto bearer = bearer_token(request);
+    // A form that is posted into the player's frame cannot have a header. Another site must not post it.
+    if (!bearer && request.path.ends_with("/watch") &&
+        request.headers.get("Sec-Fetch-Site").value_or("same-origin") == "same-origin")
+        bearer = http::query::parse(request.body).get("token");
     return bearer && is_well_formed_token(*bearer) ? bearer : std::nullopt;
 }
 

@@ -1,5 +1,6 @@
 #include "handlers/student/player.hpp"
 
+#include "domain/errors.hpp"
 #include "domain/student/playback_access.hpp"
 #include "handlers/student/lesson_lookup.hpp"
 #include "handlers/student/mini_app_auth.hpp"
@@ -18,6 +19,10 @@
 
 namespace coursegate::web_gateway {
 namespace {
+
+constexpr std::size_t play_secret_length = 64;
+constexpr auto link_has_expired =
+    say("This video link has expired. Each link works once and is valid for one minute.");
 
 std::string derive_play_secret(const gateway& g, const base::uuid& link_id)
 {
@@ -66,6 +71,22 @@ struct playback_result
     std::optional<base::secret> url{}; // where the video is
 };
 
+// Sends a link that has just been consumed on to the player. Nullopt: Boomstream is still restoring the buyer.
+std::optional<base::secret> open_video(
+    db::transaction& tx, const gateway& g, play_link& link, const access_trail& trail, const media_part& part)
+{
+    const auto codes = load_boomstream_codes(tx, g.keys, link.user_id, trail);
+    const auto code = codes.find(part.part);
+    if (code == codes.end())
+        return std::nullopt;
+    const auto& video = courses::playing_video(trail, part);
+    if (video != link.boom_media)
+        set_video_of_link(tx, link, video);
+    record_video_view(tx, link);
+    (link.opens_window ? record_leaving_for_window : record_playback_attempt)(tx, link);
+    return base::secret(g.urls.player_url(video, code->second.expose()));
+}
+
 // In the minute since the link was made, the lesson may have been locked, or its video replaced. The player's reports and
 // repairs go by the link's video.
 playback_result redeem_play_link(db::transaction& tx, const gateway& g, const visitor& who,
@@ -78,38 +99,24 @@ playback_result redeem_play_link(db::transaction& tx, const gateway& g, const vi
         out.known = find_play_link(tx, who.session_id, id_hash);
         return out;
     }
-    const auto view = read_student_snapshot(tx, who.user_id);
-    for (const auto& c : view.courses) {
-        if (c.course.id != out.known->course_id)
-            continue;
-        const auto here = find_lesson(view, c, out.known->lesson_id);
-        const auto* part = here ? watchable_part(here->t, out.known->part) : nullptr;
-        if (part == nullptr)
-            continue;
-        out.is_open = true;
-        const auto codes = load_boomstream_codes(tx, g.keys, who.user_id, here->t);
-        const auto code = codes.find(part->part);
-        if (code == codes.end())
-            continue;
-        const auto& video = courses::playing_video(here->t, *part);
-        if (video != out.known->boom_media)
-            set_video_of_link(tx, *out.known, video);
-        out.url = base::secret(g.urls.player_url(video, code->second.expose()));
-        record_video_view(tx, *out.known);
-        (out.known->opens_window ? withdraw_playback_attempt : record_playback_attempt)(tx, *out.known);
-    }
+    const auto here =
+        find_lesson(read_student_snapshot(tx, who.user_id), out.known->course_id, out.known->lesson_id);
+    const auto* part = here ? watchable_part(here->t, out.known->part) : nullptr;
+    out.is_open = part != nullptr;
+    if (out.is_open)
+        out.url = open_video(tx, g, *out.known, here->t, *part);
     return out;
 }
 
 struct requested_playback
 {
     play_link link{};
-    std::optional<std::string> title{}; // of the part; nullopt: it is locked, and the link was not stored
+    bool is_unlocked = false;                   // else the link was not stored
+    std::optional<playback_result> for_frame{}; // the form was posted into the frame
 };
 
-// A crash before COMMIT leaves no link, and the reloaded page shows its button. After COMMIT the link stays
-// valid for a minute: the site's page shows the player with it, and in the Mini App the student presses
-// again.
+// A crash before COMMIT leaves no link, and the student presses again. So they do after COMMIT, unless the site's page
+// shows the player with the link, which stays valid for a minute.
 async::task<requested_playback> request_playback(gateway& g, http::request& request, const visitor& who)
 {
     play_link link;
@@ -118,39 +125,41 @@ async::task<requested_playback> request_playback(gateway& g, http::request& requ
     link.course_id = f.id("course");
     link.part = static_cast<int>(validate_number(f.text("part"), "part", 1, INT32_MAX));
     link.opens_window = validate_number(f.text_or("window", "0"), "window", 0, 1) == 1;
+    const auto chosen_secret = f.text_if_sent("link");
+    f.text_if_sent("token"); // see mini_app_auth.cpp
     f.reject_unread_fields();
+    if (chosen_secret && (chosen_secret->size() != play_secret_length || link.opens_window ||
+                             request.headers.get("Sec-Fetch-Dest").value_or("iframe") != "iframe"))
+        throw request_error(
+            error_kind::forbidden, slug::forbidden, "This form works only in the player's frame.", "link");
 
     link.link_id = base::new_uuid();
     link.session_id = who.session_id;
     link.user_id = who.user_id;
-    const auto id_hash = base::sha256(derive_play_secret(g, link.link_id));
+    const auto id_hash = base::sha256(chosen_secret.value_or(derive_play_secret(g, link.link_id)));
     const auto by = who.as_actor(request);
-    const texts::localizer tr(g.pages.translations(), reader_of(who));
-    const auto title = co_await g.db.transact([&](db::transaction& tx) -> std::optional<std::string> {
+    co_return co_await g.db.transact([&](db::transaction& tx) {
         const auto found =
             require_lesson_matches(read_student_snapshot(tx, who.user_id), link.lesson_id, link.course_id);
         const auto& trail = found.front().t;
         const auto* part = watchable_part(trail, link.part);
-        if (part == nullptr)
-            return std::nullopt;
-        link.boom_media = courses::playing_video(trail, *part);
-        add_play_link(tx, by, link, id_hash);
-        if (code_awaits_call(tx, who.user_id, link.boom_media))
-            prioritize_lesson(tx, by, who.user_id, link.course_id, link.lesson_id);
-        return title_of_part(tr, trail, *part);
+        playback_result result{.was_ready = true, .known = link};
+        if (part != nullptr) {
+            link.boom_media = courses::playing_video(trail, *part);
+            add_play_link(tx, by, link, id_hash);
+            if (code_awaits_call(tx, who.user_id, link.boom_media))
+                prioritize_lesson(tx, by, who.user_id, link.course_id, link.lesson_id);
+        }
+        if (part != nullptr && chosen_secret) {
+            const auto consumed = consume_play_link(tx, who.session_id, id_hash, false);
+            result.was_ready = result.is_open =
+                consumed && consumed->link_id == link.link_id; // else it is a replay
+            if (result.is_open)
+                result.url = open_video(tx, g, link, trail, *part);
+        }
+        return requested_playback{
+            link, part != nullptr, chosen_secret ? std::optional(result) : std::nullopt};
     });
-    co_return requested_playback{link, title};
-}
-
-// The frame comes with its link, which saves a script the round trip for the lesson's page.
-http::response playback_json_response(
-    const gateway& g, player_host where, const visitor& who, const requested_playback& made)
-{
-    if (!made.title)
-        return http::response::json(200, {{"url", ""}, {"html", ""}});
-    const auto frame = earned_frame_json(g, where, made.link, *made.title);
-    return http::response::json(200,
-        {{"url", frame["src"]}, {"html", g.pages.render_partial("player_frame", frame, reader_of(who))}});
 }
 
 http::response lead_to_player(const gateway& g, player_host where, const reader& seen_by,
@@ -167,6 +176,20 @@ http::response lead_to_player(const gateway& g, player_host where, const reader&
     return page;
 }
 
+http::response respond_to_link(
+    const gateway& g, player_host where, const reader& seen_by, const playback_result& done)
+{
+    if (done.url)
+        return lead_to_player(g, where, seen_by, *done.known, *done.url);
+    if (done.is_open)
+        return render_frame_message(g, where, seen_by, 503,
+            say("We are working on it. Please try again in a few seconds."), done.known);
+    if (done.was_ready)
+        return render_frame_message(
+            g, where, seen_by, 403, say("You no longer have access to this video."), done.known);
+    return render_frame_message(g, where, seen_by, 410, link_has_expired, done.known);
+}
+
 // A crash before COMMIT leaves the link unused. After a crash between COMMIT and the response, the link is
 // used up and the student presses "Watch" again. The same holds if the outcome of COMMIT is unknown.
 async::task<http::response> player_frame_response(
@@ -178,27 +201,17 @@ async::task<http::response> player_frame_response(
     const auto in_window = shown_in ? std::optional(shown_in == "document") : std::nullopt;
     if (request.method != "GET" || (shown_in && shown_in != "iframe" && shown_in != "document"))
         co_return g.pages.error_page(403, seen_by);
-    constexpr auto over =
-        say("This video link has expired. Each link works once and is valid for one minute.");
     const auto& id = request.path_parameters.at("secret_id");
-    if (who == nullptr || id.size() != 64)
-        co_return render_frame_message(g, where, seen_by, 410, over);
+    if (who == nullptr || id.size() != play_secret_length)
+        co_return render_frame_message(g, where, seen_by, 410, link_has_expired);
 
     try {
         const auto id_hash = base::sha256(id);
         const auto done = co_await g.db.transact(
             [&](db::transaction& tx) { return redeem_play_link(tx, g, *who, id_hash, in_window); });
-        if (done.url)
-            co_return lead_to_player(g, where, seen_by, *done.known, *done.url);
         if (in_window == true && done.known && !done.known->opens_window)
             co_return g.pages.error_page(403, seen_by);
-        if (done.is_open)
-            co_return render_frame_message(g, where, seen_by, 503,
-                say("We are working on it. Please try again in a few seconds."), done.known);
-        if (done.was_ready)
-            co_return render_frame_message(
-                g, where, seen_by, 403, say("You no longer have access to this video."), done.known);
-        co_return render_frame_message(g, where, seen_by, 410, over, done.known);
+        co_return respond_to_link(g, where, seen_by, done);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
@@ -209,11 +222,11 @@ async::task<http::response> player_frame_response(
 
 } // namespace
 
-nlohmann::json earned_frame_json(
-    const gateway& g, player_host where, const play_link& link, const std::string& title)
+nlohmann::json earned_frame_json(const gateway& g, const std::string& title, const play_link* link)
 {
-    auto out = g.urls.player_frame_json(path_of_link(g, where, link), title);
-    out["earned"] = {{"lesson_id", link.lesson_id}, {"course_id", link.course_id}, {"part", link.part}};
+    auto out =
+        g.urls.player_frame_json(link != nullptr ? path_of_link(g, player_host::site, *link) : "", title);
+    out["earned"] = true;
     return out;
 }
 
@@ -221,10 +234,11 @@ async::task<http::response> watch_form(gateway& g, http::request& request, const
 {
     const auto made = co_await request_playback(g, request, who);
     const auto& link = made.link;
-    if (request.headers.get("Accept") == "application/json")
-        co_return playback_json_response(g, player_host::site, who, made);
+    if (made.for_frame)
+        co_return with_frame_headers(
+            g, player_host::site, respond_to_link(g, player_host::site, reader_of(who), *made.for_frame));
     const auto lesson = path_of_lesson(link.lesson_id, link.course_id);
-    if (!made.title)
+    if (!made.is_unlocked)
         co_return http::response::redirect(lesson); // it says why it is locked
     co_return http::response::redirect(link.opens_window ? path_of_link(g, player_host::site, link)
                                                          : lesson + "#part-" + std::to_string(link.part));
@@ -232,7 +246,12 @@ async::task<http::response> watch_form(gateway& g, http::request& request, const
 
 async::task<http::response> app_watch_form(gateway& g, http::request& request, const visitor& who)
 {
-    co_return playback_json_response(g, player_host::app, who, co_await request_playback(g, request, who));
+    const auto made = co_await request_playback(g, request, who);
+    if (made.for_frame)
+        co_return with_frame_headers(
+            g, player_host::app, respond_to_link(g, player_host::app, reader_of(who), *made.for_frame));
+    co_return http::response::json(
+        200, {{"url", made.is_unlocked ? path_of_link(g, player_host::app, made.link) : ""}});
 }
 
 async::task<http::response> play_route(gateway& g, http::request& request)

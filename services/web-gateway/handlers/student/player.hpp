@@ -1,7 +1,9 @@
-// How a video gets into its frame. "Watch" creates a link (a row with its hash), the lesson's page loads the
-// link in a frame, and the frame is redirected to Boomstream once. The link is an HMAC of the row's id under
-// our key, so the page can be shown without storing the link. The student's code appears in no page, log or
-// history of ours, only in that one response to the frame.
+// How a video gets into its frame. "Watch" creates a link (a row with its hash), which redirects the frame to Boomstream
+// once. The student's code appears in no page, log or history of ours, only in that one response to the frame.
+//
+// player.js posts the form into the frame, so the link is created and used in one request. It chooses the link's secret
+// itself, because it cannot read the response. Without the script, the lesson's page loads the link in its frame. That
+// secret is an HMAC of the row's id under our key, so the page can be shown without storing it.
 //
 // Where the frame cannot work, the student asks for a link that opens in a window of its own instead.
 #pragma once
@@ -20,14 +22,14 @@ enum class player_host
     app,
 };
 
-// The data of templates/player_frame.part.html for a student's link.
-nlohmann::json earned_frame_json(
-    const gateway& g, player_host where, const play_link& link, const std::string& title);
+// The data of templates/player_frame.part.html for a student. `link`: what the frame loads; null: player.js asks for that.
+nlohmann::json earned_frame_json(const gateway& g, const std::string& title, const play_link* link);
 
-// POST /lessons/{id}/watch with `course` and `part`: makes the link to that part, and redirects to the lesson with the
-// player in it. With `window=1` it redirects to the link. A script that accepts JSON gets what app_watch_form returns.
+// POST /lessons/{id}/watch with `course` and `part`: makes the link to that part. With its secret in `link`, the response
+// is that of the link itself. Else it redirects to the lesson with the player in it, or with `window=1` to the link.
 async::task<http::response> watch_form(gateway& g, http::request& request, const visitor& who);
-// POST /app/lessons/{id}/watch: returns {"url": the link, "html": its frame}. Both are empty if the lesson is locked.
+// POST /app/lessons/{id}/watch: the same with `link`. Else it returns {"url": the link}, which is empty if the lesson is
+// locked.
 async::task<http::response> app_watch_form(gateway& g, http::request& request, const visitor& who);
 
 // GET /play/{secret_id}: the frame's request. Open to anybody, because the response is shown inside the

@@ -1,5 +1,6 @@
 #include "handlers/student/stalled_player.hpp"
 
+#include "domain/student/playback_access.hpp"
 #include "handlers/student/lesson_lookup.hpp"
 #include "handlers/student/mini_app_auth.hpp"
 #include "storage/access_grants.hpp"
@@ -25,6 +26,7 @@ struct stall_diagnosis
     bool is_at_device_limit = false;
     bool fails_for_others = false;
     bool has_stalled_before = false;
+    int part = 1;
     std::optional<found_lesson> lesson{};
 };
 
@@ -36,7 +38,8 @@ std::optional<stall_diagnosis> diagnose_stall(
     const auto link = find_play_link(tx, who.session_id, id_hash);
     if (!link || !link->is_used)
         return std::nullopt;
-    if (is_automatic && load_player_status(tx, link->course_id) == player_status::silent)
+    const bool is_repeated = has_stalled_before(tx, *link);
+    if (is_automatic && !is_repeated && load_player_status(tx, link->course_id) == player_status::silent)
         return stall_diagnosis{};
     const auto request_id =
         request_playback_repair(tx, by, who.user_id, link->course_id, link->lesson_id, is_automatic);
@@ -46,63 +49,69 @@ std::optional<stall_diagnosis> diagnose_stall(
     if (!repair || repair->state == request_state::pending)
         return stall_diagnosis{.is_pending = true};
     stall_diagnosis out;
-    out.is_unconfirmed =
-        !is_automatic && repair->state == request_state::refused; // an automatic repair may still be queued
+    out.is_unconfirmed = (!is_automatic || is_repeated) &&
+                         repair->state == request_state::refused; // an automatic repair may still be queued
     out.is_at_device_limit =
         is_at_device_limit(tx, who.user_id, link->course_id, link->lesson_id, link->part);
     out.fails_for_others = is_playback_failing(tx, *link);
-    out.has_stalled_before = has_stalled_before(tx, *link);
-    const auto view = read_student_snapshot(tx, who.user_id);
-    for (const auto& c : view.courses)
-        if (c.course.id == link->course_id)
-            out.lesson = find_lesson(view, c, link->lesson_id);
+    out.has_stalled_before = is_repeated;
+    out.part = link->part;
+    out.lesson = find_lesson(read_student_snapshot(tx, who.user_id), link->course_id, link->lesson_id);
     return out;
 }
 
-courses::access_explanation explanation_of(
-    const texts::localizer& tr, std::string_view sentence, std::string_view action)
+struct stall_advice
 {
-    courses::access_explanation out;
-    out.sentence = tr.text(sentence);
-    out.action = tr.text(action);
-    return out;
-}
+    std::string sentence;
+    std::string_view remedy = "retry";
+};
 
-std::optional<courses::access_explanation> explain_known_cause(
-    const texts::localizer& tr, const stall_diagnosis& found)
+std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, const stall_diagnosis& found)
 {
     if (!found.lesson)
         return std::nullopt;
-    const auto format_day = [&](base::time_point day) { return tr.format_day(day); };
-    if (found.lesson->at != stage::open)
-        return explain_access(tr, found.lesson->t, found.lesson->at, format_day);
+    const auto* video = watchable_part(found.lesson->t, found.part);
+    const bool is_broken = video != nullptr && courses::prevents_playback(video->status) &&
+                           video->status != courses::video_status::processing;
+    const auto explain = [&](const access_trail& trail, stage at) {
+        const auto explanation =
+            explain_access(tr, trail, at, [&](base::time_point day) { return tr.format_day(day); });
+        return stall_advice{explanation.sentence, explanation.to_author || is_broken ? "contact" : "retry"};
+    };
+    // The lesson's stage may be that of another part.
+    if (found.lesson->at != stage::open &&
+        (video == nullptr || courses::is_unavailable(found.lesson->t, *video)))
+        return explain(found.lesson->t, found.lesson->at);
     if (found.is_at_device_limit)
-        return courses::explain_device_limit(tr, found.lesson->t.lesson.name());
+        return stall_advice{
+            tr.text(say(
+                "You have reached the device limit, so watch on a device that you have used before, or ask the author to allow more.")),
+            "contact"};
     // A replaced video has no status. If it cannot be repaired, the student waits for its replacement.
-    if (found.is_unconfirmed || found.has_stalled_before) {
+    if (video != nullptr && (found.is_unconfirmed || found.has_stalled_before)) {
         auto trail = found.lesson->t;
-        for (auto& part : trail.media)
-            part.previous_videos.clear();
+        trail.media = {*video};
+        trail.media.front().previous_videos.clear();
         if (stage_of(trail) == stage::video_unavailable)
-            return explain_access(tr, trail, stage::video_unavailable, format_day);
+            return explain(trail, stage::video_unavailable);
     }
     if (found.is_unconfirmed)
-        return explanation_of(tr, texts::say("Boomstream has not confirmed your access yet. We keep trying."),
-            texts::say("Try again in a few minutes."));
+        return stall_advice{
+            tr.text(say("Boomstream has not confirmed your access yet, so try again in a few minutes."))};
     if (found.fails_for_others)
-        return explanation_of(tr, texts::say("Other students could not start the player either."),
-            texts::say("No action is needed. The author can see this problem."));
+        return stall_advice{tr.text(say(
+            "Other students could not start the player either, so try again later: the author can see this problem."))};
     return std::nullopt;
 }
 
-// The browser is named only when a repair has not helped.
-courses::access_explanation suggest_remedy(const texts::localizer& tr, const stall_diagnosis& found)
+// The window is recommended only when a repair has not helped. The video may also be playing without reports.
+stall_advice suggest_remedy(const texts::localizer& tr, const stall_diagnosis& found)
 {
-    return explanation_of(tr, texts::say("You have access to this video."),
-        found.has_stalled_before
-            ? texts::say(
-                  "Open it in a new window. If that does not help, try another browser or disable your ad blocker.")
-            : texts::say("We have renewed it with Boomstream, so please try again."));
+    if (found.has_stalled_before)
+        return {tr.text(say(
+                    "You have access to this video, so open it in a new window if it does not start here.")),
+            "window"};
+    return {tr.text(say("You have access to this video, so try again if it does not start."))};
 }
 
 async::task<http::response> respond_to_stall(gateway& g, http::request& request)
@@ -122,10 +131,9 @@ async::task<http::response> respond_to_stall(gateway& g, http::request& request)
         co_return http::response::json(202, nlohmann::json::object());
     const texts::localizer tr(g.pages.translations(), reader_of(*who));
     const auto cause = explain_known_cause(tr, *found);
-    const auto shown =
-        cause.value_or(is_automatic ? courses::access_explanation{} : suggest_remedy(tr, *found));
+    const auto shown = cause.value_or(suggest_remedy(tr, *found));
     co_return http::response::json(
-        200, {{"sentence", shown.sentence}, {"action", shown.action}, {"is_failure", cause.has_value()},
+        200, {{"sentence", shown.sentence}, {"remedy", shown.remedy}, {"is_failure", cause.has_value()},
                  {"lacks_devices", found->is_at_device_limit}});
 }
 

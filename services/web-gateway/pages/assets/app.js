@@ -68,7 +68,7 @@ async function signIn() {
 
 // ---- Scripts of other daemons' pages (libs/site/README.md) ----
 
-window.miniApp = { request, show: navigate, setFullscreen };
+window.miniApp = { request, show: navigate, refresh: live.refresh, setFullscreen, token: () => token };
 
 // A module runs once. The event tells the modules that already run that the view has changed.
 function runScripts() {
@@ -245,8 +245,9 @@ function openRequestedLink() {
   return link !== null;
 }
 
+// Without a number, the part is the one where the student has stopped.
 function playPart(part) {
-  const form = main.querySelector(`${part ? `#part-${part} ` : ''}form.player`);
+  const form = main.querySelector(Number(part) ? `#poster-${part}` : 'form.player[data-next]');
   form?.requestSubmit();
   return form !== null || main.querySelector('iframe.player') !== null;
 }
@@ -279,7 +280,8 @@ telegram.on('invoice_closed', ({ status }) => {
 
 // Telegram's main button does what the first button of the view does. It takes no room from a video.
 function updateMainButton(isBusy = false) {
-  const first = !fullscreenElement && !main.querySelector('.playback') && main.querySelector('.now .button:not(.plain), form.poster button, .check button');
+  const first = !fullscreenElement && !main.querySelector('.playback') && main.querySelector(`.now .button:not(.plain),
+    [data-needs-window] .part:has([data-next]) .window-offer button, html:not([data-needs-window]) [data-next] button, .turn form.poster button, .check button`);
   telegram.mainButton(first ? { text: first.textContent.trim(), does: () => first.click() } : null, isBusy);
 }
 
@@ -339,7 +341,7 @@ main.addEventListener('submit', async (event) => {
 async function submitForm(form, pressed) {
   const path = new URL(form.action).pathname;
   if (path.endsWith('/watch')) {
-    await watch(form, pressed);
+    await (form.dataset.view ? playOnOtherView(form) : openWindow(form));
     return;
   }
   if (form.method === 'get') {
@@ -377,19 +379,16 @@ async function submitForm(form, pressed) {
   await live.refresh(); // the result appears in the current view
 }
 
-// The player's link is made when it is asked for and works once: the frame comes with it. A video on another page loads
-// that page meanwhile.
-async function watch(form, pressed) {
-  const opensWindow = pressed?.name === 'window';
-  const fields = new FormData(form);
-  if (opensWindow) fields.append('window', '1');
-  const [response, isShown] = await Promise.all([
-    fetchOrThrow(`/app${new URL(form.action).pathname}`, fields), !form.dataset.view || navigate(form.dataset.view)]);
-  const { url, html } = await response.json();
-  const place = form.dataset.view ? main.querySelector(`#part-${fields.get('part')} form.player`) : form.closest('.playback, form.player');
-  if (!url) await live.refresh(); // that says why
-  else if (opensWindow) telegram.openExternalLink(new URL(url, window.location.origin));
-  else if (isShown && place?.isConnected) place.outerHTML = html;
+// player.js takes the forms that start a player in this view.
+async function playOnOtherView(form) {
+  if (await navigate(form.dataset.view)) playPart(form.elements.part.value);
+}
+
+async function openWindow(form) {
+  const response = await fetchOrThrow(`/app${new URL(form.action).pathname}`, [...new FormData(form), ['window', '1']]);
+  const { url } = await response.json();
+  if (url) telegram.openExternalLink(new URL(url, window.location.origin));
+  else await live.refresh(); // that says why
 }
 
 // ---- Startup ----
@@ -397,7 +396,7 @@ async function watch(form, pressed) {
 // Where the URL or the link that opened the app leads to.
 function startTarget(start) {
   const path = window.location.pathname.replace(/^\/app/, '');
-  const watch = /^\/watch\/(\d+)\/(\d+)$/.exec(path);
+  const watch = /^\/watch\/(\d+)\/(\d+|next)$/.exec(path);
   if (watch) return { path: `/lessons/${watch[1]}`, part: watch[2] };
   const course = new URLSearchParams(window.location.search).get('course');
   if (path === '' || path === '/') return { path: start || (course ? `${home}?${new URLSearchParams({ course })}` : home) };

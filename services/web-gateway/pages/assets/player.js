@@ -8,8 +8,10 @@
 // A player says `loaded` only once, and a module could run later than that. So a page that may come with its frame loads
 // this file as a classic script before the frame. The file must stay free of import and export.
 const startTimeout = 10_000; // ms
-const retryDelay = 2_000;
-const maxPolls = 15; // while the diagnosis is pending
+const retryDelay = 1_000;
+const requestTimeout = 8_000;
+const maxPolls = 30; // while the diagnosis is pending
+const maxPollsBeforeRetry = 4;
 const reportInterval = 15_000;
 const seekDelay = 1_500; // ms that a seek takes
 const echoDelay = 500; // ms in which the player confirms a command
@@ -20,6 +22,40 @@ const nearEnd = 5; // seconds
 const isFrameLimited = document.featurePolicy ? !document.featurePolicy.allowsFeature('encrypted-media') : window.parent !== window;
 
 const post = (url, fields, options) => fetch(url, { method: 'POST', body: new URLSearchParams(fields), ...options }).catch(() => null);
+
+const pause = (delay) => new Promise((resolve) => { setTimeout(resolve, delay); });
+const randomHex = (bytes) => Array.from(crypto.getRandomValues(new Uint8Array(bytes)), (byte) => byte.toString(16).padStart(2, '0')).join('');
+
+// A browser that has needed the player's own window gets that offer beside each poster, until a frame has played.
+const needsWindow = () => 'needsWindow' in document.documentElement.dataset;
+function setNeedsWindow(isNeeded) {
+  document.documentElement.toggleAttribute('data-needs-window', isNeeded);
+  try {
+    localStorage[isNeeded ? 'setItem' : 'removeItem']('needs-window', '1');
+  } catch {
+    // storage may be blocked in a third-party frame
+  }
+}
+
+try {
+  if (localStorage.getItem('needs-window')) setNeedsWindow(true);
+} catch {
+  // as above
+}
+
+// Posts the form of "Watch" straight into the frame, which the response leads on to the player. That takes one round trip.
+// We cannot read that response, so we choose the secret of the link by which the player then reports. Returns the link.
+function postIntoFrame(form, frame) {
+  const root = window.miniApp ? '/app' : '';
+  const secret = randomHex(32);
+  const fields = { ...Object.fromEntries(new FormData(form)), link: secret, ...(window.miniApp && { token: window.miniApp.token() }) };
+  const carrier = Object.assign(document.createElement('form'), { method: 'post', action: root + form.getAttribute('action'), target: frame.name });
+  for (const [name, value] of Object.entries(fields)) carrier.append(Object.assign(document.createElement('input'), { type: 'hidden', name, value }));
+  document.body.append(carrier);
+  carrier.submit();
+  carrier.remove();
+  return `${root}/play/${secret}`;
+}
 
 // Measures the time in which the position advances. A seek moves it once, so only a second step in a row counts.
 class PlaybackMeter {
@@ -72,53 +108,97 @@ class Seeker {
   }
 }
 
-// The offer of help below the frame. `link` is the student's link to the player; null for a free lesson or a preview.
+// The help beside the frame: one sentence, and one filled button that does what it recommends. `link` is the student's link
+// to the player; null for a free lesson or a preview.
 class Help {
   #timer = 0;
-  #round = 0; // counts the questions to the site, so that a late response is dropped
-  #lackedDevices = false;
+  #isOver = false;
+  #diagnosis = {}; // the site's last answer, or what this page has seen
+  #hasLeft = false; // for the window
+  isLoaded = false; // the player has a video, so the browser may only have blocked autoplay
 
   constructor(box, link) {
-    Object.assign(this, { box, link, note: box.querySelector('[role=status]'), button: box.querySelector('[data-diagnose]') });
-    this.button?.addEventListener('click', () => {
-      this.button.disabled = true;
-      this.#diagnose({});
+    Object.assign(this, { box, link, note: box.querySelector('[role=status]') });
+    box.querySelector('[data-window]').addEventListener('click', () => {
+      if (link && !this.#diagnosis.is_failure) setNeedsWindow(true);
+      this.#hasLeft = true;
+      setTimeout(() => this.#show()); // the button must not move under the press
     });
+    if ('stays' in box.dataset) this.#show();
   }
 
   offerLater() {
-    if (isFrameLimited) this.box.hidden = false;
-    this.#timer ||= setTimeout(() => {
-      this.box.hidden = false;
-      if (this.link && this.#round === 0) this.#diagnose({ automatic: 1 });
-    }, startTimeout);
+    if (this.#timer || this.#isOver) return;
+    if (isFrameLimited) this.#show();
+    this.#timer = setTimeout(() => (this.link ? this.#diagnose() : this.#show()), startTimeout);
+  }
+
+  // This page knows why no player has come.
+  fail(sentence) {
+    this.#stop();
+    this.#diagnosis = { sentence, remedy: 'retry', is_failure: true };
+    this.#show();
+  }
+
+  failUntilOnline() {
+    this.fail(this.note.dataset.saysOffline);
+    window.addEventListener('online', () => {
+      this.#diagnosis = {};
+      this.#show();
+    }, { once: true });
   }
 
   withdraw() {
-    clearTimeout(this.#timer);
-    this.#round += 1;
-    this.box.hidden = true;
+    this.#stop();
+    this.box.hidden = !('stays' in this.box.dataset);
+    this.box.querySelector('[data-silent]')?.remove(); // this player has reported
   }
 
-  async #diagnose(fields, polls = 1, round = (this.#round += 1)) {
-    const isCurrent = () => round === this.#round && this.box.isConnected;
-    if (!isCurrent()) return;
-    const response = await post(this.link, fields);
-    const diagnosis = response?.status === 200 ? await response.json() : null;
-    if (!isCurrent()) return;
-    if (response?.status === 202 && polls < maxPolls) {
-      setTimeout(() => this.#diagnose(fields, polls + 1, round), retryDelay);
-      return;
-    }
-    // The frame's link predates the new devices, or has expired. The page then has its poster again.
-    if (this.#lackedDevices && (diagnosis ? !diagnosis.lacks_devices : response?.status === 404)) window.location.reload();
-    this.#lackedDevices ||= diagnosis?.lacks_devices;
-    if (this.#lackedDevices) setTimeout(() => this.#diagnose({ automatic: 1 }, 1, round), startTimeout);
-    this.button.disabled = false;
-    if (!fields.automatic) this.box.querySelector('[data-retry]').hidden = false;
-    if (!diagnosis?.sentence) return;
-    this.note.textContent = `${diagnosis.sentence} ${diagnosis.action}`;
-    this.note.classList.toggle('error', diagnosis.is_failure);
+  // The student's own request for a repair goes first at Boomstream, so it is worth a short wait.
+  async repair() {
+    this.#stop();
+    for (let polls = 0; this.link && polls < maxPollsBeforeRetry && (await this.#ask({}))?.status === 202; polls += 1) await pause(retryDelay);
+  }
+
+  #stop() {
+    clearTimeout(this.#timer);
+    this.#isOver = true;
+  }
+
+  #ask(fields) {
+    return post(this.link, fields, { signal: AbortSignal.timeout?.(requestTimeout) });
+  }
+
+  async #diagnose(polls = 1) {
+    const response = await this.#ask({ automatic: 1 });
+    const answer = response?.status === 200 ? await response.json().catch(() => null) : null;
+    if (this.#isOver) return;
+    this.#diagnosis = response ? answer ?? {} : { sentence: this.note.dataset.saysOffline, remedy: 'retry', is_failure: true };
+    this.#show();
+    if (response?.status === 202 && polls < maxPolls) this.#timer = setTimeout(() => this.#diagnose(polls + 1), retryDelay);
+    else if (!response || answer?.lacks_devices) this.#timer = setTimeout(() => this.#diagnose(), startTimeout); // until that ends
+  }
+
+  #chooseAdvice() {
+    const { sentence, remedy, is_failure: isFailure } = this.#diagnosis;
+    const { saysContact, saysWindow, saysLoaded, saysRetry } = this.note.dataset;
+    if (isFailure) return [sentence, remedy];
+    if (this.#hasLeft && saysContact) return [saysContact, 'contact'];
+    if (remedy === 'window') return [sentence, remedy];
+    if (!this.link || isFrameLimited || needsWindow()) return [saysWindow, 'window'];
+    return [this.isLoaded ? saysLoaded : sentence ?? saysRetry, 'retry'];
+  }
+
+  #show() {
+    const [sentence, remedy] = this.#chooseAdvice();
+    if (!this.box.hidden && sentence === this.note.textContent) return;
+    const { top, bottom } = this.box.parentElement.getBoundingClientRect();
+    this.box.hidden = false;
+    this.note.textContent = sentence;
+    this.note.classList.toggle('error', Boolean(this.#diagnosis.is_failure));
+    for (const button of this.box.querySelectorAll('button, .button')) button.classList.toggle('plain', !(remedy in button.dataset));
+    this.box.querySelector(`[data-${remedy}]`).hidden = false;
+    if (bottom > 0 && top < window.innerHeight) this.box.parentElement.scrollIntoView({ block: 'nearest' }); // else they read on
   }
 }
 
@@ -130,17 +210,26 @@ class Player {
   #reportedAt = 0;
   #fullscreenSetAt = 0;
 
-  constructor(box) {
+  // `form`: the "Watch" that asks for the video; none where the frame has come with its address.
+  constructor(box, form) {
     const frame = box.querySelector('iframe');
-    const link = box.querySelector('[data-diagnose]') && frame.getAttribute('src');
-    Object.assign(this, { box, frame, link, help: new Help(box.querySelector('.playback-help'), link) });
+    const isEarned = box.querySelector('[data-retry]') !== null;
+    const link = form ? navigator.onLine && postIntoFrame(form, frame) : isEarned && frame.getAttribute('src');
+    Object.assign(this, { box, frame, link, blank: box.cloneNode(true), help: new Help(box.querySelector('.playback-help'), link) });
+    frame.addEventListener('load', () => { // our own page instead of the player: the help says the same, and has the buttons
+      const message = frame.contentDocument?.querySelector('.in-frame p');
+      if (!message) return;
+      this.help.fail(message.textContent);
+      frame.hidden = true;
+    });
     box.querySelector('[data-window]').addEventListener('click', () => this.#command('pause'));
     box.addEventListener('fullscreen-left', () => { // by Telegram's button, so the player's own still shows full screen
       this.#fullscreenSetAt = Date.now();
       this.#command('fullScreen');
     });
     if (!('autoplay' in box.dataset)) return;
-    this.help.offerLater();
+    if (isEarned && !link) this.help.failUntilOnline();
+    else this.help.offerLater();
     this.#bringIntoView();
     if (document.readyState === 'complete') frame.focus({ preventScroll: true }); // it has replaced the button
   }
@@ -174,16 +263,25 @@ class Player {
     if (!this.link || this.#meter.played === 0) return;
     this.#reportedAt = Date.now();
     await this.#resuming; // else the first seconds would replace the resume position
-    this.#send();
+    await this.#send();
+  }
+
+  // The player has left the page. The Mini App shows another view by now, which may name the position.
+  async close() {
+    this.help.withdraw();
+    await this.report();
+    if (this.#meter.played > 0) window.miniApp?.refresh();
   }
 
   // The phone was turned. The page is laid out again, and the browser may have scrolled the picture away.
   keepInView() {
-    if (this.frame === document.activeElement || Date.now() - this.#last.movedAt < 3_000) this.#bringIntoView();
+    const { top, bottom } = this.box.getBoundingClientRect();
+    const isHelpSeen = !this.help.box.hidden && bottom > 0 && top < window.innerHeight;
+    if (isHelpSeen || this.frame === document.activeElement || Date.now() - this.#last.movedAt < 3_000) this.#bringIntoView();
   }
 
   #bringIntoView() {
-    this.frame.scrollIntoView({ block: 'nearest' });
+    (this.help.box.hidden ? this.frame : this.box).scrollIntoView({ block: 'nearest' });
   }
 
   #command(action, data) {
@@ -198,6 +296,7 @@ class Player {
   }
 
   #start() {
+    this.help.isLoaded = this.#last.duration > 0;
     if ('autoplay' in this.box.dataset) this.#command('play');
     if (this.link) this.#resuming = this.#resume();
   }
@@ -224,40 +323,75 @@ class Player {
 
   async #confirm() {
     this.help.withdraw();
+    if (this.link) setNeedsWindow(false);
     const form = this.box.querySelector('[data-confirm]'); // of a preview
     const response = form && await post(form.action, [...new FormData(form), ['witness', 'player']]);
     if (response?.ok) this.box.querySelector('[data-confirmed]').hidden = false;
   }
 }
 
-const players = new WeakMap(); // by their .playback
-const forEachPlayer = (act) => document.querySelectorAll('.playback').forEach((box) => players.has(box) && act(players.get(box)));
+const players = new Map(); // by their .playback
+const forEachPlayer = (act) => players.forEach(act);
 
-function attachPlayers() {
-  for (const box of document.querySelectorAll('.playback')) {
-    const isParsed = box.querySelector('[data-window]') !== null;
-    if (isParsed && !players.has(box)) players.set(box, new Player(box));
-  }
+// `place` is a poster, or a player that has not started.
+function startPlayer(place, form) {
+  const box = document.importNode(players.get(place)?.blank ?? place.parentElement.querySelector('template').content.firstElementChild, true);
+  const frame = box.querySelector('iframe');
+  frame.removeAttribute('src');
+  frame.name = randomHex(8);
+  box.querySelector('[name=csrf]').value = form.elements.csrf.value; // live updates do not reach a template
+  place.replaceWith(box);
+  players.set(box, new Player(box, form));
 }
 
-new MutationObserver(attachPlayers).observe(document.body, { childList: true, subtree: true });
-attachPlayers();
+// A video on another page of the site. That page starts it, as soon as it has been read that far.
+const wantedPart = () => /^#play-(\d+)$/.exec(window.location.hash)?.[1];
+function playOnOtherPage(form) {
+  window.location.assign(`${form.dataset.view}#play-${form.elements.part.value}`);
+}
+
+function sayOffline(form) {
+  if (form.nextElementSibling?.matches('.error')) return;
+  const note = Object.assign(document.createElement('p'), { className: 'error', role: 'alert', textContent: form.dataset.saysOffline });
+  form.after(note);
+  note.scrollIntoView({ block: 'nearest' });
+  window.addEventListener('online', () => note.remove(), { once: true });
+}
+
+function syncPlayers() {
+  for (const [box, player] of players) if (!box.isConnected && players.delete(box)) player.close();
+  for (const box of document.querySelectorAll('.playback')) {
+    const isParsed = box.nextSibling !== null || document.readyState !== 'loading';
+    if (isParsed && !players.has(box)) players.set(box, new Player(box));
+  }
+  const part = wantedPart();
+  if (!part || !document.querySelector('#lesson-header')) return;
+  window.history.replaceState(null, '', `#part-${part}`); // a reload starts nothing
+  document.querySelector(`#poster-${part}`)?.requestSubmit();
+}
+
+// Without this script, the forms lead to the lesson's page with the player in it.
+document.addEventListener('submit', async (event) => {
+  const { target: form, submitter } = event;
+  const place = form.closest('.playback, form.player');
+  if (submitter?.name || !(place || form.dataset.view)) return; // named buttons open a window or a page
+  if (!place && window.miniApp && navigator.onLine) return; // the app changes its own views
+  event.preventDefault();
+  event.stopPropagation();
+  if (!place) (navigator.onLine ? playOnOtherPage : sayOffline)(form);
+  else if (place === form) {
+    if (submitter || !needsWindow()) startPlayer(place, form); // else the frame would only spend an activation
+  } else if (!place.ariaBusy) {
+    place.ariaBusy = 'true';
+    await players.get(place).help.repair();
+    if (place.isConnected) startPlayer(place, form);
+  }
+}, { capture: true });
+
+new MutationObserver(syncPlayers).observe(document.body, { childList: true, subtree: true });
+syncPlayers();
 window.addEventListener('message', (message) => forEachPlayer((player) => player.receive(message)));
 document.addEventListener('visibilitychange', () => document.hidden && forEachPlayer((player) => player.report()));
 window.matchMedia('(orientation: landscape)').addEventListener('change', () => {
   requestAnimationFrame(() => forEachPlayer((player) => player.keepInView()));
 });
-
-// On the site, a player replaces its poster or a stalled player. Without this script the page reloads with it.
-document.addEventListener('submit', async (event) => {
-  const form = event.target;
-  const place = form.closest('.playback, form.player');
-  if (window.miniApp || !place || event.submitter?.name) return; // the other buttons open a window or a page
-  event.preventDefault();
-  if (place.ariaBusy) return; // a second link would end the first
-  place.ariaBusy = 'true';
-  const response = await post(form.action, new FormData(form), { headers: { Accept: 'application/json' } });
-  const made = await response?.json().catch(() => null);
-  if (!made?.html) window.location.reload(); // that says why
-  else if (place.isConnected) place.outerHTML = made.html;
-}, { capture: true });

@@ -7,7 +7,8 @@ create or replace view v_online_students as
 create or replace view v_lesson_views as select user_id, course_id, lesson_id, last_at from lesson_views;
 
 create or replace view v_playback_positions as
-    select user_id, course_id, lesson_id, part, position, ended_at is not null as to_the_end, last_at from playback_positions;
+    select user_id, course_id, lesson_id, part, position, ended_at is not null as to_the_end, last_at, length
+    from playback_positions;
 
 create or replace view v_merged_plays as select user_id, course_id, lesson_id, plays_of_kept_account, plays_of_merged_account from lesson_views;
 

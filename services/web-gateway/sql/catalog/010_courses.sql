@@ -174,7 +174,7 @@ create or replace view v_course_readiness as
 -- has failed after a minute. A video that Boomstream has reported as broken has a problem of its own.
 create or replace view failing_playback as
     with failed as (
-        select course_id, boom_media, lesson_id, user_id, started_at,
+        select course_id, boom_media, lesson_id, user_id, started_at, left_for_window,
                course_started_at < now() - interval '1 minute' as is_since_last_playback,
                count(*) over (partition by course_id, boom_media) as students_of_video
         from accounts.playback_attempts a
@@ -182,7 +182,7 @@ create or replace view failing_playback as
         where started_at < now() - interval '1 minute'
           and not exists (select from access.v_video_statuses s
               where (s.course_id, s.boom_media) = (a.course_id, a.boom_media) and s.status not in ('ready', 'not_checked')))
-    select course_id, boom_media, lesson_id, user_id, started_at
+    select course_id, boom_media, lesson_id, user_id, started_at, left_for_window
     from failed
     where students_of_video >= 5
        or is_since_last_playback and course_id in (
@@ -204,7 +204,8 @@ create or replace view v_problems as
     where course_id not in (table v_ended_courses) and (c.state = 'connected' or affected.students > 0)
     group by kind, course_id
     union all
-    select case when course_id in (select course_id from player_statuses) then 'playback_failing' else 'playback_not_confirmed' end,
+    select case when course_id in (select course_id from player_statuses) and not bool_and(left_for_window)
+            then 'playback_failing' else 'playback_not_confirmed' end,
         course_id, null, min(started_at), null, count(distinct user_id), left(string_agg(distinct (select lesson_title
         from learning.v_structure s where (s.course_id, s.lesson_id) = (f.course_id, f.lesson_id)), '; '), 300), null
     from failing_playback f where course_id not in (table v_ended_courses)

@@ -92,11 +92,12 @@ constexpr db::statement move_watched{"accounts.move_watched", R"(
       last_at = greatest(w.last_at, excluded.last_at), play_count = w.play_count + excluded.play_count, plays_of_merged_account = excluded.play_count)"};
 
 constexpr db::statement move_watching{"accounts.move_watching", R"(
-    insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, played_seconds, ended_at, first_at, last_at)
-    select $1, course_id, lesson_id, part, position, played_seconds, ended_at, first_at, last_at from accounts.playback_positions
+    insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, length, played_seconds, ended_at, first_at, last_at)
+    select $1, course_id, lesson_id, part, position, length, played_seconds, ended_at, first_at, last_at from accounts.playback_positions
     where user_id = $2
     on conflict (user_id, course_id, lesson_id, part) do update set played_seconds = w.played_seconds + excluded.played_seconds,
       position = case when excluded.last_at > w.last_at then excluded.position else w.position end,
+      length = case when excluded.last_at > w.last_at then excluded.length else w.length end,
       ended_at = least(w.ended_at, excluded.ended_at), first_at = least(w.first_at, excluded.first_at),
       last_at = greatest(w.last_at, excluded.last_at))"};
 

@@ -15,6 +15,11 @@ constexpr db::statement upsert_player_statuses{"catalog.upsert_player_statuses",
     select unnest($1::bigint[]), $2
     on conflict (course_id) do update set status = excluded.status)"};
 
+constexpr db::statement insert_reporting_players{"catalog.insert_reporting_players", R"(
+    insert into catalog.player_statuses (course_id, status)
+    select unnest($1::bigint[]), 'reporting'
+    on conflict do nothing)"};
+
 constexpr db::statement delete_player_status{
     "catalog.delete_player_status", "delete from catalog.player_statuses where course_id = $1"};
 
@@ -34,7 +39,13 @@ player_status load_player_status(db::transaction& tx, std::int64_t course_id)
         .value_or(player_status::unconfirmed);
 }
 
-void record_reporting_player(db::transaction& tx, const base::keyring& keys, std::int64_t course_id)
+void record_report_of_student(db::transaction& tx, const base::keyring& keys, std::int64_t course_id)
+{
+    if (load_player_status(tx, course_id) == player_status::unconfirmed)
+        tx.exec(insert_reporting_players, courses_with_same_key(tx, keys, course_id));
+}
+
+void record_report_of_preview(db::transaction& tx, const base::keyring& keys, std::int64_t course_id)
 {
     if (load_player_status(tx, course_id) != player_status::reporting)
         tx.exec(upsert_player_statuses, courses_with_same_key(tx, keys, course_id), player_status::reporting);

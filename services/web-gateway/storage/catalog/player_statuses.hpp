@@ -13,8 +13,12 @@ using faults::player_status;
 
 player_status load_player_status(db::transaction& tx, std::int64_t course_id);
 
-// A player of this course has reported playback. That holds for its whole project.
-void record_reporting_player(db::transaction& tx, const base::keyring& keys, std::int64_t course_id);
+// A student's player has reported playback. That holds for the whole project, unless the author has said that its players
+// are silent: a student can forge a report.
+void record_report_of_student(db::transaction& tx, const base::keyring& keys, std::int64_t course_id);
+
+// The player of the author's preview has reported playback. That also overrides what she has said.
+void record_report_of_preview(db::transaction& tx, const base::keyring& keys, std::int64_t course_id);
 
 // The author has seen a video play, and its player reported nothing. So the attempts of the project's students prove
 // nothing, and are deleted.

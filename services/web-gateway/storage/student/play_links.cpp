@@ -21,7 +21,8 @@ constexpr db::statement delete_waiting{"accounts.delete_waiting",
 constexpr db::statement insert_play_link{"accounts.insert_play_link", R"(
     insert into accounts.play_links (link_id, id_hash, session_id, user_id, course_id, lesson_id, part,
         boom_media, opens_window, expires_at)
-    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, now() + make_interval(secs => $10)))"};
+    values ($1, $2, $3, $4, $5, $6, $7, $8, $9, now() + make_interval(secs => $10))
+    on conflict (id_hash) do nothing)"};
 
 constexpr db::statement select_unused_play_link{"accounts.select_unused_play_link", R"(
     select *, used_at is not null as is_used from accounts.play_links where session_id = $1 and course_id = $2

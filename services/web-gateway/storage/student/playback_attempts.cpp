@@ -13,10 +13,17 @@ constexpr db::statement upsert_playback_attempt{"accounts.upsert_playback_attemp
     select $1, $2, $3
     where not exists (select from catalog.player_statuses where course_id = $1 and status = 'silent')
       and not exists (select from accounts.playback_attempts where course_id = $1 and boom_media = $2 offset $4::int - 1)
-    on conflict (course_id, boom_media, user_id) do update set course_started_at = coalesce(a.course_started_at, now()))"};
+    on conflict (course_id, boom_media, user_id) do update
+    set course_started_at = coalesce(a.course_started_at, now()), left_for_window = false)"};
 
-constexpr db::statement delete_playback_attempt{"accounts.delete_playback_attempt",
-    "delete from accounts.playback_attempts where course_id = $1 and boom_media = $2 and user_id = $3"};
+constexpr db::statement mark_left_for_window{"accounts.mark_left_for_window",
+    "update accounts.playback_attempts set left_for_window = true where course_id = $1 and user_id = $2"};
+
+constexpr db::statement select_all_left_for_window{"catalog.select_all_left_for_window",
+    "select from catalog.failing_playback where course_id = $1 having bool_and(left_for_window)"};
+
+constexpr db::statement delete_left_for_window{"accounts.delete_left_for_window",
+    "delete from accounts.playback_attempts where course_id = $1 and left_for_window"};
 
 // A locked row belongs to a newer attempt, or to another playback that is clearing it.
 constexpr db::statement clear_attempts{"accounts.clear_attempts", R"(
@@ -34,7 +41,7 @@ constexpr db::statement clear_attempts{"accounts.clear_attempts", R"(
 
 constexpr db::statement select_failing_video{"catalog.select_failing_video", R"(
     select from catalog.failing_playback join catalog.player_statuses using (course_id)
-    where course_id = $1 and boom_media = $2 limit 1)"};
+    where course_id = $1 having bool_or(boom_media = $2) and not bool_and(left_for_window))"};
 
 constexpr db::statement select_lesson_to_preview{"catalog.select_lesson_to_preview", R"(
     select lesson_id
@@ -53,9 +60,20 @@ void record_playback_attempt(db::transaction& tx, const play_link& link)
     tx.exec(upsert_playback_attempt, link.course_id, link.boom_media, link.user_id, max_attempts_per_video);
 }
 
-void withdraw_playback_attempt(db::transaction& tx, const play_link& link)
+void record_leaving_for_window(db::transaction& tx, const play_link& link)
 {
-    tx.exec(delete_playback_attempt, link.course_id, link.boom_media, link.user_id);
+    tx.exec(mark_left_for_window, link.course_id, link.user_id);
+}
+
+bool have_all_left_for_window(db::transaction& tx, std::int64_t course_id)
+{
+    return !tx.exec(select_all_left_for_window, course_id).empty();
+}
+
+void record_working_window(db::transaction& tx, std::int64_t course_id)
+{
+    if (have_all_left_for_window(tx, course_id))
+        tx.exec(delete_left_for_window, course_id);
 }
 
 void clear_playback_attempts(db::transaction& tx, std::int64_t course_id, const std::string& boom_media)

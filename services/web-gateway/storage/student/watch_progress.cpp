@@ -1,10 +1,12 @@
 #include "storage/student/watch_progress.hpp"
 
+#include "domain/student/playback_access.hpp"
 #include "storage/catalog/player_statuses.hpp"
 #include "storage/student/playback_attempts.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/uuid.hpp"
+#include "coursegate/courses/student_snapshot.hpp"
 #include "coursegate/db/transaction.hpp"
 
 #include <map>
@@ -17,7 +19,7 @@ namespace {
 constexpr db::statement select_players{"accounts.select_players", R"(
     select l.link_id, l.id_hash, l.user_id, l.course_id, l.lesson_id, l.part, l.boom_media, l.played_seconds as counted,
       extract(epoch from now() - l.used_at)::int as lasts, coalesce(w.played_seconds, 0) as played_seconds,
-      coalesce(w.position, 0) as position, w.ended_at is not null as to_the_end
+      coalesce(w.position, 0) as position, coalesce(w.length, 0) as length, w.ended_at is not null as to_the_end
     from accounts.play_links l left join accounts.playback_positions w on w.user_id = l.user_id and w.course_id = l.course_id
       and w.lesson_id = l.lesson_id and w.part = l.part
     where l.id_hash = any($1::bytea[]) and l.used_at is not null order by l.link_id for update of l)"};
@@ -28,11 +30,11 @@ constexpr db::statement update_players{"accounts.update_players", R"(
 
 // Adds the increment of `played_seconds`, because another device may be playing the same part.
 constexpr db::statement upsert_watching{"accounts.upsert_watching", R"(
-    insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, played_seconds, ended_at)
-    select user_id, course_id, lesson_id, part, position, played_seconds, case when to_the_end then now() end
-    from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[])
-      as t (user_id, course_id, lesson_id, part, position, played_seconds, to_the_end)
-    on conflict (user_id, course_id, lesson_id, part) do update set position = excluded.position,
+    insert into accounts.playback_positions as w (user_id, course_id, lesson_id, part, position, length, played_seconds, ended_at)
+    select user_id, course_id, lesson_id, part, position, length, played_seconds, case when to_the_end then now() end
+    from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::bigint[], $5::bigint[], $6::bigint[], $7::bigint[], $8::boolean[])
+      as t (user_id, course_id, lesson_id, part, position, length, played_seconds, to_the_end)
+    on conflict (user_id, course_id, lesson_id, part) do update set position = excluded.position, length = excluded.length,
       played_seconds = w.played_seconds + excluded.played_seconds, ended_at = coalesce(w.ended_at, excluded.ended_at), last_at = now())"};
 
 using part_key = std::tuple<base::uuid, std::int64_t, std::int64_t, int>; // user, course, lesson, part
@@ -52,10 +54,24 @@ struct known_player
     playback_session playback{};
 };
 
+bool is_unlocked(db::transaction& tx, const part_key& key)
+{
+    const auto view = courses::read_student_snapshot(tx, std::get<0>(key));
+    bool out = false;
+    const auto check = [&](const courses::visible_lesson& lesson) {
+        if (lesson.t.lesson.id == std::get<2>(key))
+            out = watchable_part(lesson.t, std::get<3>(key)) != nullptr;
+    };
+    for (const auto& own : view.courses)
+        if (own.course.id == std::get<1>(key))
+            courses::for_each_lesson(view, own, check);
+    return out;
+}
+
 void save_watched_parts(db::transaction& tx, const std::map<part_key, known_part>& parts)
 {
     std::vector<base::uuid> users;
-    std::vector<std::int64_t> courses, lessons, numbers, positions, played;
+    std::vector<std::int64_t> courses, lessons, numbers, positions, lengths, played;
     std::vector<bool> ended;
     for (const auto& [key, p] : parts) {
         if (!p.is_new)
@@ -66,11 +82,12 @@ void save_watched_parts(db::transaction& tx, const std::map<part_key, known_part
         lessons.push_back(lesson);
         numbers.push_back(part);
         positions.push_back(p.now.position);
+        lengths.push_back(p.now.length);
         played.push_back(p.now.played - p.played_before);
         ended.push_back(p.now.to_the_end);
     }
     if (!users.empty())
-        tx.exec(upsert_watching, users, courses, lessons, numbers, positions, played, ended);
+        tx.exec(upsert_watching, users, courses, lessons, numbers, positions, lengths, played, ended);
 }
 
 } // namespace
@@ -94,6 +111,7 @@ void record_heartbeats(
         auto& part = parts[p.key];
         part.now.played = part.played_before = db::get<int>(r, "played_seconds");
         part.now.position = db::get<int>(r, "position");
+        part.now.length = db::get<int>(r, "length");
         part.now.to_the_end = db::get<bool>(r, "to_the_end");
         players.emplace(db::get_bytes(r, "id_hash"), p);
     }
@@ -106,10 +124,17 @@ void record_heartbeats(
         if (!b->is_known)
             continue;
         auto& part = parts.at(found->second.key);
-        b->resume_at = part.now.to_the_end ? 0 : part.now.position;
+        b->resume_at = resume_position(part.now, b->beat.length);
         const bool is_first_playback = found->second.playback.counted == 0;
-        if (!apply_heartbeat(part.now, found->second.playback, b->beat))
+        auto watched = part.now;
+        auto playback = found->second.playback;
+        if (!apply_heartbeat(watched, playback, b->beat))
             continue;
+        const bool is_evidence = is_first_playback || watched.to_the_end != part.now.to_the_end;
+        if (is_evidence && !is_unlocked(tx, found->second.key))
+            continue;
+        part.now = watched;
+        found->second.playback = playback;
         if (is_first_playback)
             started_videos.emplace(std::get<1>(found->second.key), found->second.boom_media);
         part.is_new = true;
@@ -121,7 +146,7 @@ void record_heartbeats(
         tx.exec(update_players, links, counted);
     for (const auto& [course_id, boom_media] : started_videos) {
         clear_playback_attempts(tx, course_id, boom_media);
-        record_reporting_player(tx, keys, course_id);
+        record_report_of_student(tx, keys, course_id);
     }
 }
 

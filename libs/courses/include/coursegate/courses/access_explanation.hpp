@@ -39,9 +39,6 @@ access_explanation explain_closure(
 // rule is not met yet; else empty. explain_access() includes it.
 std::string unlock_date_note(const texts::localizer& tr, const access_trail& t);
 
-// Explains that an unlocked video does not play because the student has reached Boomstream's device limit.
-access_explanation explain_device_limit(const texts::localizer& tr, std::string_view lesson);
-
 // For a course whose access ends within a week, or has ended: "Videos available until 5 January 2027"; else empty.
 std::string access_expiry_text(const texts::localizer& tr, const course& c);
 

@@ -12,7 +12,7 @@ struct video_view
 {
     std::string poster;      // URL of the poster of `part` on our site; empty: none, or the lesson is closed
     int seconds = 0;         // how long it is; 0: not known
-    int part = 1;            // what to watch: the first one not watched to the end, else the first
+    int part = 1;            // what to watch: where the student has stopped, or the one that comes next
     int position = 0;        // seconds into `part`, where the student was last; 0: from the beginning
     bool is_watched = false; // all parts, to the end
     int elapsed = 0;         // `position` plus the length of the earlier parts
