@@ -161,7 +161,7 @@ class Person:
         if control.kind == "callback_data":
             self._chat("press", message=self.message["message_id"], data=control.target)
         elif control.kind == "web_app":
-            path = re.sub(r"/watch/(\d+)/\d+", r"/lessons/\1", target.path.removeprefix("/app"))
+            path = re.sub(r"/watch/(\d+)/\w+", r"/lessons/\1", target.path.removeprefix("/app"))
             self.open_app(path or "/dashboard")
         elif self.place == "app" and target.path == "/connect/stepik":  # as app.js does
             lesson = re.match(r"/lessons/(\d+)", self.path)
