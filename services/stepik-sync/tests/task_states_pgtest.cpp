@@ -44,6 +44,8 @@ struct last_task_world : world
 TEST_CASE_METHOD(last_task_world, "a task sent for review is noticed and announced once, and is no pass")
 {
     set_in_last_result("is_review_started", true);
+    CHECK(blocked_by() == "");
+    sql("update lesson_progress set in_review_since = in_review_since - interval '73 hours'");
     CHECK(blocked_by() == "waiting_for_review");
     set_in_last_result("total_submissions", 1);
     CHECK(take_events({"lesson_sent_for_review"}).size() == 1);

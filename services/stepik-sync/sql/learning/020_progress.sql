@@ -24,11 +24,11 @@ create or replace view v_lesson_state as
     from lesson_progress;
 
 -- The lessons that a student cannot pass without somebody else, for authors' lists. It repeats task_state_of() of
--- libs/courses. A closed lesson counts only for students who still visit the course.
+-- libs/courses. A review counts only once it is late, and a closed lesson only for students who still visit the course.
 create or replace view v_blocked_lessons as
     select course_id, stepik_user_id, lesson_id, 'waiting_for_review' as state
     from lesson_progress
-    where in_review_since is not null and not passed
+    where in_review_since < now() - interval '3 days' and not passed
     union all
     select course_id, p.stepik_user_id, lesson_id, 'no_attempts_left'
     from v_steps s
