@@ -472,12 +472,16 @@ TEST_CASE("an automated message is sent once for each trigger, within the daily 
     staff_fixture w;
     const auto writer = w.add_staff(author, "author", 5);
     add_stuck_students(w);
-    // An author made the accounts 2000 to 2059, and nobody has signed in to them. 2059 was last seen a year ago.
+    // An author made the accounts 2000 to 2059, and nobody has signed in to them. 2059 was last seen a year ago,
+    // long before the course was paused. 2058 has waited for three of the last five weeks.
     w.add_students(2000, 2060);
     w.sql(R"(
     update accounts.users set telegram_id = null, telegram_verified_at = null, stepik_id_scope_course_ids = '{5}' where stepik_user_id >= 2000;
     update learning.enrollments set last_viewed = now() - interval '15 days' where stepik_user_id >= 2000;
     update learning.enrollments set last_viewed = now() - interval '1 year' where stepik_user_id = 2059;
+    update learning.enrollments set last_viewed = now() - interval '36 days' where stepik_user_id = 2058;
+    insert into accounts.student_waits select 5, n, now() - interval '36 days', now() - interval '15 days'
+      from generate_series(2058, 2059) n;
     insert into accounts.at_risk_students select 'away', 5, n, now() from generate_series(2000, 2059) n)");
     const auto sent_to = [&](const std::string& audience) {
         return w.query_number(

@@ -360,38 +360,72 @@ TEST_CASE("archiving ends paid subscriptions only after a confirmation that coun
         c.g.call("PUT", "/v1/courses/5/archive", R"({"subscriptions_ending": 2})").at("/state") == "paused");
 }
 
-TEST_CASE("nobody is stuck or away in an archived or paused course, or while there is nothing to solve")
+TEST_CASE("days of inactivity count from when there was something to solve")
 {
     running_course c;
-    c.g.sql("update fixture.v_enrollments set last_viewed = now() - interval '20 days'");
     auto update = [](db::transaction& tx) { update_student_segments(tx, 5); };
-    const auto at_risk = [&] {
-        c.g.run([&]() -> async::task<void> { co_await c.g.db().transact(update); });
-        return c.g.count_rows("accounts.at_risk_students");
-    };
-    const auto stays_at_risk = [&](const std::string& change, const std::string& undo) {
-        const auto is_away = [&] {
-            at_risk();
-            return c.g.count_rows("accounts.at_risk_students where risk_type <> 'no_account'") > 0;
-        };
-        REQUIRE(is_away());
+    // The audiences that Anna is in, and "gone" if the analytics count her as inactive.
+    const auto groups_after = [&](const std::string& change) {
         c.g.sql(change);
-        const bool out = is_away();
-        c.g.sql(undo);
-        return out;
+        c.g.run([&]() -> async::task<void> { co_await c.g.db().transact(update); });
+        std::string out;
+        for (const std::string kind : {"stuck", "away", "quiet"})
+            if (c.g.count_rows("accounts.audience_members('" + kind + "', null, 14, '{5}', true, '')") > 0)
+                out += kind + " ";
+        return out + (c.g.count_rows("accounts.furthest_lessons(5) where is_gone") > 0 ? "gone" : "");
     };
-    CHECK_FALSE(stays_at_risk(
-        "update catalog.courses set state = 'paused'", "update catalog.courses set state = 'connected'"));
-    CHECK_FALSE(stays_at_risk("update fixture.v_structure set closes_at = now()",
-        "update fixture.v_structure set closes_at = null"));
-    CHECK_FALSE(stays_at_risk("insert into catalog.unlock_dates select distinct 5, 'module', module_id,"
-                              " now() + interval '1 day', 'UTC' from fixture.v_structure",
-        "delete from catalog.unlock_dates"));
-    CHECK_FALSE(stays_at_risk("update fixture.v_lesson_state set in_review_since = now() where not passed",
-        "update fixture.v_lesson_state set in_review_since = null"));
-    CHECK(at_risk() > 0);
+    const std::string inactive = "away quiet gone";
+    const std::string two_weeks_pass =
+        "update accounts.student_waits set ended_at = ended_at - interval '14 days'";
+    REQUIRE(
+        groups_after(
+            "update fixture.v_lesson_state set latest_passed_at = now() - interval '20 days' where passed;"
+            "update fixture.v_enrollments set date_joined = now() - interval '21 days', last_viewed = now() - interval '20 days'") ==
+        inactive);
+
+    const std::string decide =
+        "insert into fixture.v_lesson_decision select id, 5, 504, false, 'too_early' from accounts.users";
+    const std::pair<std::string, std::string> waits[] = {
+        {"update catalog.courses set state = 'paused'", "update catalog.courses set state = 'connected'"},
+        {"update catalog.courses set access_until = now()", "update catalog.courses set access_until = null"},
+        {"insert into accounts.course_closures select id, 5 from accounts.users",
+            "delete from accounts.course_closures"},
+        {"update fixture.v_structure set closes_at = now()",
+            "update fixture.v_structure set closes_at = null"},
+        {"insert into catalog.unlock_dates select distinct 5, 'module', module_id, now() + interval '1 day', 'UTC' from fixture.v_structure",
+            "delete from catalog.unlock_dates"},
+        {"update fixture.v_lesson_state set in_review_since = now() where not passed",
+            "update fixture.v_lesson_state set in_review_since = null"},
+        {"insert into fixture.v_disabled_lessons values (5, 504)", "delete from fixture.v_disabled_lessons"},
+        {"insert into fixture.v_blocked_lessons values (5, 900, 504, 'no_attempts_left')",
+            "delete from fixture.v_blocked_lessons"},
+        {decide, "delete from fixture.v_lesson_decision"},
+    };
+    for (const auto& [begin, end] : waits) {
+        INFO(begin);
+        CHECK(groups_after(begin) == "");
+        CHECK(c.g.count_rows("accounts.finishing_students(5)") == 0);
+        CHECK(groups_after(end) == "");
+        CHECK(groups_after(two_weeks_pass) == inactive);
+    }
+
+    // A module has opened without our seeing the wait. She visits, and is stuck only a week after the opening.
+    CHECK(
+        groups_after(
+            "delete from accounts.student_waits; update fixture.v_structure set begins_at = now() - interval '6 days'") ==
+        "");
+    CHECK(groups_after("update fixture.v_enrollments set last_viewed = now()") == "");
+    CHECK(
+        groups_after(
+            "delete from accounts.student_waits; update fixture.v_structure set begins_at = now() - interval '8 days'") ==
+        "stuck ");
+    CHECK(groups_after("update fixture.v_lesson_state set in_review_since = now() where lesson_id = 501") ==
+          "");
+    CHECK(groups_after("update fixture.v_lesson_state set in_review_since = null") == "stuck ");
+
     c.g.call("PUT", "/v1/courses/5/archive");
-    CHECK(at_risk() == 0);
+    groups_after("select 1");
+    CHECK(c.g.count_rows("accounts.at_risk_students") == 0);
 }
 
 TEST_CASE("a student has one lesson left only if it can be solved now")
@@ -402,6 +436,7 @@ TEST_CASE("a student has one lesson left only if it can be solved now")
     c.g.sql(GENERATE(as<std::string>{},
         "update fixture.v_lesson_state set in_review_since = now() where not passed",
         "update fixture.v_structure set begins_at = now() + interval '1 day'",
+        "insert into catalog.unlock_dates values (5, 'lesson', 504, now() + interval '1 day', 'UTC')",
         "update fixture.v_structure set closes_at = now()"));
     CHECK(finishing() == 0);
 }

@@ -34,6 +34,7 @@ create table fixture.v_structure (course_id bigint, module_id bigint, module_pos
 create table fixture.v_steps (course_id bigint, lesson_id bigint, step_id bigint, position int, gradable boolean,
     max_submissions int);
 create table fixture.v_blocked_lessons (course_id bigint, stepik_user_id bigint, lesson_id bigint, state text);
+create table fixture.v_disabled_lessons (course_id bigint, lesson_id bigint);
 create table fixture.v_enrollments (course_id bigint, stepik_user_id bigint, date_joined timestamptz,
     last_viewed timestamptz, last_read_at timestamptz, first_seen_at timestamptz, in_first_sweep boolean,
     left_at timestamptz, is_teacher boolean not null default false);

@@ -110,7 +110,7 @@ returns table (bot text) language sql stable as $$
 -- The recipients that a message would reach now; the count before sending and the list of recipients both come from
 -- here. `outcome` is null for people who get the message. The daily limit counts for all courses of these courses'
 -- authors together. An automated message skips users already notified for the trigger, and those who have not been on
--- Stepik for 30 days.
+-- Stepik for 30 days. After a wait these days count anew, unless they had run out before it.
 create or replace function resolve_recipients(people uuid[], their_courses bigint[], courses bigint[], kind text, writer uuid,
     is_offer boolean, is_automatic boolean, bots text[], has_mail boolean, strangers_a_day integer)
 returns table (user_id uuid, course_id bigint, occasion text, was_notified boolean, chat_id bigint, bot text, is_stranger boolean, outcome text)
@@ -124,7 +124,10 @@ language sql stable as $$
             end as occasion offset 0) o
         cross join lateral (select o.occasion is not null and exists (select from telegram.automated_message_deliveries t
             where t.user_id = r.user_id and t.course_id = r.course_id and t.occasion = o.occasion) as was_notified) t
-        where not is_automatic or (not t.was_notified and r.last_viewed > now() - interval '30 days'))
+        where not is_automatic or (not t.was_notified and (r.last_viewed > now() - interval '30 days' or exists (
+            select from accounts.v_user_enrollments e join accounts.v_student_waits w using (course_id, stepik_user_id)
+            where e.user_id = r.user_id and e.course_id = r.course_id and w.ended_at > now() - interval '30 days'
+                and r.last_viewed > w.began_at - interval '30 days' offset 0))))
     select *, case when bot is null then 'declined'
         when is_stranger and user_id >= (select user_id from found where is_stranger and bot is not null order by user_id
             limit 1 offset greatest(0, strangers_a_day - (select count(*) from telegram.broadcasts b

@@ -161,8 +161,8 @@ language sql stable as $$
                 where id = any (p.lessons) order by ordinal limit 1) as lesson_id
             from passes p group by p.lessons)
     select e.stepik_user_id, e.date_joined, e.last_viewed, coalesce(f.lesson_id, 0),
-        coalesce(e.last_viewed, e.date_joined, e.first_seen_at) < now() - interval '14 days'
-    from learning.v_enrollments e
+        greatest(coalesce(e.last_viewed, e.date_joined, e.first_seen_at), w.ended_at) < now() - interval '14 days'
+    from learning.v_enrollments e left join accounts.student_waits w using (course_id, stepik_user_id)
     left join (select unnest(students) as stepik_user_id, lesson_id from far) f using (stepik_user_id)
     where e.course_id = course and e.left_at is null and not e.is_teacher $$;
 
@@ -239,6 +239,8 @@ create or replace function sign_in_link_courses(actor text) returns bigint[] lan
         where 'user/' || user_id = actor and 'sign_in_links' = any (permissions)) $$;
 
 create or replace view v_at_risk_students as select risk_type, course_id, stepik_user_id from at_risk_students;
+
+create or replace view v_student_waits as select course_id, stepik_user_id, began_at, ended_at from student_waits;
 
 create or replace view v_student_expiries as select user_id, course_id, access_until from student_expiries;
 

@@ -35,8 +35,18 @@ language sql stable as $$
         from learning.v_structure where course_id = course and not is_removed and gradable_steps > 0) l
         on l.previous = f.lesson_id $$;
 
+-- The lessons whose tasks have opened, on Stepik and in the author's calendar. `opened_at` is -infinity without a date.
+create or replace view opened_lessons as
+    select course_id, lesson_id, module_position, lesson_position, opened_at, coalesce(closes_at <= now(), false) as is_closed
+    from learning.v_structure s
+    cross join lateral (select greatest('-infinity', begins_at, (select not_before from unlock_dates d
+        where d.course_id = s.course_id and (scope, scope_id) in (('lesson', s.lesson_id), ('module', s.module_id))
+        order by scope = 'module' limit 1)) as opened_at) dated
+    left join (select course_id, lesson_id, true as is_disabled from learning.v_disabled_lessons) disabled using (course_id, lesson_id)
+    where not is_removed and gradable_steps > 0 and is_disabled is null and opened_at <= now();
+
 -- The students who have passed all lessons of a course but one. Each of them has passed one of the last two lessons, so
--- nobody else's passes are counted. The remaining lesson is open on Stepik, and does not wait for a review.
+-- nobody else's passes are counted. The remaining lesson can be solved now: student_waits alone would be a minute late.
 create or replace function accounts.finishing_students(course bigint) returns table (stepik_user_id bigint) language sql stable as $$
     with lessons as materialized (
         select * from learning.v_structure where course_id = course and not is_removed and gradable_steps > 0)
@@ -46,9 +56,11 @@ create or replace function accounts.finishing_students(course bigint) returns ta
     where (select count(*) - 1 from lessons) = (
         select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
         where l.course_id = course and l.stepik_user_id = far.stepik_user_id and l.passed)
-      and not array(select lesson_id from lessons where coalesce(begins_at <= now(), true) and coalesce(closes_at > now(), true))
+      and not array(select lesson_id from catalog.opened_lessons where course_id = course and not is_closed)
         <@ array(select l.lesson_id from learning.v_lesson_state l where l.course_id = course
-            and l.stepik_user_id = far.stepik_user_id and (l.passed or l.in_review_since is not null)) $$;
+            and l.stepik_user_id = far.stepik_user_id and (l.passed or l.in_review_since is not null))
+      and not exists (select from accounts.student_waits w
+        where w.course_id = course and w.stepik_user_id = far.stepik_user_id and w.ended_at > now()) $$;
 
 -- The lesson that holds a student up: the first that is begun and not passed, or else the first that is not passed.
 -- Lessons that wait for a review or are not open on Stepik come last.
@@ -125,7 +137,9 @@ begin
             where course_id = any (in_courses) and last_viewed > now() - interval '7 days';
     when 'quiet' then
         return query select user_id, course_id from accounts.current_enrollments
-            where course_id = any (in_courses) and coalesce(last_viewed, since) < now() - of_number * interval '1 day';
+            left join accounts.student_waits w using (course_id, stepik_user_id)
+            where course_id = any (in_courses)
+                and greatest(coalesce(last_viewed, since), w.ended_at) < now() - of_number * interval '1 day';
     when 'passed' then
         return query select user_id, course_id from accounts.current_enrollments e
             where course_id = any (in_courses) and exists (select from learning.v_lesson_state l

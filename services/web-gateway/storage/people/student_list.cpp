@@ -85,37 +85,67 @@ constexpr db::statement select_stuck{"accounts.select_stuck", R"(
 constexpr db::statement lock_segments{"accounts.lock_segments",
     "select pg_try_advisory_xact_lock(hashtextextended('at_risk_students', $1::bigint)) as is_mine"};
 
-// Classifies the next $3 students after the ID $2, and returns the last ID, or null at the end of the course. Reads
-// only as much of each student's progress as decides the case; OFFSET keeps these lookups by student. A student who only
-// waits for a date or a review is not at risk, and during a pause we cannot tell who is.
+// Records the waits of the next $3 students after the ID $2, and classifies them. Returns the last ID, or null at the end
+// of the course. Reads only as much of each student's progress as decides the case; OFFSET keeps these lookups by student.
+//   has_work_since: null if the student can solve no lesson now, or else the date of the oldest one that is left. A recent
+//     date ends a wait even if we never saw that wait, as in a course that has just been connected.
+//   A wait that soon follows another keeps its beginning, because the student has not had the time to give up in between.
 constexpr db::statement store_segments{"accounts.store_segments", R"(
-    with lessons as materialized (select lesson_id from learning.v_structure s
-      where course_id = $1 and not is_removed and gradable_steps > 0
-        and coalesce(begins_at <= now(), true) and coalesce(closes_at > now(), true)
-        and coalesce((select not_before <= now() from catalog.unlock_dates d where d.course_id = $1
-          and (scope, scope_id) in (('lesson', s.lesson_id), ('module', s.module_id)) order by scope = 'module' limit 1), true)),
+    with lessons as materialized (select * from catalog.opened_lessons where course_id = $1),
+    newest as materialized (select * from lessons order by opened_at desc, module_position desc, lesson_position desc limit 1),
+    exhausted as materialized (select stepik_user_id, array_agg(lesson_id) as lesson_ids from learning.v_blocked_lessons
+      where course_id = $1 and state = 'no_attempts_left' group by stepik_user_id),
     batch as materialized (select * from learning.v_enrollments where course_id = $1 and stepik_user_id > $2
       order by stepik_user_id limit $3),
     batch_end as (select case when count(*) = $3 then max(stepik_user_id) end as last_id from batch),
-    found as materialized (
-      select e.stepik_user_id, e.last_viewed, case when u.id is null then 'no_account'
-          when least(coalesce(own.access_until, c.access_until), closure.closed_at) <= now() or e.last_viewed is null
+    students as materialized (
+      select e.stepik_user_id, e.last_viewed, coalesce(e.date_joined, e.first_seen_at) as joined_at, u.id as user_id,
+        e.left_at is null and c.archived_at is null as is_listed, case
+          when least(coalesce(own.access_until, c.access_until), closure.closed_at) <= now() or e.left_at is not null
             or c.state = 'paused' then null
-          when e.last_viewed > now() - interval '14 days' and (coalesce(e.date_joined, e.first_seen_at) >= now() - interval '7 days'
-            or exists (select from learning.v_lesson_state l where l.course_id = $1
-              and l.stepik_user_id = e.stepik_user_id and l.passed and l.latest_passed_at > now() - interval '7 days' offset 0)) then null
-          when (select count(*) from lessons) > (
-            select count(*) filter (where l.lesson_id in (select lesson_id from lessons)) from learning.v_lesson_state l
-            where l.course_id = $1 and l.stepik_user_id = e.stepik_user_id and (l.passed or l.in_review_since is not null))
-            then case when e.last_viewed > now() - interval '14 days' then 'stuck' else 'away' end
-        end as risk_type
+          -- Most students can still solve the newest lesson. That spares reading the rest.
+          when x.lesson_ids is null and exists (select from newest n where not n.is_closed and n.opened_at < now() - interval '30 days'
+            and not exists (select from learning.v_lesson_state l
+              where (l.course_id, l.stepik_user_id, l.lesson_id) = ($1, e.stepik_user_id, n.lesson_id)
+                and (l.passed or l.in_review_since is not null) offset 0)
+            and not exists (select from access.v_lesson_decision d
+              where (d.user_id, d.course_id, d.lesson_id) = (u.id, $1, n.lesson_id) and d.reason = any ($4::text[]) offset 0))
+            then '-infinity'
+          else (select min(opened_at) from lessons where lesson_id <> all (coalesce(x.lesson_ids, '{}'))
+              and lesson_id <> all (array(select l.lesson_id from learning.v_lesson_state l where l.course_id = $1
+                and l.stepik_user_id = e.stepik_user_id and (l.passed or l.in_review_since is not null)))
+              and lesson_id <> all (array(select d.lesson_id from access.v_lesson_decision d
+                where d.user_id = u.id and d.course_id = $1 and d.reason = any ($4)))
+            having not bool_and(is_closed))
+        end as has_work_since
       from batch e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id and u.deleted_at is null
         and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))
       left join catalog.courses c on c.course_id = $1
       left join accounts.student_expiries own on own.user_id = u.id and own.course_id = $1
       left join accounts.course_closures closure on closure.user_id = u.id and closure.course_id = $1
-      where e.left_at is null and not e.is_teacher and c.archived_at is null),
+      left join exhausted x on x.stepik_user_id = e.stepik_user_id
+      where not e.is_teacher),
+    waits as materialized (
+      select s.*, w.ended_at as stored_ended_at,
+        case when has_work_since > now() - interval '30 days' then '-infinity'
+          when has_work_since is not null or w.ended_at > now() - interval '30 days' then w.began_at else now() end as began_at,
+        case when has_work_since is null then 'infinity' when w.ended_at = 'infinity' then now()
+          when has_work_since > now() - interval '30 days' then greatest(has_work_since, w.ended_at) else w.ended_at end as ended_at
+      from students s left join accounts.student_waits w on w.course_id = $1 and w.stepik_user_id = s.stepik_user_id),
+    recorded as (
+      insert into accounts.student_waits (course_id, stepik_user_id, began_at, ended_at)
+      select $1, stepik_user_id, began_at, ended_at from waits where ended_at is distinct from stored_ended_at
+      on conflict (course_id, stepik_user_id) do update set began_at = excluded.began_at, ended_at = excluded.ended_at),
+    found as materialized (
+      select stepik_user_id, last_viewed, case when user_id is null then 'no_account'
+          when last_viewed is null then null
+          when greatest(last_viewed, ended_at) <= now() - interval '14 days' then 'away'
+          when last_viewed > now() - interval '14 days' and greatest(joined_at, ended_at) < now() - interval '7 days'
+            and not exists (select from learning.v_lesson_state l where l.course_id = $1 and l.stepik_user_id = w.stepik_user_id
+              and greatest(l.latest_passed_at, l.in_review_since) > now() - interval '7 days' offset 0) then 'stuck'
+        end as risk_type
+      from waits w where is_listed),
     gone as (
       delete from accounts.at_risk_students where course_id = $1 and stepik_user_id > $2
         and coalesce(stepik_user_id <= (select last_id from batch_end), true)
@@ -213,12 +243,14 @@ std::vector<student_list_item> list_students(db::transaction& tx, const student_
 
 void update_student_segments(db::transaction& tx, std::int64_t course_id)
 {
-    constexpr int students_per_batch = 20'000;
+    constexpr int students_per_batch = 5'000;
+    // The decisions that make one student wait, whatever the student solves.
+    const std::vector<std::string> waiting_reasons{"too_early", "locked_manually"};
     if (!db::get<bool>(tx.exec(lock_segments, course_id)[0], "is_mine"))
         return;
     for (std::optional<std::int64_t> after = 0; after;)
         after = db::get_optional<std::int64_t>(
-            tx.exec(store_segments, course_id, *after, students_per_batch)[0], "last_id");
+            tx.exec(store_segments, course_id, *after, students_per_batch, waiting_reasons)[0], "last_id");
 }
 
 std::vector<std::int64_t> list_course_ids(db::transaction& tx)

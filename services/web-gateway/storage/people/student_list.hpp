@@ -58,8 +58,8 @@ std::vector<student_list_item> list_students_without_account(db::transaction& tx
 int count_stopped_without_account(
     db::transaction& tx, const std::vector<std::int64_t>& courses, std::int64_t lesson_id);
 
-// A student is stuck who came to Stepik within two weeks and has passed no lesson for a week, and away who did not come.
-// Neither has finished the course.
+// A student is stuck who came to Stepik within two weeks and has handed in no lesson for a week, and away who did not
+// come. Both periods count from when the student had a lesson to solve, which accounts.student_waits records.
 // Scans all students of a course and stores who is stuck, is away or has no account. Lists, counts and the
 // first page read that result, so no page has to scan everybody. An advisory lock lets one instance do it;
 // the others skip it.
