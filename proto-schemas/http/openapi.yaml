@@ -4752,7 +4752,7 @@ paths:
                         kind:
                           type: string
                           description: |
-                            problem, stuck, stuck_student, stuck_on_tasks, away, former, ends.
+                            problem, stuck, stuck_student, stuck_on_tasks, away, no_account, former, ends.
                             Daemons add their own kinds, such as sales and homework.
                         sentence: {type: string}
                         facts: {type: string, description: May be empty.}

@@ -227,13 +227,15 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [reach, subject, text]
+                required: [reach, without_account, subject, text]
                 properties:
                   reach: {$ref: '#/components/schemas/Reach'}
+                  without_account: {type: integer, description: 'The students of these courses who have no account, and so are left out. 0 for an audience that needs an account anyway, such as buyers.'}
                   subject: {type: string}
                   text: {type: string}
               example:
                 reach: {by_telegram: 9, by_email: 12, unreachable: 1, limited: 0}
+                without_account: 6
                 subject: 'Python: Live tomorrow'
                 text: Hello, Anna! We meet at ten.
         '400': {$ref: '../../proto-schemas/http/openapi.yaml#/components/responses/BadInput'}

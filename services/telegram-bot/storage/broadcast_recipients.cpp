@@ -24,7 +24,8 @@ namespace {
 constexpr db::statement select_preview{"telegram.select_preview", R"(
     with found as (select * from telegram.resolve_recipients($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)),
       example as (select user_id, course_id, is_stranger from found order by outcome is not null, user_id limit 1)
-    select n.*, f.*, l.lesson_id, coalesce(l.title, '') as lesson_title
+    select n.*, f.*, l.lesson_id, coalesce(l.title, '') as lesson_title,
+      (select people from telegram.count_without_account($3)) as without_account
     from (select count(*) filter (where outcome is null and bot <> '')::int as by_telegram,
         count(*) filter (where outcome is null and bot = '')::int as by_email,
         count(*) filter (where outcome = 'declined')::int as unreachable,
@@ -37,6 +38,9 @@ constexpr db::statement select_preview{"telegram.select_preview", R"(
       then e.user_id end, coalesce(e.course_id, ($3::bigint[])[1]), $5) f
     left join lateral telegram.next_lesson_of(e.user_id, coalesce(e.course_id, ($3::bigint[])[1])) l on true)",
     db::keep_custom_plan};
+
+constexpr db::statement select_count_without_account{
+    "telegram.select_count_without_account", "select people from telegram.count_without_account($1)"};
 
 constexpr db::statement select_recipient{"telegram.select_recipient", R"(
     select c.course_id, coalesce(nullif(
@@ -186,6 +190,17 @@ std::vector<T> column_slice(const pqxx::result& rows, const char* name, int firs
     return out;
 }
 
+// Whether the audience asks only for what Stepik knows. Buyers, guests and the like have an account anyway.
+bool could_include_students_without_account(const broadcast& b)
+{
+    constexpr std::string_view kinds[] = {"contacts", "students", "enrolled", "stuck", "away", "finishing",
+        "active", "quiet", "passed", "unpassed", "stopped_at"};
+    return !b.student && std::ranges::all_of(site::parse_audience_terms(to_string(b.to), "audience"),
+                             [&](const site::audience_term& term) {
+                                 return term.is_negated || std::ranges::count(kinds, term.kind) > 0;
+                             });
+}
+
 bool needs_lesson(const broadcast& b)
 {
     return is_automation_trigger(b.to.who) || has_lesson_placeholder({b.subject, b.text});
@@ -209,11 +224,18 @@ broadcast_preview preview_broadcast(db::transaction& tx, const broadcast& b, con
     out.example.course_title = db::get<std::string>(rows[0], "course_title");
     out.example.contact = db::get<std::string>(rows[0], "contact");
     out.example.reply_to = db::get<std::string>(rows[0], "reply_to");
+    if (could_include_students_without_account(b))
+        out.without_account = db::get<int>(rows[0], "without_account");
     if (needs_lesson(b)) {
         out.example.lesson_id = db::get_optional<std::int64_t>(rows[0], "lesson_id");
         out.example.lesson_title = db::get<std::string>(rows[0], "lesson_title");
     }
     return out;
+}
+
+int count_students_without_account(db::transaction& tx, const std::vector<std::int64_t>& courses)
+{
+    return db::get<int>(tx.exec(select_count_without_account, courses)[0], "people");
 }
 
 std::optional<recipient_profile> find_recipient_profile(db::transaction& tx, const base::uuid& user_id,

@@ -63,9 +63,12 @@ site::audience audience_in_courses(const audience& a, const std::vector<std::int
 struct broadcast_preview
 {
     telegram_bot::recipient_counts reach;
-    recipient example; // a recipient's name and lesson; only the course's facts if nobody is reached
+    recipient example;       // a recipient's name and lesson; only the course's facts if nobody is reached
+    int without_account = 0; // students of its courses; 0 if the audience could not include them anyway
 };
 broadcast_preview preview_broadcast(db::transaction& tx, const broadcast& b, const transports& by);
+
+int count_students_without_account(db::transaction& tx, const std::vector<std::int64_t>& courses);
 
 struct recipient_profile
 {

@@ -394,6 +394,7 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
     update accounts.users set first_name = 'Ann', locale = 'en' where telegram_id in (1000, 1001);
     update accounts.users set marketing_consent_text = 'yes', marketing_consent_changed_at = now() where telegram_id = 1001;
     update accounts.users set muted_topics = '{news}' where telegram_id = 1003;
+    insert into accounts.at_risk_students values ('no_account', 5, 1), ('no_account', 5, 2), ('no_account', 6, 3);
     update accounts.users set time_zone = 'UTC', quiet_from = (now() at time zone 'UTC' - interval '2 hours')::time,
       quiet_to = (now() at time zone 'UTC' + interval '2 hours')::time where telegram_id = 1005)");
     const auto mail_to = [&](const std::string& number, const std::string& what) {
@@ -410,6 +411,9 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
         const auto ask = co_await w.press_button(author, staff_fixture::button_data(how, "message template"));
         CHECK_THAT(staff_fixture::text_of(ask),
             Catch::Contains("10 students: 5 via Telegram, 4 by email, 1 unreachable"));
+        for (const auto& screen : {staff_fixture::text_of(audience_prompt), staff_fixture::text_of(ask)})
+            CHECK_THAT(
+                screen, Catch::Contains("2 students on Stepik have no account here yet, and are left out."));
         const auto offer =
             co_await w.press_button(author, staff_fixture::button_data(ask, "marketing message"));
         CHECK_THAT(

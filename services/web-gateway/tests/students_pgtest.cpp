@@ -162,6 +162,10 @@ TEST_CASE("the student list shows progress and who needs attention")
     CHECK(strangers.contains("/admin/students?newcomer=901#new"));
     CHECK(c.clara.get("/admin/students?show=no-account").contains("Stepik student 904"));
     CHECK_FALSE(c.clara.get("/admin/students?show=no-account").contains("Stepik student 901"));
+    const auto today = c.clara.get("/admin");
+    CHECK(today.contains("1 student has no account yet"));
+    CHECK(today.contains("href=\"/admin/students?show=no-account\">Invite students"));
+    CHECK(c.emil.get("/admin").contains("2 students have no account yet"));
     CHECK(list("?newcomer=904").contains("value=\"904\""));
     CHECK(list("?show=all").status == 400);
 }

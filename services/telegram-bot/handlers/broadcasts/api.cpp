@@ -91,7 +91,8 @@ async::task<http::response> preview_broadcast_route(
         stored.example.locale = who.language.empty() ? "en" : who.language;
         const auto personalized = personalize_broadcast(ctx.bot_ctx, b, stored.example);
         return nlohmann::json{{"reach", recipient_counts_json(stored.reach)},
-            {"subject", personalized.heading}, {"text", personalized.body.plain}};
+            {"without_account", stored.without_account}, {"subject", personalized.heading},
+            {"text", personalized.body.plain}};
     });
     co_return http::response::json(200, found);
 }

@@ -2,6 +2,7 @@
 
 #include "domain/message_templates.hpp"
 #include "domain/pagination.hpp"
+#include "handlers/broadcasts/message_formatting.hpp"
 #include "storage/broadcast_recipients.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
@@ -18,6 +19,7 @@ struct audience_options
 {
     std::string course_title;
     std::vector<std::pair<audience, int>> sizes;
+    int without_account = 0;
 };
 
 async::task<response> show_audience_picker(bot_context& ctx, const update_context& t, std::int64_t course_id)
@@ -34,6 +36,7 @@ async::task<response> show_audience_picker(bot_context& ctx, const update_contex
         all.push_back({audience::kind::quiet, 7});
         for (const auto& a : all)
             out.sizes.emplace_back(a, site::count_audience(tx, audience_in_courses(a, {course_id})));
+        out.without_account = count_students_without_account(tx, {course_id});
         return out;
     });
     const auto& v = t.tr;
@@ -47,6 +50,7 @@ async::task<response> show_audience_picker(bot_context& ctx, const update_contex
     m.rows.push_back({callback_button(v.text(say("Passed a lesson…")), "cast_passed_" + course + "_0")});
     m.rows.push_back(
         {callback_button(v.text(say("Have not passed a lesson…")), "cast_unpassed_" + course + "_0")});
+    append_without_account(m, ctx, v, found.without_account, {course_id});
     m.rows.push_back({callback_button(v.text(say("Cancel")), "staff_never")});
     co_return response::edit_or_send(t, std::move(m));
 }

@@ -63,6 +63,8 @@ async::task<http::response> show_automated_messages(const site_context& ctx, con
             for (const auto& c : all)
                 out["choice"]["courses"].push_back(
                     {{"id", c.course_id}, {"option", c.title}, {"chosen", c.course_id == courses.front()}});
+        out["without_account"] = without_account_json(site::page_translator(ctx.pages, who),
+            count_students_without_account(tx, {courses.front()}), {courses.front()});
         for (const auto occasion : automation_triggers) {
             auto a = load_automated_message(tx, courses.front(), occasion);
             if (!a.is_enabled)

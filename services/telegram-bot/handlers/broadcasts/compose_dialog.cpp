@@ -133,6 +133,7 @@ async::task<response> save_and_preview_draft(bot_context& ctx, const update_cont
     ask.rows.push_back(
         {callback_button((b.is_offer ? "☑️ " : "⬜ ") + v.text(say("This is a marketing message")),
             "cast_offer_" + encode_short_uuid(b.id))});
+    append_without_account(ask, ctx, v, found.without_account, b.courses);
     ask.rows.push_back(
         {callback_button("✏️ " + v.text(say("Rewrite message")), "cast_edit_" + encode_short_uuid(b.id)),
             callback_button(v.text(say("Cancel")), "staff_never")});

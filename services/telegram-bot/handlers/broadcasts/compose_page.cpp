@@ -130,6 +130,7 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
     data["is_scheduling"] = !submitted.send_at.empty() || !state.time_error.empty();
     data["has_changed"] = state.has_changed;
     data["reach"] = format_recipient_counts(v, b.to, found.reach);
+    data["without_account"] = without_account_json(v, found.without_account, b.courses);
     data["lacks_mail"] = !ctx.bot_ctx.has_mail;
     data["has_unreachable"] = found.reach.unreachable > 0 && ctx.bot_ctx.has_mail;
     data["has_limited"] = found.reach.limited > 0;

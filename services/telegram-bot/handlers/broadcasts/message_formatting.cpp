@@ -5,6 +5,8 @@
 
 #include "coursegate/courses/author_contact.hpp"
 
+#include <nlohmann/json.hpp>
+
 namespace coursegate::telegram_bot {
 
 using texts::say;
@@ -25,6 +27,18 @@ std::string format_counts(const texts::localizer& v, const recipient_counts& n)
     append_nonzero_count(out, v, say("{count} unreachable"), n.unreachable);
     append_nonzero_count(out, v, say("{count} over the daily limit"), n.limited);
     return out;
+}
+
+std::string without_account_text(const texts::localizer& tr, int people)
+{
+    return tr.plural(say("{n} student on Stepik has no account here yet, and is left out."),
+        say("{n} students on Stepik have no account here yet, and are left out."), people);
+}
+
+std::string without_account_path(const std::vector<std::int64_t>& courses)
+{
+    return "/admin/students?show=no-account" +
+           (courses.size() == 1 ? "&course=" + std::to_string(courses.front()) : "");
 }
 
 struct progress_label
@@ -110,6 +124,25 @@ std::string format_recipient_counts(const texts::localizer& v, const audience& t
                            ? v.plural(say("{n} recipient"), say("{n} recipients"), n.total())
                            : v.plural(say("{n} student"), say("{n} students"), n.total());
     return total + ": " + format_counts(v, n);
+}
+
+nlohmann::json without_account_json(
+    const texts::localizer& tr, int people, const std::vector<std::int64_t>& courses)
+{
+    if (people == 0)
+        return nullptr;
+    return {{"sentence", without_account_text(tr, people)}, {"path", without_account_path(courses)}};
+}
+
+void append_without_account(message& to, const bot_context& ctx, const texts::localizer& tr, int people,
+    const std::vector<std::int64_t>& courses)
+{
+    if (people == 0)
+        return;
+    to.html += "\n" + without_account_text(tr, people);
+    if (!ctx.site.empty())
+        to.rows.push_back(
+            {url_button(tr.text(say("Invite students")), ctx.site + without_account_path(courses))});
 }
 
 recipient_counts delivery_counts(const broadcast& b)

@@ -5,6 +5,8 @@
 #include "handlers/conversation/update_context.hpp"
 #include "storage/broadcast_recipients.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <string>
 
 namespace coursegate::telegram_bot {
@@ -26,6 +28,12 @@ message_content to_email(const bot_context& ctx, const broadcast& b, const recip
 
 // "22 students: 9 via Telegram, 12 by email, 1 unreachable"
 std::string format_recipient_counts(const texts::localizer& v, const audience& to, const recipient_counts& n);
+// Say that `people` students of these courses have no account, and lead to the invitation in Contacts. The JSON is the data
+// of the partial `without_account`, and is null for nobody.
+nlohmann::json without_account_json(
+    const texts::localizer& tr, int people, const std::vector<std::int64_t>& courses);
+void append_without_account(message& to, const bot_context& ctx, const texts::localizer& tr, int people,
+    const std::vector<std::int64_t>& courses);
 // The outcomes of a broadcast so far, as counts and as text in the same format.
 recipient_counts delivery_counts(const broadcast& b);
 std::string format_delivery_summary(const texts::localizer& v, const broadcast& b);

@@ -139,6 +139,11 @@ language sql stable as $$
         then 'limited' end
     from found $$;
 
+-- The students of these courses whom no audience can include.
+create or replace function count_without_account(courses bigint[]) returns table (people integer) language sql stable as $$
+    select count(distinct stepik_user_id)::int from accounts.v_at_risk_students
+    where risk_type = 'no_account' and course_id = any (courses) $$;
+
 -- Recipient and sender data for personalizing a message; always one row. `contact` is the course's, or else the
 -- sender's email. `reply_to` is the contact if that is an email, or else the sender's. A sender who has left the
 -- course's staff is not named: automated messages outlast them.

@@ -198,6 +198,16 @@ struct agenda_writer
                                           say("{n} students have been inactive for two weeks"), people));
     }
 
+    void add_students_without_account(int people) const
+    {
+        if (people > 0)
+            lines.push_back({"no_account",
+                tr.plural(
+                    say("{n} student has no account yet"), say("{n} students have no account yet"), people),
+                tr.text(say("Students get no videos or messages until they sign in.")),
+                {{tr.text(say("Invite students")), "/admin/students?show=no-account"}}});
+    }
+
     // `people`: by course.
     void add_former_students(
         const std::vector<course>& courses, const std::map<std::int64_t, int>& people) const
@@ -250,7 +260,9 @@ agenda read_agenda(db::transaction& tx, const visitor& who, const page_translato
     writer.add_module_agenda_lines(tx, days.at(days.size() - 2));
     writer.add_blocked_students(count_blocked_students(tx, out.courses));
     writer.add_stuck_students(stuck);
-    writer.add_inactive_students(count_student_segments(tx, out.courses).away);
+    const auto segments = count_student_segments(tx, out.courses);
+    writer.add_inactive_students(segments.away);
+    writer.add_students_without_account(segments.without_account);
     writer.add_former_students(courses, count_former_students(tx, out.courses));
     writer.add_expiring_access(tx, out.courses);
     std::stable_partition(out.lines.begin(), out.lines.end(), [](const agenda_line& l) { return l.is_news; });

@@ -129,7 +129,7 @@ std::string_view icon_of(const agenda_line& line)
     if (line.kind == "questions")
         return "chat";
     return line.kind.starts_with("stuck") || line.kind == "away" || line.kind == "former" ||
-                   line.kind == "team_applicants"
+                   line.kind == "no_account" || line.kind == "team_applicants"
                ? "people"
                : "clock";
 }

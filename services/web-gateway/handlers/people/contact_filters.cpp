@@ -100,7 +100,8 @@ bool add_submitted_filter(site::query_reader& query, site::audience_filter& to)
 std::string contact_filter_query(const contact_filter& filter)
 {
     if (filter.is_without_account)
-        return "?show=no-account";
+        return "?show=no-account" +
+               (filter.audience.course_id ? "&course=" + std::to_string(*filter.audience.course_id) : "");
     return "?" + site::to_query_string(filter.audience) +
            (filter.search.empty() ? "" : "&q=" + base::percent_encode(filter.search));
 }

@@ -236,8 +236,8 @@ async::task<http::response> render_student_list(
     for (const auto& p : found.people)
         data["people"].push_back(student_row_json(tr, p, found.titles));
     data["none"] = found.people.empty();
-    data["can_export_strangers"] =
-        are_strangers && !found.people.empty() && rights_of(who, right::exports).is_staff();
+    if (are_strangers && !found.people.empty() && rights_of(who, right::exports).is_staff())
+        data["strangers_query"] = contact_filter_query(filter);
     data["left"] = nlohmann::json::array();
     for (const auto& [id, people] : found.former_students)
         data["left"].push_back({{"course_title", found.titles[id]}, {"path", unenrolled_page_path(id)},

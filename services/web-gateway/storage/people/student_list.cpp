@@ -64,8 +64,8 @@ constexpr db::statement select_without_account{"learning.select_without_account"
 constexpr db::statement select_student_counts{"accounts.select_student_counts", R"(
     select (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students
         where risk_type = 'stuck' and course_id = any ($2::bigint[]) limit $1) x) as stuck,
-      (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students
-        where risk_type = 'no_account' and course_id = any ($2) limit $1) x) as without_account,
+      (select count(distinct stepik_user_id)::int from accounts.at_risk_students
+        where risk_type = 'no_account' and course_id = any ($2)) as without_account,
       (select count(distinct stepik_user_id)::int from (select stepik_user_id from accounts.at_risk_students p
         where risk_type = 'away' and course_id = any ($2) and not exists (select from learning.v_enrollments e
           where e.course_id = any ($2) and e.stepik_user_id = p.stepik_user_id and e.left_at is null and not e.is_teacher

@@ -66,7 +66,7 @@ int count_stopped_without_account(
 void update_student_segments(db::transaction& tx, std::int64_t course_id);
 std::vector<std::int64_t> list_course_ids(db::transaction& tx);
 
-// The number of each kind, capped at `max_segment_count`: an exact higher count is not worth the scan.
+// `stuck` and `away` are capped at `max_segment_count`: an exact higher count is not worth the scan.
 inline constexpr int max_segment_count = 100;
 struct segment_counts
 {
