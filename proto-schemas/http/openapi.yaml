@@ -4819,11 +4819,12 @@ paths:
                           type: string
                           description: >-
                             Each daemon declares its own kinds, so expect others than these. For operators, without a
-                            course: letters, email_budget, payments, backup, backup_proof, backup_archive. In a course: stepik_unavailable: Stepik is not
-                            responding; sweeps_late: the daemon that reads Stepik is behind; grants_failing,
-                            revocations_failing: calls have failed or had no readable outcome for two minutes;
+                            course: writes_paused, emails, email_budget, payments, backup, backup_proof, backup_archive. In a course: stepik_unavailable: Stepik is not
+                            responding; sweeps_late: the daemon that reads Stepik is behind;
+                            revocations_failing: a deletion or an update has been failing for two minutes;
                             plan_limit: the author's Boomstream plan allows no more buyers;
-                            calls_late: calls have not gone out for three minutes; stepik: keys or permissions block the
+                            videos_waiting: students lack earned videos, and no other problem explains that;
+                            stepik: keys or permissions block the
                             sync; boomstream: it refuses the key; subscription_gone: a subscription of the course is
                             unknown there; refused: grants that need manual action, see `/v1/failures`; devices: a
                             student has reached the device limit, see `/v1/device-resets`; external_buyers: see

@@ -41,8 +41,11 @@ try {
     daemon.run_periodically(15s, "report", [&] { return report_health(context); });
     daemon.run_when(
         video_metadata_is_due, "fetch-video-metadata", [&] { return video_metadata.start_next_batch(); });
-    daemon.run_when(
-        video_count_is_due, "count-video-students", [&] { return update_student_counts(context); });
+    // Stale counts tell Health that events do not arrive (v_stopped_unlocking).
+    daemon.run_when(video_count_is_due, "count-video-students", [&]() -> async::task<void> {
+        if (daemon.is_broker_healthy())
+            co_await update_student_counts(context);
+    });
     daemon.run_when(
         subscription_check_is_due, "check-subscriptions", [&] { return start_subscription_check(context); });
     daemon.run_periodically(1min, "retry-rejected-calls", [&] { return retry_rejected_calls(context); });

@@ -18,6 +18,7 @@
 #include "storage/catalog/subscriptions.hpp"
 #include "storage/lifecycle/course_copies.hpp"
 #include "storage/operations/database_size.hpp"
+#include "storage/operations/waiting_counts.hpp"
 #include "storage/people/imports.hpp"
 
 #include "coursegate/metrics/metrics.hpp"
@@ -55,6 +56,8 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
     daemon.run_periodically(std::chrono::seconds(5), "menu", [&g] { return refresh_menu_state_if_used(g); });
     daemon.run_periodically(
         std::chrono::minutes(1), "at-risk-students", [&g] { return refresh_student_segments(g); });
+    daemon.run_when(waiting_count_is_due, "waiting-students",
+        [&db]() -> async::task<void> { co_await db.transact(count_waiting_students); });
     add_gauge_timers(daemon);
     daemon.run_when(security_alert_is_due, "security-alerts", [&g] { return send_security_alerts(g); });
     daemon.run_periodically(

@@ -170,4 +170,34 @@ void check_boomstream(
                     working.video.empty() ? "the group" : working.video, working.subscription)};
 }
 
+void check_health(const model& school, const std::vector<shown_video>& shown, const health_report& health)
+{
+    for (const auto course : health.unexplained)
+        throw failure{
+            symptom::waiting_unreported, "no problem explains the wait in course " + word_of(course)};
+    if (!school.is_daemon_running) // Then the counts become stale, and no course is ready.
+        return;
+    for (account_id account = 0; account < school.accounts.size(); ++account)
+        for (const auto& [lesson, facts] : school.lessons) {
+            const auto expected = school.expect(account, lesson);
+            const auto name = describe(school, account, lesson, "a video");
+            const auto course = course_of(lesson);
+            const auto& parts = facts.parts;
+            // A dead key cannot check a replacement, so the former video stays.
+            const auto playing = std::ranges::count_if(shown, [&, lesson = lesson](const shown_video& video) {
+                return video.account == account && video.lesson == lesson &&
+                       (video.video == code_of(parts.at(video.part).video) || school.dead_course == course);
+            });
+            const bool has_all = !parts.empty() && playing == std::ssize(parts);
+            // In a pause, the documents do not say who still waits for a video that has been taken away.
+            const bool may_wait_in_silence = parts.empty() && school.courses.at(course).is_paused;
+            if (!health.waiting.contains({account, lesson})) {
+                if (expected == expectation::plays && !has_all && !may_wait_in_silence)
+                    throw failure{symptom::waiting_unreported, name};
+            }
+            else if (expected == expectation::locked || (has_all && school.is_settled(course)))
+                throw failure{symptom::false_alarm, name};
+        }
+}
+
 } // namespace coursegate::histories

@@ -9,7 +9,8 @@
 namespace coursegate::histories {
 
 BOOST_DEFINE_ENUM_CLASS(symptom, earned_video_missing, unearned_video_shown, video_interrupted,
-    shown_code_refused, stray_code_works, wrong_event, sweep_finds_work, exception)
+    shown_code_refused, stray_code_works, wrong_event, sweep_finds_work, waiting_unreported, false_alarm,
+    exception)
 
 // The checks throw it.
 struct failure
@@ -41,5 +42,8 @@ private:
 
 void check_boomstream(
     const model& school, const std::vector<shown_video>& shown, simulated_boomstream& boomstream);
+
+// Health knows of each student who lacks an earned video, and of nobody else (decision 127).
+void check_health(const model& school, const std::vector<shown_video>& shown, const health_report& health);
 
 } // namespace coursegate::histories

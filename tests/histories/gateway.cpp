@@ -1,6 +1,9 @@
 #include "gateway.hpp"
 
 #include "coursegate/courses/student_snapshot.hpp"
+#include "coursegate/db/rows.hpp"
+#include "coursegate/faults/faults.hpp"
+#include "coursegate/faults/readiness.hpp"
 #include "identifiers.hpp"
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/merges.hpp"
@@ -12,6 +15,7 @@
 #include "storage/catalog/media.hpp"
 #include "storage/catalog/unlock_dates.hpp"
 #include "storage/lesson_access_batches.hpp"
+#include "storage/operations/waiting_counts.hpp"
 #include "storage/people/course_closures.hpp"
 #include "storage/people/student_expiry.hpp"
 #include "storage/student/boomstream_codes.hpp"
@@ -22,6 +26,25 @@ namespace coursegate::histories {
 namespace {
 
 namespace web = web_gateway;
+
+constexpr db::statement select_waiting{"test.select_waiting",
+    "select user_id, lesson_id, state = 'overdue' as is_overdue from catalog.waiting_students",
+    db::keep_plan()};
+constexpr db::statement expire_counts{
+    "test.expire_counts", "update catalog.waiting_counts_run set counted_at = '-infinity'"};
+
+bool is_reported(db::transaction& tx, course_name course)
+{
+    const auto problems = faults::read_by_course(tx, faults::everybody);
+    const auto readiness = faults::load_readiness(tx, {{id_of(course)}});
+    return readiness.size() == 1 && readiness.front().overdue > 0 &&
+           std::ranges::any_of(problems, [&](const faults::fault& problem) {
+               if (problem.kind->name == "unlocking_stopped")
+                   return true;
+               return problem.course_id == id_of(course) && problem.kind->name != "course_paused" &&
+                      problem.kind->name != "sweeps_late"; // No history has a stepik-sync.
+           });
+}
 
 const site::actor& administrator()
 {
@@ -271,6 +294,27 @@ std::vector<shown_video> gateway::read_pages(const model& school)
         }
     });
     return out;
+}
+
+health_report gateway::read_health()
+{
+    return session_.transact([&](db::transaction& tx) {
+        health_report out;
+        for (const auto& row : tx.exec(select_waiting)) {
+            const auto account =
+                std::ranges::find(users_, db::get<base::uuid>(row, "user_id")) - users_.begin();
+            const auto lesson = lesson_with_id(db::get<std::int64_t>(row, "lesson_id"));
+            out.waiting.insert({static_cast<account_id>(account), lesson});
+            if (db::get<bool>(row, "is_overdue"))
+                out.unexplained.insert(course_of(lesson));
+        }
+        if (!out.unexplained.empty()) {
+            tx.exec(expire_counts);
+            web::count_waiting_students(tx);
+            std::erase_if(out.unexplained, [&](course_name course) { return is_reported(tx, course); });
+        }
+        return out;
+    });
 }
 
 } // namespace coursegate::histories

@@ -21,6 +21,20 @@ struct shown_video
     bool awaits_call = false; // The page knows that Boomstream does not accept the code yet.
 };
 
+// What Health has to go by.
+struct health_report
+{
+    struct waiting_lesson
+    {
+        account_id account = 0;
+        lesson_name lesson{};
+
+        auto operator<=>(const waiting_lesson&) const = default;
+    };
+    std::set<waiting_lesson> waiting;
+    std::set<course_name> unexplained; // A student is overdue, but the course is ready or has no problem.
+};
+
 class gateway
 {
 public:
@@ -36,6 +50,7 @@ public:
     void run_timer();
 
     std::vector<shown_video> read_pages(const model& school);
+    health_report read_health();
     const base::uuid& user_of(account_id account) const { return users_.at(account); }
 
 private:

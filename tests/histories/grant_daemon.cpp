@@ -115,6 +115,7 @@ void grant_daemon::run_timers()
         awaited.push_back(response.made.buyer_id);
     session_.transact([&](db::transaction& tx) {
         grants::mark_due_dirty(tx);
+        grants::count_video_students(tx);
         grants::requeue_unknown_outcome_calls(tx, keys_, awaited);
     });
 }

@@ -117,6 +117,10 @@ inline constexpr kept_history kept_histories[]{
         "link_stepik other; lock other A1; unlock ann A1; link_stepik ann; link_to_new_account; buy_course ann A for_good"},
     {"a purchase in a paused course does not revive the code of a video that has moved",
         "solve A1; end_access ann A yesterday; link_to_new_account; move_video A2 A3; pause A; buy_course other A for_a_day"},
+    {"a lesson that never had a video is reported", "solve A3; wait_a_day"},
+    {"an erased account waits for no video", "solve A3; erase ann"},
+    {"both courses report the student whose shared buyer fails",
+        "solve A1; solve B1; break_boomstream rejected all; replace_video A1 V5; replace_video B1 V5; wait_a_day; repair_boomstream"},
 };
 
 } // namespace coursegate::histories

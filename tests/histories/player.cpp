@@ -126,6 +126,7 @@ void player::work_and_check(const step& last, progress& state)
     state.checks.check_pages(state.school, last, shown);
     state.checks.check_dead_key(state.school, last, shown, state.boomstream);
     check_boomstream(state.school, shown, state.boomstream);
+    check_health(state.school, shown, site_.read_health());
 }
 
 } // namespace coursegate::histories

@@ -31,7 +31,7 @@ def test_unconfirmed_calls_are_reported_within_five_minutes(world):
     eventually(30, "a call has failed", lambda: world.sql("select 1 from access.buyers where reason is not null"))
     world.kill_and_restart("boomstream-grant")
     eventually(
-        270, "both faults", lambda: set(reported_problems()) == {"grants_failing", "revocations_failing"}, every=2
+        270, "both faults", lambda: set(reported_problems()) == {"videos_waiting", "revocations_failing"}, every=2
     )
     print(f"reported after {time.monotonic() - started_at:.0f} s")
     today = html.unescape(world.visitor(author["email"]).get("/admin"))

@@ -144,7 +144,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         + lesson_sql(17, "2021-01-01"),
         "delete from learning.stepik_lessons; delete from learning.stepik_modules",
     ),
-    "gradebook_incomplete": (
+    "students_unread": (
         "update learning.courses set skipped_pages = 1 where course_id = 5",
         "update learning.courses set skipped_pages = 0",
     ),
@@ -159,11 +159,21 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         " values (gen_random_uuid(), 5, true, 0, '', 'failed', now() - interval '3 days', now())",
         "delete from access.audits",
     ),
-    "repeats_stopped": finding_sql("repeats_stopped"),
     "plan_limit": overdue_call_sql("pending", 1, "'Buyer limit exceeded'"),
-    "grants_failing": overdue_call_sql("pending", 3),
     "revocations_failing": overdue_call_sql("closing", 3),
-    "calls_late": overdue_call_sql("pending", 0),
+    "videos_waiting": (  # The gateway is kept from counting again.
+        "update catalog.waiting_counts_run set counted_at = 'infinity';"
+        " insert into catalog.waiting_counts values (6, 'videos_waiting', 1, 0, 0, 1, 1, now(), 'Урок', null)",
+        "delete from catalog.waiting_counts; update catalog.waiting_counts_run set counted_at = now()",
+    ),
+    "unlocking_stopped": (
+        f"insert into access.reconcile_queue (user_id, rank, since) values ({STUDENT}, 'new_pass', now() - interval '6 minutes')",
+        "delete from access.reconcile_queue",
+    ),
+    "writes_paused": (
+        "insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'Работы')",
+        "delete from accounts.boomstream_pause",
+    ),
     "refused": (grant_sql(1, "failed"), "delete from access.grants"),
     "devices": (
         grant_sql(2, "confirmed")
@@ -413,7 +423,9 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
         pages = [f["runbook"].split("#")[1] for f in doctor["findings"] if sentence in f["message"]]
         assert pages == ([kind["runbook"]] if name in of_operators else []), f"{name}: doctor leads to {pages}"
     eventually(60, "the metric is 1 for each kind", lambda: fault_metrics(world) == dict.fromkeys(KINDS, 1))
-    assert {"stepik", "boomstream"} < set(call(world.gateway_url, "GET", "/healthz?deep=1")[1]["failing"])
+    # The authors' own problems, such as a rejected Boomstream key, are not the operator's.
+    failing = set(call(world.gateway_url, "GET", "/healthz?deep=1")[1]["failing"])
+    assert {"stepik", "stepik-sync"} < failing and "boomstream" not in failing
 
     for reader in readers:
         for kind in filter(reader.should_see, KINDS.values()):  # the button leads to a page that this reader may open
@@ -429,6 +441,9 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
     eventually(90, "the bot has reported each kind", all_are_incidents, every=0.5)
     for reader in readers:
         wanted = [kind for kind in KINDS.values() if reader.should_see(kind) and reader.role != "support"]
+        wanted = [
+            kind for kind in wanted if not kind.get("notice") or "operator" in ROLES[reader.role] & {*kind["for"]}
+        ]
         for kind in wanted:
             reader.phone.wait_for_message(translate_to_russian(kind["says"][0]), translate_to_russian(kind["advice"]))
         alarms = [m for m in reader.phone.messages() if m["text"].startswith("🚨")]

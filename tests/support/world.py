@@ -537,6 +537,10 @@ class World:
             out.append((student["user"], user))
         return out
 
+    def mark_other_lessons_as_needing_no_video(self):
+        """Otherwise Health reports the lessons that students have earned."""
+        self.sql("insert into catalog.lessons_without_video (course_id, lesson_id) table catalog.lessons_needing_video")
+
     def attach_videos(self, lesson_ids, single=True):
         """A video for each lesson, all in one subscription: of type single, or else the group."""
         listed = self.control("GET", "/subscriptions")

@@ -11,34 +11,50 @@ namespace {
 
 using texts::say;
 
+enum class remedy
+{
+    retry,  // the next call may succeed
+    wait,   // until Boomstream is back
+    author, // no call succeeds until the author has changed something
+};
+
 struct known_error
 {
     std::array<std::string_view, 8> fragments; // in lowercase; any of them identifies the error
     std::string_view sentence;
-    bool needs_author = false;
+    faults::remedy remedy = remedy::retry;
 };
 
 // Boomstream has no error codes. The first match wins.
 constexpr auto known_errors = std::to_array<known_error>({
-    // The view access.failing_calls has the same fragments.
-    {{"buyer limit", "quota", "tariff"}, say("The limit of the Boomstream plan has been reached."), true},
+    // These two are written by the view catalog.missing_videos.
+    {{"no boomstream subscription"},
+        say("A video has no Boomstream subscription. Select one in the course settings."), remedy::author},
+    {{"type of a boomstream subscription"},
+        say("The type of a Boomstream subscription is not known. Select it in the course settings."),
+        remedy::author},
+    // The views access.unconfirmed_calls and catalog.missing_videos have the same fragments.
+    {{"buyer limit", "quota", "tariff"}, say("The limit of the Boomstream plan has been reached."),
+        remedy::author},
     {{"api key", "apikey", "unauthorized", "application not found", "access denied", "http 401", "http 403"},
-        say("Boomstream does not accept the API key of the course."), true},
+        say("Boomstream does not accept the API key of the course."), remedy::author},
     {{"media not found", "video not found"}, say("Boomstream cannot find the video in the subscription."),
-        true},
-    {{"subscription not found"}, say("Boomstream cannot find the subscription."), true},
+        remedy::author},
+    {{"subscription not found"}, say("Boomstream cannot find the subscription."), remedy::author},
     {{"buyer not found", "not in boomstream's list"},
         say("Boomstream cannot find the student’s access code.")},
     {{"value: email"}, say("Boomstream does not accept the student’s email address.")},
-    {{"parameter", "method not found"}, say("Boomstream did not understand our request."), true},
-    {{"too many requests", "rate limit"}, say("There are too many requests to Boomstream at the moment.")},
-    {{"http 5", "http 408", "temporar", "internal"}, say("Boomstream is having a temporary problem.")},
+    {{"parameter", "method not found"}, say("Boomstream did not understand our request."), remedy::author},
+    {{"too many requests", "rate limit"}, say("There are too many requests to Boomstream at the moment."),
+        remedy::wait},
+    {{"http 5", "http 408", "temporar", "internal"}, say("Boomstream is having a temporary problem."),
+        remedy::wait},
     {{"different code"}, say("Boomstream returned a different access code from the one sent.")},
     {{"boomstream returned", "boomstream response", "too large"},
         say("Boomstream sent a response that we cannot read.")},
     {{"looked for in the list"}, say("We are checking that Boomstream has saved the access code.")},
     {{"no reason given"}, say("Boomstream rejected the request without giving a reason.")},
-    {{"timed out", "timeout", "failed unexpectedly"}, say("Boomstream is not responding.")},
+    {{"timed out", "timeout", "failed unexpectedly"}, say("Boomstream is not responding."), remedy::wait},
 });
 
 const known_error* find_known_error(std::string_view message)
@@ -70,13 +86,19 @@ texts::phrase describe_boomstream_error(std::string_view message)
 bool needs_author(std::string_view boomstream_message)
 {
     const auto* known = find_known_error(boomstream_message);
-    return known != nullptr && known->needs_author;
+    return known != nullptr && known->remedy == remedy::author;
 }
 
 bool is_temporary(std::string_view boomstream_message)
 {
     const auto* known = find_known_error(boomstream_message);
-    return known != nullptr && !known->needs_author;
+    return known != nullptr && known->remedy != remedy::author;
+}
+
+bool is_outage(std::string_view boomstream_message)
+{
+    const auto* known = find_known_error(boomstream_message);
+    return known != nullptr && known->remedy == remedy::wait;
 }
 
 } // namespace coursegate::faults

@@ -43,7 +43,17 @@ constexpr db::statement select_key_problems{"faults.select_key_problems",
 
 // Their `detail` is the message of a failed Boomstream call.
 constexpr std::string_view kinds_with_boomstream_error[] = {
-    "plan_limit", "grants_failing", "revocations_failing", "refused", "audit_failing", "free_lessons"};
+    "plan_limit", "videos_waiting", "revocations_failing", "refused", "audit_failing", "free_lessons"};
+
+// The `detail` of these kinds is the titles of their lessons, joined by semicolons.
+constexpr std::pair<std::string_view, std::string_view> lesson_headlines[] = {
+    {"video_missing", texts::say("The video of “{lesson}” is missing")},
+    {"video_not_in_subscription", texts::say("The video of “{lesson}” is not in the subscription")},
+    {"video_processing", texts::say("The video of “{lesson}” is still processing")},
+    {"video_not_checked", texts::say("The video of “{lesson}” could not be checked")},
+    {"lesson_without_video", texts::say("“{lesson}” has no video")},
+    {"lesson_disabled", texts::say("Nobody can pass “{lesson}”")},
+};
 
 // Runs no statement unless several courses have trouble with a provider.
 void identify_shared_keys(db::transaction& tx, std::vector<fault>& all)
@@ -116,6 +126,14 @@ texts::phrase fault::sentence() const
     return plural_phrase(kind->says, n);
 }
 
+texts::phrase fault::headline() const
+{
+    for (const auto& [name, text] : lesson_headlines)
+        if (name == kind->name && !detail.empty() && detail.find("; ") == detail.npos)
+            return {text, {{"lesson", detail}}};
+    return sentence();
+}
+
 texts::phrase fault::impact() const
 {
     const auto count = people > 0 ? people : n;
@@ -128,7 +146,10 @@ std::vector<texts::phrase> fault::explanation() const
     if (detail.empty())
         return out;
     if (std::ranges::count(kinds_with_boomstream_error, kind->name) == 0) {
-        out.emplace_back(detail);
+        const bool has_titles = std::ranges::any_of(
+            lesson_headlines, [&](const auto& headline) { return headline.first == kind->name; });
+        out.push_back(has_titles ? texts::phrase(texts::say("Lessons: {lessons}."), {{"lessons", detail}})
+                                 : texts::phrase(detail));
         return out;
     }
     for (std::size_t from = 0, end = 0; end != detail.npos; from = end + 2) {

@@ -6,14 +6,14 @@
 namespace coursegate::faults {
 
 BOOST_DESCRIBE_STRUCT(course_readiness, (),
-    (course_id, course_title, earned, ready, unchecked_videos, students_read_at, has_videos, player_status,
-        is_paused))
+    (course_id, course_title, earned, ready, overdue, queued, minutes_left, are_counts_current,
+        unchecked_videos, students_read_at, has_videos, player_status, is_paused))
 
 namespace {
 
 constexpr db::statement select_readiness{"faults.select_readiness", R"(
-    select course_id, course_title, earned, ready, unchecked_videos, students_read_at, has_videos, player_status,
-      is_paused
+    select course_id, course_title, earned, ready, overdue, queued, minutes_left, are_counts_current,
+      unchecked_videos, students_read_at, has_videos, player_status, is_paused
     from catalog.v_course_readiness where $1::bigint[] is null or course_id = any ($1) order by course_id)",
     db::keep_plan()};
 
@@ -25,6 +25,13 @@ std::vector<texts::phrase> course_readiness::sentences() const
     std::vector<texts::phrase> out;
     out.push_back({say("Earned videos that are ready: {ready} of {total}."),
         {{"ready", std::to_string(ready)}, {"total", std::to_string(earned)}}});
+    if (overdue > 0)
+        out.push_back({say("Awaited for over five minutes: {count}."), {{"count", std::to_string(overdue)}}});
+    if (queued > 0)
+        out.emplace_back(say("The queue will be done in about {n} minute."),
+            say("The queue will be done in about {n} minutes."), minutes_left);
+    if (!are_counts_current)
+        out.push_back({say("These figures are out of date.")});
     if (students_read_at)
         out.push_back({say("Students were last read: {when}."), {}, {{"when", *students_read_at}}});
     else

@@ -241,12 +241,12 @@ api_scope read_scope(const object_reader& m)
 fault_kind read_fault_kind(const object_reader& m)
 {
     m.reject_unknown({"kind", "for", "says", "says_of_student", "extent", "advice", "page", "link", "runbook",
-        "command", "critical"});
+        "command", "critical", "notice"});
     const auto optional = [&m](const char* name) { return m.has(name) ? m.text(name, title_form) : ""; };
     fault_kind out{m.text("kind", name_form), m.texts("for", reader_form), m.texts("says", title_form),
         optional("says_of_student"), m.texts("extent", title_form), m.text("advice", title_form),
         m.text("page", page_form), m.text("link", title_form), optional("runbook"), optional("command"),
-        m.flag("critical")};
+        m.flag("critical"), m.flag("notice")};
     if (out.readers.empty())
         m.throw_invalid("for", "must list at least one role");
     if (out.says.empty() || out.says.size() > 2)

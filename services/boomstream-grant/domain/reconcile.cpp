@@ -37,6 +37,14 @@ const desired_grant* find_desired(const lesson_decision& decision, const std::st
     return found == decision.desired.end() ? nullptr : &*found;
 }
 
+// The lesson lacks a video or a subscription, or the subscription's type is unknown.
+bool is_undeliverable(const lesson_decision& decision)
+{
+    return decision.desired.empty() &&
+           (decision.action == access_action::deliver || decision.lacks == reason::no_video ||
+               decision.lacks == reason::no_subscription);
+}
+
 // Whether the course has videos, and all of them are in other subscriptions.
 bool has_left_subscription(const course_settings& course, const std::string& subscription)
 {
@@ -142,7 +150,8 @@ void planner::withdraw_grant(planned_grant& planned)
 
 void planner::record_decision(std::int64_t course_id, const lesson_decision& decision)
 {
-    published_verdict now{decision.open, std::string(to_string(decision.reason)), decision.detail};
+    published_verdict now{
+        decision.open, std::string(to_string(decision.reason)), decision.detail, is_undeliverable(decision)};
     const auto before = student_.decisions.find({course_id, decision.lesson_id});
     if (before != student_.decisions.end() && before->second == now)
         return;

@@ -288,7 +288,8 @@ constexpr db::statement delete_former{"access.delete_former", R"(
       and o.boom_code_version = b.boom_code_version
       and (o.settled_at, o.buyer_id) < (b.settled_at, b.buyer_id))"};
 
-// The call is over and had no effect. A null due_at means that the call waits for manual action.
+// The call is over and had no effect. A null due_at means that the call waits for manual action. A retry does
+// not go to the end of the backfill queue, where it would soon be reported as a problem.
 // One element for each call: $1 buyer, $2 call number, $3 when to retry, $4 Boomstream rejected it, $5 it
 // counts as not sent, $6 the error message
 constexpr db::statement release_calls{"access.release_calls", R"(
@@ -297,6 +298,7 @@ constexpr db::statement release_calls{"access.release_calls", R"(
         extend = b.extend and (b.state <> 'requested' or b.is_uncertain),
         request_deadline = null,
         due_at = t.due_at,
+        rank = case when b.priority = 'backfill' then 'awaited' else b.rank end,
         failures = b.failures + t.failed::int,
         unsent_count = case when t.failed then 0 else b.unsent_count + t.missed::int end,
         reason = nullif(t.reason, ''),

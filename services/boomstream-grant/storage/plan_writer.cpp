@@ -22,15 +22,16 @@ constexpr db::statement refuse_requests{"access.refuse_requests", R"(
     where user_id = any($1::uuid[]) and state = 'pending')"};
 
 // One element for each decision: $1 student, $2 course, $3 lesson, $4 it is unlocked, $5 reason, $6 the
-// reason in English
+// reason in English, $7 it is undeliverable
 constexpr db::statement upsert_decisions{"access.upsert_decisions", R"(
-    insert into lesson_decisions (user_id, course_id, lesson_id, open, reason, detail)
+    insert into lesson_decisions (user_id, course_id, lesson_id, open, reason, detail, is_undeliverable)
     select *
-    from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::boolean[], $5::text[], $6::text[])
+    from unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::boolean[], $5::text[], $6::text[], $7::boolean[])
     on conflict (user_id, course_id, lesson_id) do update
     set open = excluded.open,
         reason = excluded.reason,
         detail = excluded.detail,
+        is_undeliverable = excluded.is_undeliverable,
         decided_at = excluded.decided_at)"};
 
 // 0, the nil uuid and '' stand for none.
@@ -340,7 +341,7 @@ struct decision_columns
 {
     std::vector<base::uuid> users;
     std::vector<std::int64_t> courses, lessons;
-    std::vector<bool> open;
+    std::vector<bool> open, undeliverable;
     std::vector<std::string> reasons, details;
 };
 
@@ -415,6 +416,7 @@ public:
             decisions_.open.push_back(d.verdict.open);
             decisions_.reasons.push_back(d.verdict.reason);
             decisions_.details.push_back(d.verdict.detail);
+            decisions_.undeliverable.push_back(d.verdict.is_undeliverable);
         }
         for (const auto& added : changes.unlocks)
             unlocks_.add(learner.who.user_id, added);
@@ -482,7 +484,7 @@ public:
         write_unlocks();
         if (!decisions_.users.empty())
             queue_statement(upsert_decisions, decisions_.users, decisions_.courses, decisions_.lessons,
-                decisions_.open, decisions_.reasons, decisions_.details);
+                decisions_.open, decisions_.reasons, decisions_.details, decisions_.undeliverable);
         if (!responses_.ids.empty())
             queue_statement(update_requests, responses_.ids, responses_.states, responses_.details);
         if (!statements_.empty()) {

@@ -155,7 +155,7 @@ constexpr db::statement select_pending_requests{"access.select_pending_requests"
     where user_id = any (array(table named_students)) and state = 'pending')"};
 
 constexpr db::statement select_decisions{"access.select_decisions", R"(
-    select user_id, course_id, lesson_id, open, reason, detail
+    select user_id, course_id, lesson_id, open, reason, detail, is_undeliverable
     from lesson_decisions
     where user_id = any (array(table named_students)))"};
 
@@ -438,10 +438,15 @@ private:
     void read_decisions(const pqxx::result& rows)
     {
         for (const auto& row : rows)
-            if (auto* learner = student_of_row(row); learner != nullptr)
-                learner->decisions[{
-                    get<std::int64_t>(row, "course_id"), get<std::int64_t>(row, "lesson_id")}] = {
-                    get<bool>(row, "open"), get<std::string>(row, "reason"), get<std::string>(row, "detail")};
+            if (auto* learner = student_of_row(row); learner != nullptr) {
+                const auto course_id = get<std::int64_t>(row, "course_id");
+                const bool is_undeliverable = get<bool>(row, "is_undeliverable");
+                learner->decisions[{course_id, get<std::int64_t>(row, "lesson_id")}] = {
+                    get<bool>(row, "open"), get<std::string>(row, "reason"), get<std::string>(row, "detail"),
+                    is_undeliverable};
+                if (is_undeliverable) // It may be all that ties the student to the course, and Health counts it.
+                    course_ids_.insert(course_id);
+            }
     }
 
     student* student_of_row(const pqxx::row& row)

@@ -65,6 +65,7 @@ constexpr db::statement repeat_calls{"access.repeat_calls", R"(
           is_uncertain = x.state <> 'live',
           request_deadline = null,
           unsent_count = x.unsent_count + 1,
+          rank = case when x.priority = 'backfill' then 'awaited' else x.rank end,
           settled_at = now(),
           due_at = now() + least(interval '30 minutes',
             greatest(interval '0', now() - x.failing_since - interval '2 minutes') / 2)

@@ -133,7 +133,7 @@ constexpr db::statement mark_video_rejected{"access.mark_video_rejected", R"(
         for update skip locked
       ))"};
 
-// The conditions repeat those of the partial indexes, so that only the students who wait are read from the tables, and
+// The conditions repeat those of the partial indexes, so that only unfinished grants are read from the table, and
 // once for all videos. Counts fall due on the full minute, so that an idle school counts in one burst.
 constexpr db::statement update_video_counts{"access.update_video_counts", R"(
     with due as (
@@ -155,16 +155,6 @@ constexpr db::statement update_video_counts{"access.update_video_counts", R"(
         and state in ('pending', 'requested', 'failed')
         and entitled_by is distinct from 'canary'
       group by 1, 2
-    ),
-    waiting as materialized (
-      select b.course_id, due.boom_media, count(*) as n
-      from v_waiting_buyers b
-      join due on due.course_id = b.course_id and b.scope in ('*', due.boom_media)
-      join grants g
-        on (g.user_id, g.course_id, g.lesson_id, g.subscription_code) = (b.user_id, b.course_id,
-          due.lesson_id, b.subscription_code)
-      where g.state = 'confirmed' and (b.state = 'live' or b.scope <> all (g.playable_scopes))
-      group by 1, 2
     )
     update media m
     set next_count_at = date_trunc('minute', now()) + interval '1 minute',
@@ -180,11 +170,9 @@ constexpr db::statement update_video_counts{"access.update_video_counts", R"(
               select from accounts.v_course_closures k
               where (k.user_id, k.course_id) = (g.user_id, g.course_id)
             )
-        ),
-        waiting_count = coalesce(u.n, 0) + coalesce(w.n, 0)
+        )
     from due
     left join unfinished u using (course_id, lesson_id)
-    left join waiting w using (course_id, boom_media)
     where (m.course_id, m.boom_media) = (due.course_id, due.boom_media))"};
 
 constexpr db::statement update_poster{"access.update_poster", R"(

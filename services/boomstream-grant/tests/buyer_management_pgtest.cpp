@@ -147,7 +147,7 @@ TEST_CASE("a stalled player repeats its buyer's call once a minute, until a repe
         const auto id = co_await s.request_devices(11);
         co_await s.until("repaired", [&] { return s.outcome_of(id) == "done"; });
     };
-    const std::string reported = "select count(*) from access.v_problems where kind = 'repeats_stopped'";
+    const std::string reported = "select count(*) from access.audit_findings where kind = 'repeats_stopped'";
     s.run_scenario([&]() -> async::task<void> {
         co_await s.unlock_lesson();
         s.stub.buyers["SUB11"].clear(); // as after a false "Success"

@@ -17,7 +17,9 @@ struct failing_world : world
 
     std::string problem_kinds()
     {
-        return query_value("select coalesce(string_agg(kind, ' '), '') from access.v_problems");
+        return query_value(
+            "select coalesce(string_agg(kind, ' ' order by kind), '') from (select kind from access.v_problems"
+            " union select kind from catalog.waiting_students) problems");
     }
 
     // Skips every backoff until `condition` holds for the buyer.
@@ -34,10 +36,13 @@ struct failing_world : world
     {
         co_await retry_until("failures + unsent_count >= 2 and failing_since is not null");
         CHECK(problem_kinds().empty());
-        sql("update access.buyers set failing_since = failing_since - interval '2 minutes'");
+        sql("update access.buyers set failing_since = failing_since - interval '2 minutes';"
+            "update access.grants set queued_at = queued_at - interval '2 minutes'");
         co_await retry_until("failures + unsent_count >= 4");
         CHECK(problem_kinds() == kind);
-        CHECK(query_number("select count(*) from access.v_problems where detail <> '' and people = 1") == 1);
+        CHECK(query_number(
+                  "select count(*) from (select detail from access.v_problems where people = 1"
+                  " union all select error from catalog.waiting_students) reported where detail <> ''") == 1);
         stub.next.clear();
         co_await retry_until(when_recovered);
         CHECK(problem_kinds().empty());
@@ -55,52 +60,57 @@ TEST_CASE_METHOD(failing_world,
     run_scenario([&]() -> async::task<void> {
         stub.next.assign(1000, response);
         co_await record_and_deliver_pass(101, 11);
-        co_await expect_fault_until_recovery("grants_failing", "state = 'live'");
+        co_await expect_fault_until_recovery("videos_waiting", "state = 'live'");
         stub.next.assign(1000, response);
         co_await request_manual_change(anna, 11, false);
         co_await expect_fault_until_recovery("revocations_failing", "state = 'gone'");
     });
 }
 
-TEST_CASE_METHOD(failing_world, "which four-minute-old calls are reported as a problem", "[failing]")
+TEST_CASE_METHOD(failing_world,
+    "a student who has waited for five minutes is a problem, unless the queue moves", "[failing]")
 {
-    const auto fault_with = [&](const std::string& columns) {
-        sql(R"(
-    delete from access.buyers;
-    insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state,
-        priority, hash_ciphertext, ends_at, created_at, due_at)
-      select id, id, 247644, 'SUB11', 'MEDIA011', 'pending', 'backfill', 'x', '2100-01-01', t, t
-      from accounts.users, (values (now() - interval '4 minutes')) as since (t);
-    update access.buyers set )" +
-            columns);
-        return problem_kinds();
+    run_scenario([&]() -> async::task<void> {
+        co_await record_and_deliver_pass(101, 12);
+        co_await wait_for_grant_state(anna, 12, "confirmed");
+        sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'a test')");
+        co_await record_and_deliver_pass(101, 11);
+        co_await wait_for_grant_state(anna, 11, "pending");
+    });
+    CHECK(problem_kinds() == "writes_paused");
+    sql("delete from accounts.boomstream_pause");
+    const auto judge = [&](const std::string& change) {
+        sql(change);
+        return query_value(
+            "select coalesce(string_agg(concat_ws(' ', state, kind), ', '), '') from catalog.waiting_students");
     };
-    sql("insert into access.provider_health (course_id, ok, last_ok_at) values (247644, true, now())");
-    CHECK(fault_with("priority = 'backfill'").empty());
-    CHECK(fault_with("priority = 'fresh'") == "calls_late");
-    CHECK(fault_with("priority = 'fresh', rank = 'awaited'").empty());
-    CHECK(fault_with("priority = 'fresh', ends_at = created_at").empty());
-    CHECK(fault_with("unsent_count = 1").empty());
-    CHECK(fault_with("failures = 1, failing_since = now(), reason = 'Rate limit exceeded'").empty());
-    CHECK(fault_with("failures = 1, failing_since = now(), reason = 'Buyer limit exceeded'") == "plan_limit");
-    CHECK(fault_with("unsent_count = 3") == "grants_failing");
-    CHECK(fault_with("priority = 'fresh', unsent_count = 1, due_at = now() + interval '6 minutes'") ==
-          "grants_failing");
-    CHECK(
-        fault_with("state = 'requested', due_at = null, request_deadline = created_at") == "grants_failing");
-    CHECK(fault_with("failures = 1, due_at = null") == "grants_failing");
-    CHECK(fault_with("state = 'live', extend = true, failures = 3, end_date = '2200-01-01'") ==
-          "revocations_failing");
-    CHECK(fault_with("state = 'live', extend = true, failures = 3, end_date = now()") == "grants_failing");
-    const std::string first_attempt =
-        "state = 'requested', due_at = null, requested_at = now(), request_deadline = now() + interval '1 minute'";
-    CHECK(fault_with(first_attempt).empty());
+    const auto judge_call = [&](const std::string& columns) {
+        sql("update access.buyers set state = 'pending', due_at = now(), request_deadline = null, failures = 0,"
+            " unsent_count = 0, reason = null, hash_ciphertext = 'x' where subscription_code = 'SUB11'");
+        return judge("update access.buyers set " + columns + " where subscription_code = 'SUB11'");
+    };
+    CHECK(judge("update access.grants set queued_at = now() - interval '4 minutes'") == "new");
+    CHECK(judge_call("failures = 1, reason = 'Buyer limit exceeded'") == "new plan_limit");
+    sql("update access.grants set queued_at = now() - interval '6 minutes'");
+    CHECK(judge_call("priority = 'backfill'") == "queued");
+    const std::string in_flight = "state = 'requested', due_at = null, request_deadline = now() ";
+    CHECK(judge_call(in_flight + "+ interval '1 minute'") == "queued");
+    for (const auto& columns : std::vector<std::string>{"failures = 1", "unsent_count = 1", "due_at = null",
+             "state = 'gone'", in_flight + "- interval '1 second'"})
+    {
+        INFO(columns);
+        CHECK(judge_call(columns) == "overdue videos_waiting");
+    }
+    sql("update access.buyers set settled_at = now() - interval '6 minutes'");
+    CHECK(judge_call("priority = 'backfill'") == "overdue videos_waiting");
+    CHECK(judge("update access.provider_health set ok = false") == "overdue boomstream");
+    CHECK(judge("update catalog.courses set access_until = now()").empty());
+}
 
-    sql("update access.provider_health set last_ok_at = now() - interval '4 minutes'");
-    CHECK(fault_with("priority = 'backfill'") == "calls_late");
-    CHECK(fault_with(first_attempt) == "grants_failing");
-    CHECK(fault_with("unsent_count = 1, requested_at = now()") == "grants_failing");
-    CHECK(fault_with(first_attempt + ", created_at = now()").empty());
-    sql("update access.provider_health set ok = false");
-    CHECK(fault_with("unsent_count = 3") == "boomstream");
+TEST_CASE_METHOD(failing_world, "a pass whose event was lost is a problem", "[failing]")
+{
+    write_pass(101, 11);
+    sql("update learning.lesson_progress set seen_at = now() - interval '6 minutes';"
+        "update accounts.users set updated_at = now() - interval '1 day'");
+    CHECK(problem_kinds() == "videos_waiting");
 }

@@ -165,15 +165,17 @@ TEST_CASE_METHOD(two_courses, "a delayed call is a problem of each course that s
     });
     const auto courses_with = [&](const std::string& kind) {
         return query_number(
-            "select count(distinct course_id) from access.v_problems where kind = '" + kind + "'");
+            "select count(distinct course_id) from catalog.waiting_students where kind = '" + kind + "'");
     };
-    sql("insert into access.seen_subscriptions values (4711, 'SHARED', '');"
-        "update access.buyers set created_at = now() - interval '4 minutes', due_at = now() - interval '4 minutes'");
-    CHECK(courses_with("calls_late") == 1); // the second grant lacks the buyer's scope
-    sql("update access.grants set queued_at = now() - interval '4 minutes'; delete from access.provider_health");
-    CHECK(courses_with("calls_late") == 2); // and cannot get it while Boomstream is silent
-    sql("update access.grants set scopes = array(select scope from access.buyers)");
-    CHECK(courses_with("calls_late") == 2);
-    sql("update access.buyers set unsent_count = 3");
-    CHECK(courses_with("grants_failing") == 2);
+    CHECK(courses_with("writes_paused") == 2);
+    sql("delete from accounts.boomstream_pause;"
+        "update access.grants set queued_at = now() - interval '6 minutes'");
+    CHECK(courses_with("videos_waiting") == 2); // although the second grant lacks the buyer's scope
+    sql("update access.grants set scopes = array(select scope from access.buyers);"
+        "update access.buyers set failures = 3, reason = 'Media not found';"
+        "insert into access.media (course_id, boom_media, status) select course_id, boom_media, 'missing' from access.buyers"
+        " on conflict (course_id, boom_media) do update set status = 'missing'");
+    CHECK(courses_with("video_missing") == 1);
+    CHECK(courses_with("videos_waiting") ==
+          1); // The state of the caller's video hides nothing from the other course.
 }

@@ -338,6 +338,19 @@ void check_backups(diagnostics& x, db::session& owner)
         x.add_finding("no backup exists", "coursegate-ctl backup setup /var/lib/pgbackrest", "backupmissing");
 }
 
+// A course whose students may lack videos is not in order, even if only its author can help.
+void add_author_findings(diagnostics& x, const system_state& state, const faults::course_readiness& course)
+{
+    for (const auto& problem : state.author_faults) {
+        if (problem.course_id != course.course_id || (problem.people == 0 && !problem.is_critical()) ||
+            faults::is_visible_to(*problem.kind, "operator"))
+            continue;
+        auto what = format_problem(problem);
+        what.erase(what.find_last_not_of('.') + 1);
+        x.add_finding(what, x.all["APP_URL"] + problem.help_page_path(), "grantsdelayed");
+    }
+}
+
 void check_operations(diagnostics& x, db::session& owner)
 {
     if (const auto keys = x.all["SECRET_KEY"]; !keys.empty())
@@ -348,12 +361,12 @@ void check_operations(diagnostics& x, db::session& owner)
                 "settingsmissing");
     const auto state = read_system_state(owner);
     x.has_read_faults = true;
-    for (const auto& course : state.readiness)
+    for (const auto& course : state.readiness) {
         x.notes["work"].push_back(
             fmt::format("course {}: {}", course.course_id, in_english(course.sentences())));
-    if (!state.writes_paused.empty())
-        x.add_finding("Boomstream updates are paused " + state.writes_paused,
-            "coursegate-ctl boomstream resume --reason …", "writespaused");
+        if (course.overdue + course.unchecked_videos > 0)
+            add_author_findings(x, state, course);
+    }
     for (const auto& o : state.outboxes)
         if (o.oldest_seconds > 60)
             x.add_finding(fmt::format("an event from {} has waited {:.0f} s for the broker", o.schema,

@@ -70,6 +70,7 @@ system_state read_system_state(db::session& owner)
         }
         out.readiness = faults::load_readiness(tx);
         out.faults = faults::read_by_course(tx, {.operators = true});
+        out.author_faults = faults::read_by_course(tx, {.authors_of = std::nullopt});
         if (slices::is_enabled("monitor"))
             for (const auto& row : tx.exec(read_outages))
                 out.broken.push_back(db::get<std::string>(row, "part") + " since " +

@@ -50,7 +50,8 @@ struct system_state
     std::vector<course_state> courses;
     std::vector<faults::course_readiness> readiness;
     std::vector<faults::fault> faults; // those that operators read, one for each course and kind
-    std::vector<std::string> broken;   // "videos since 2026-01-02T03:04:05Z": current outages, from monitor
+    std::vector<faults::fault> author_faults;
+    std::vector<std::string> broken; // "videos since 2026-01-02T03:04:05Z": current outages, from monitor
 };
 
 // "247644: Boomstream is rejecting requests to unlock videos. …", in English.

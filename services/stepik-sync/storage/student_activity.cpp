@@ -56,6 +56,7 @@ constexpr db::statement mark_active{"learning.mark_active", R"(
 constexpr db::statement mark_polled{"learning.mark_polled", R"(
     update enrollments
     set polled_at = now(),
+        read_failures = case when $6::boolean then read_failures + 1 else 0 end,
         poll_not_before = now() + $4::int * interval '1 second',
         is_awaited = is_awaited and ($6::boolean or read_requested_at > $7::timestamptz),
         poll_backoff = case

@@ -2,6 +2,7 @@
 #include "fixture.hpp"
 
 #include "coursegate/async/task_group.hpp"
+#include "storage/student_activity.hpp"
 
 using namespace coursegate;
 using namespace coursegate::stepik_sync;
@@ -173,6 +174,31 @@ TEST_CASE_METHOD(free_course, "a revoked token causes one notification and loses
     sign_in();
     CHECK_FALSE(poll_student());
     CHECK(take_pass_events().size() == 1);
+}
+
+TEST_CASE_METHOD(
+    free_course, "a student whose reads keep failing is a problem, although the course is well", "[free]")
+{
+    run_lookups();
+    run_full_sweep();
+    const auto problems = [&] {
+        return query_value("select coalesce(string_agg(kind || ' ' || people, ''), '') from v_problems");
+    };
+    CHECK(problem_names().empty());
+    const auto poll = [&](bool has_failed) {
+        planned_poll planned;
+        planned.course.course_id = stub_stepik::course_id;
+        planned.stepik_user_id = vera;
+        database.owner().transact([&](db::transaction& tx) { record_poll(tx, planned, has_failed); });
+    };
+    sql("update enrollments set last_read_at = now() - interval '4 minutes'");
+    poll(true);
+    poll(true);
+    CHECK(problems().empty());
+    poll(true);
+    CHECK(problems() == "students_unread 1");
+    poll(false);
+    CHECK(problems().empty());
 }
 
 TEST_CASE_METHOD(free_course, "failed refreshes keep the token, and become a course problem", "[free]")

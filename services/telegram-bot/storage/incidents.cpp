@@ -5,6 +5,7 @@
 namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(incident, (), (incident_id, course_id, kind, started_at, recovered_at, report_count))
+BOOST_DESCRIBE_STRUCT(email_recipient, (), (user_id, language, time_zone))
 
 namespace {
 
@@ -52,7 +53,8 @@ constexpr db::statement select_staff{"telegram.select_staff", R"(
     order by c.chat_id, c.bot)"};
 
 constexpr db::statement select_chatless{"telegram.select_chatless", R"(
-    select distinct r.user_id from accounts.v_roles r
+    select distinct r.user_id, own.locale as language, own.time_zone
+    from accounts.v_roles r join accounts.v_notification_settings own using (user_id)
     where r.role = 'author' and (r.course_id = $1 or $1 is null) and not exists (select from accounts.v_notification_settings n
       join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.unreachable_at is null
       where n.user_id = r.user_id and n.by_telegram))"};
@@ -128,9 +130,9 @@ std::vector<staff_chat> list_staff_chats(db::transaction& tx, std::optional<std:
     return staff_chats_from_rows(tx.exec(select_staff, course_id));
 }
 
-std::vector<base::uuid> authors_without_chat(db::transaction& tx, std::optional<std::int64_t> course_id)
+std::vector<email_recipient> authors_without_chat(db::transaction& tx, std::optional<std::int64_t> course_id)
 {
-    return db::column<base::uuid>(tx.exec(select_chatless, course_id), "user_id");
+    return db::read_all<email_recipient>(tx.exec(select_chatless, course_id));
 }
 
 void add_incident_chat(db::transaction& tx, std::int64_t incident_id, const staff_chat& c)

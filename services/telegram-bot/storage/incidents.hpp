@@ -47,8 +47,14 @@ struct staff_chat
 // The chats of the course's authors (course 0 has none), of ops and of admins who want notifications in Telegram. A
 // person has one entry for each bot that they use. Nullopt stands for all courses.
 std::vector<staff_chat> list_staff_chats(db::transaction& tx, std::optional<std::int64_t> course_id);
+struct email_recipient
+{
+    base::uuid user_id{};
+    std::string language;
+    std::string time_zone;
+};
 // The course's authors who have no such chat. They get an email.
-std::vector<base::uuid> authors_without_chat(db::transaction& tx, std::optional<std::int64_t> course_id);
+std::vector<email_recipient> authors_without_chat(db::transaction& tx, std::optional<std::int64_t> course_id);
 void add_incident_chat(db::transaction& tx, std::int64_t incident_id, const staff_chat& c);
 std::vector<staff_chat> chats_of_incident(db::transaction& tx, std::int64_t incident_id);
 

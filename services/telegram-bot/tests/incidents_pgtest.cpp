@@ -140,6 +140,39 @@ TEST_CASE("authors are notified once of students without devices and of external
     });
 }
 
+TEST_CASE("an email has the alert's headline and count, and is sent only if the author can act")
+{
+    staff_fixture w;
+    w.add_staff(15, "author", 5);
+    w.add_staff(11, "author", 5);
+    w.sql(R"(
+    delete from telegram.chats where chat_id = 15;
+    insert into learning.stepik_modules values (5, 1, 1, 'Basics') on conflict do nothing;
+    insert into learning.stepik_lessons values (5, 77, 1, 77, 'Loops', 1, 1, '2020-01-01');
+    insert into catalog.lesson_media values (5, 77, 1, 'VIDEO077');
+    insert into access.media (course_id, boom_media, status, earned_count) values (5, 'VIDEO077', 'processing', 3))");
+    const auto emails = [&] {
+        return w.query_value(
+            "select coalesce(string_agg(payload, ' '), '') from telegram.notification_requests");
+    };
+    const auto watch_for_a_minute = [&]() -> async::task<void> {
+        co_await watch_incidents(*w.ctx);
+        advance_time(w, "61 seconds");
+        co_await watch_incidents(*w.ctx);
+    };
+    w.run_scenario([&]() -> async::task<void> {
+        co_await watch_for_a_minute();
+        CHECK(emails().empty());
+        CHECK(count_messages(w) == 0);
+        w.sql("update access.media set status = 'missing'");
+        co_await watch_for_a_minute();
+        CHECK_THAT(emails(), Catch::Contains("The video of “Loops” is missing") &&
+                                 Catch::Contains("At least 3 students") &&
+                                 Catch::Contains("Upload the video again"));
+        CHECK(count_messages(w) == 1);
+    });
+}
+
 TEST_CASE("a brief problem is not reported, and each kind of problem is a separate incident")
 {
     staff_fixture w;

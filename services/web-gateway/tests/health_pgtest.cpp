@@ -102,6 +102,37 @@ TEST_CASE("Health says that no action is needed only if a retry is known to help
     CHECK_FALSE(needs_nothing("Account suspended"));
 }
 
+TEST_CASE("Health is green only on current counts without an overdue or a queued video", "[with-all]")
+{
+    classroom c;
+    c.g.add_course(6); // it has no other problems
+    REQUIRE(
+        c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "author", "course_id": 6})").status ==
+        200);
+    c.sign_in();
+    c.g.sql("update fixture.v_course_health set last_good_sweep_at = now()");
+    const auto health_after = [&](const std::string& change) {
+        c.g.sql(change);
+        return c.b.get("/admin/problems").text;
+    };
+    using Catch::Contains;
+    const auto count = [](const std::string& age) {
+        return "update catalog.waiting_counts_run set counted_at = now() - interval '" + age + "'";
+    };
+    CHECK_THAT(health_after(count("6 minutes")), Contains("<h1>Some checks have not finished yet"));
+    CHECK_THAT(health_after(count("1 minute")), Contains("<h1>All systems operational"));
+    CHECK_THAT(health_after(
+                   "insert into catalog.waiting_counts values (6, '', 4, 4, 4, 0, 2, now(), 'Loops', null)"),
+        Contains("<h1>Videos are being unlocked") && Contains("The queue will be done in about"));
+    // Its cause has just been fixed, or has an exception.
+    CHECK_THAT(
+        health_after("update catalog.waiting_counts set kind = 'video_missing', queued = 0, overdue = 4"),
+        Contains("<h1>Some checks have not finished yet") && Contains("Awaited for over five minutes: 4."));
+    CHECK_THAT(health_after("update catalog.waiting_counts set kind = 'videos_waiting'"),
+        Contains("<h1>Some systems are having problems") && Contains("2 students are affected") &&
+            Contains("Lessons: Loops."));
+}
+
 TEST_CASE("the device limit is shown to the student and staff, and one button raises it")
 {
     classroom c;

@@ -55,6 +55,38 @@ TEST_CASE("a lesson's row has its video's title and status, and the button that 
     }
 }
 
+TEST_CASE("earned lessons that never had a video are one problem, and one click says that they need none")
+{
+    lessons_tab_fixture c;
+    c.g.sql("delete from catalog.lesson_media where lesson_id in (502, 503, 504)");
+    const auto earn = [&](int lesson) {
+        c.g.sql(
+            "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail, is_undeliverable)"
+            " values ('" +
+            c.anna + "', 5, " + std::to_string(lesson) + ", false, 'no_video', '', true)");
+    };
+    const auto is_reported = [&] { return c.author.get("/admin/problems").contains("no video"); };
+    CHECK_FALSE(is_reported());
+    earn(502);
+    earn(503);
+    CHECK(is_reported());
+    CHECK(c.author.get("/admin/problems/students?course=5&kind=lesson_without_video").contains(c.anna));
+    const auto page = c.author.get("/admin/courses/5");
+    CHECK(page.contains("2 lessons have no video."));
+    CHECK(page.contains("name=\"lesson_503\""));
+
+    earn(504); // The author has not seen this one.
+    CHECK(c.author
+              .post("/admin/courses/5/media/remedy",
+                  {{"csrf", page.hidden_field("csrf")}, {"action", "needs_no_video"}, {"lesson_502", "on"},
+                      {"lesson_503", "on"}})
+              .status == 303);
+    CHECK(c.g.query_value("select string_agg(lesson_id::text, ' ') from catalog.lesson_problems") == "504");
+    c.g.sql(
+        "insert into catalog.lesson_media values (5, 502, 1, 'BBBBBBBB'); delete from catalog.lesson_media where lesson_id = 502");
+    CHECK(c.g.count_rows("catalog.lesson_problems where lesson_id = 502") == 1);
+}
+
 TEST_CASE("a long course has pages, and a link or the filter finds a lesson on any of them")
 {
     lessons_tab_fixture c;

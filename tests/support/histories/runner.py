@@ -112,12 +112,11 @@ class History:
         if any(course.unseen for course in school.courses):
             lines.append("wait_a_day")
         for lesson in school.lessons:
-            if lesson.had_video or lesson.is_new:
-                lines.append(f"repair_video {lesson.name}" if lesson.video else f"attach_video {lesson.name} ready")
+            lines.append(f"repair_video {lesson.name}" if lesson.video else f"attach_video {lesson.name} ready")
             if not lesson.tasks:
                 lines.append(f"change_step {lesson.name} enable")
-        if any(line.startswith("delete_buyers") for line in self.lines):
-            lines.append("wait_a_day")  # a restored buyer has all its devices again, which is reported for a day
+        if sum(line.startswith("delete_buyers") for line in self.lines) > 1:
+            lines.append("wait_a_day")  # A buyer that was lost twice is reported until an audit finds it.
         for line in lines:
             with contextlib.suppress(NotApplicable):
                 self.perform(line)

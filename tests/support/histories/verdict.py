@@ -18,7 +18,7 @@ REPORTS = {
     "video_processing": ({"video_unavailable"}, {"video_processing"}),
     "boomstream": (
         {"pending", "requested", "retrying", "needs_author", "unconfirmed"},
-        {"boomstream", "grants_failing", "plan_limit", "calls_late"},
+        {"boomstream", "videos_waiting", "plan_limit"},
     ),
     "stepik": ({"stepik_unreadable"}, {"stepik", "stepik_unavailable", "sweeps_late"}),
     "no_token": ({"not_connected"}, {"students_not_connected"}),
@@ -77,6 +77,7 @@ class Verdict:
             return set()
         if not video:
             is_awaited = lesson.is_new or any(school.access[student, lesson].watched for student in holders)
+            is_awaited |= not course.is_paused and any(school.has_earned(s, lesson) == YES for s in school.accounts())
             return {"lesson_without_video"} if is_awaited and not lesson.is_deleted else set()
         kinds = set() if video.is_unseen else {video.cause()} - {None, "video_processing"}
         if lesson.disabled_tasks and not lesson.tasks and lesson.rule == "on_pass":

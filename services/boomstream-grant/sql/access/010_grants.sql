@@ -73,12 +73,6 @@ create or replace view v_trials as
 create or replace view named_students as
     select unnest(nullif(current_setting('coursegate.named', true), '')::uuid[]) as user_id;
 
--- Students who have earned a lesson that has no video.
-create or replace view v_students_without_video as
-    select course_id, lesson_id, user_id
-    from lesson_decisions
-    where reason = 'no_video';
-
 -- The buyers that lessons need which stay unlocked. A paused course adds no others.
 create or replace view kept_scopes as
     select user_id, subscription_code, unnest(scopes) as scope

@@ -70,8 +70,7 @@ create or replace view v_exhausted_activations as
 create or replace view v_audit_findings as
     select course_id, kind, subscription_code, buyers, detail, since
     from audit_findings
-    where kind <> 'repeats_stopped'
-      or since > now() - interval '1 day' -- it is news, and has no remedy
+    where kind <> 'repeats_stopped' -- it only changes how this daemon repairs buyers
     union all
     select course_id, 'external_buyers', '', count(*)::int, '', min(found_at)
     from external_buyers

@@ -5,7 +5,7 @@ create or replace view v_media as select course_id, boom_media, seconds, poster_
 -- The counts are of students, and at most a minute or two old.
 create or replace view v_video_statuses as
     select course_id, boom_media, status, status_since, checked_at, was_ready, earned_count,
-      case when status = 'ready' then greatest(earned_count - waiting_count, 0) else 0 end as ready_count,
+      case when status = 'ready' then earned_count else 0 end as ready_count,
       next_count_at < now() - interval '5 minutes' as is_count_stale
     from media;
 

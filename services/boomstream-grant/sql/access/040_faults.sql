@@ -1,94 +1,34 @@
 -- Problems at Boomstream that only a person can fix (libs/faults).
 
--- Buyers whose call has been failing, or has had no readable outcome, for two minutes. A retry in the
--- backfill queue may wait behind a long queue, so one or two errors there are not yet a problem.
--- The limit of the author's plan is one at once, because no retry gets past it. So is a new buyer who has waited
--- for three minutes while Boomstream was silent: else the first attempt of a late call would hide the problem.
-create or replace view failing_calls as
+-- The calls that are problems of their own. Those for which a student waits need no list: catalog.waiting_students
+-- finds them. The limit of the author's plan is a problem at once, because no retry gets past it. So is a change that
+-- has been failing for two minutes and leaves an old code working.
+create or replace view unconfirmed_calls as
     select kind, course_id, user_id, since, reason, subscription_code, scope
     from (
       select case
-        when state = 'closing' or state = 'live' and ends_at < end_date then 'revocations_failing'
-        when reason ~* 'buyer limit|quota|tariff' then 'plan_limit'
-        else 'grants_failing'
+        when state <> 'closing' and reason ~* 'buyer limit|quota|tariff' then 'plan_limit'
+        when state = 'closing' or state = 'live' and ends_at < end_date or state <> 'live' and exists (
+          select from buyers replaced
+          where (replaced.user_id, replaced.subscription_code, replaced.scope) = (b.user_id, b.subscription_code, b.scope)
+            and replaced.state = 'live'
+        ) then 'revocations_failing'
       end as kind,
         course_id, user_id,
         coalesce(failing_since, requested_at, created_at) as since,
-        reason, subscription_code, scope,
-        priority = 'fresh'
-          or due_at is null
-          or sum(failures + unsent_count) over (partition by course_id) >= 3 as counts,
-        failures + unsent_count > 0 or request_deadline < now() as has_failed,
-        state in ('pending', 'requested') and created_at < now() - interval '3 minutes' as has_waited
+        reason, subscription_code, scope
       from buyers b
-      where (failures + unsent_count > 0 or request_deadline is not null)
+      where (failures + unsent_count > 0 or request_deadline < now())
         and state <> 'gone'
-        and (state <> 'live' or extend)
+        and (state <> 'live' or extend and not is_repeat)
         and (state <> 'pending' or ends_at > now()) -- else access has ended, and no call will be made
-        -- The video's status is the one problem of these.
-        and (
-          state = 'closing'
-          or not exists (
-            select from media m
-            where (m.course_id, m.boom_media) = (b.course_id, b.scope)
-              and m.status not in ('ready', 'not_checked')
-          )
-        )
-        -- These are reported as `refused`.
-        and not exists (
-          select from grants g
-          where g.user_id = b.user_id
-            and g.subscription_code = b.subscription_code
-            and b.scope = any (g.scopes)
-            and g.state = 'failed'
-            and g.next_attempt_at is null
-        )
     ) unsuccessful
-    where has_failed and (kind = 'plan_limit' or counts and since < now() - interval '2 minutes')
-      or has_waited and not exists (
-        select from provider_health
-        where last_ok_at > now() - interval '3 minutes'
-      );
-
--- Calls that have been due for three minutes without an attempt, whatever holds them up. Backfill and bulk work
--- may take longer while Boomstream responds, and an awaited call may have been either.
-create or replace view late_calls as
-    select 'calls_late' as kind, course_id, user_id,
-      greatest(due_at, created_at) as since,
-      null::text as reason,
-      subscription_code, scope
-    from buyers
-    where due_at < now() - interval '3 minutes'
-      and created_at < now() - interval '3 minutes'
-      and failures + unsent_count = 0
-      and (state <> 'pending' or ends_at > now())
-      and (
-        priority = 'fresh' and rank = 'normal'
-        or not exists (
-          select from provider_health
-          where last_ok_at > now() - interval '3 minutes'
-        )
-      )
-    union all
-    -- These have no buyer of their own. They wait for the call that shows their key a shared subscription.
-    select 'calls_late', course_id, user_id, queued_at, null, subscription_code, null
-    from grants
-    where state = 'pending'
-      and scopes = '{}'
-      and queued_at < now() - interval '3 minutes'
-      and not exists (
-        select from provider_health
-        where last_ok_at > now() - interval '3 minutes'
-      );
+    where kind = 'plan_limit' or kind is not null and since < now() - interval '2 minutes';
 
 -- A call is made with one course's key, but it delays every course that shares its buyer.
 create or replace view delayed_calls as
     select c.kind, delayed.course_id, c.user_id, c.since, c.reason
-    from (
-      table failing_calls
-      union all
-      table late_calls
-    ) c
+    from unconfirmed_calls c
     cross join lateral (
       select c.course_id
       union all
@@ -106,12 +46,7 @@ create or replace view delayed_calls as
 
 create or replace view v_delayed_students as
     select kind, course_id, user_id
-    from delayed_calls
-    union all
-    select 'boomstream', course_id, user_id
-    from v_waiting_buyers
-    join provider_health using (course_id)
-    where not ok;
+    from delayed_calls;
 
 -- The rows of `refused` name their student, so that readers count each student once.
 create or replace view v_problems as

@@ -23,6 +23,12 @@ create or replace view v_lesson_state as
       backfill, tried_steps, submission_counts, steps_in_review, in_review_since
     from lesson_progress;
 
+-- boomstream-grant reads every student once an hour, so it knows of an older pass even if the event was lost.
+create or replace view v_recent_passes as
+    select course_id, stepik_user_id, lesson_id, seen_at
+    from lesson_progress
+    where passed and not backfill and seen_at > now() - interval '2 hours';
+
 -- The lessons that a student cannot pass without somebody else, for authors' lists. It repeats task_state_of() of
 -- libs/courses. A review counts only once it is late, and a closed lesson only for students who still visit the course.
 create or replace view v_blocked_lessons as

@@ -58,16 +58,31 @@ create or replace view v_course_health as
       limit 1
     ) s on true;
 
+-- The students whom Stepik has not shown us for three minutes, although we keep asking. The successes of other students
+-- say nothing about them.
+create or replace view unread_students as
+    select course_id, stepik_user_id
+    from (
+      select * from enrollments where read_failures >= 3 and polled_at > last_read_at
+      union
+      select e.*
+      from credential_pauses p
+      join enrollments e using (course_id, stepik_user_id)
+      where p.paused_until > now()
+    ) failing
+    where left_at is null and unconnected_since is null and last_read_at < now() - interval '3 minutes';
+
 -- The kind says who can help: the author, nobody, or the operator.
 create or replace view v_problems as
     select case
       when problem_names
         && '{unreadable_key,wrong_secret,token_refused,course_not_found,grade_book_not_visible}'
         then 'stepik'
-      when 'stepik_unreachable' = any (problem_names) then 'stepik_unavailable'
-      when problem_names && '{sweep_too_old,not_reported}'
-        and not problem_names && '{structure_empty,students_missing,grade_book_empty}'
-        then 'sweeps_late'
+      when problem_names && '{stepik_unreachable,student_tokens_failing}' then 'stepik_unavailable'
+      when problem_names && '{structure_empty,students_missing,grade_book_empty}' then 'stepik'
+      when 'not_reported' = any (problem_names) then 'sweeps_late'
+      when 'rate_limited' = any (problem_names) then 'stepik_unavailable'
+      when 'sweep_too_old' = any (problem_names) then 'sweeps_late'
       else 'stepik'
     end as kind,
       course_id, null::uuid as user_id, null::timestamptz as since, null::bigint as n,
@@ -76,9 +91,18 @@ create or replace view v_problems as
     from v_course_health
     where not ok and (problems <> '{}' or problem_names <> '{}')
     union all
-    select 'gradebook_incomplete', course_id, null, null, null, skipped_pages * page_rows, null, null
-    from courses
-    where skipped_pages > 0
+    select 'students_unread', course_id, null, null, null, max(students), null, null
+    from (
+      select course_id, skipped_pages * page_rows as students
+      from courses
+      where skipped_pages > 0
+      union all
+      select course_id, count(*)::int
+      from unread_students
+      where course_id in (select course_id from course_health where ok) -- otherwise all of them are reported
+      group by course_id
+    ) unread
+    group by course_id
     union all
     select 'students_not_connected', course_id, null, min(unconnected_since), null, count(*)::int, null, null
     from v_unconnected_students

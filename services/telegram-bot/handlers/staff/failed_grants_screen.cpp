@@ -87,18 +87,19 @@ async::task<response> show_problems(bot_context& ctx, const update_context& t, c
         is_broker_away = true;
     }
     std::vector<site::course_title> courses;
-    std::string broken, readiness;
+    std::string broken;
+    std::vector<faults::course_readiness> readiness;
     co_await ctx.db.snapshot([&](db::transaction& tx) {
         courses = site::course_titles(tx, rights.viewable_courses());
         broken = format_problem_list(t.tr, faults::read_by_course(tx, faults::readers_for_rights(rights)));
-        readiness = format_readiness(t.tr, faults::load_readiness(tx, rights.viewable_courses()));
+        readiness = faults::load_readiness(tx, rights.viewable_courses());
     });
     const auto& v = t.tr;
     if (!failures)
         co_return response::edit_or_send(t, gateway_error_message(v, failures.error_code));
 
     message m;
-    m.html = "<b>" + v.text(say("Problems")) + "</b>" + readiness;
+    m.html = "<b>" + v.text(say("Problems")) + "</b>" + format_readiness(v, readiness);
     if (!broken.empty())
         m.html += "\n" + broken;
     for (std::size_t i = 0; i < std::min(failures->size(), max_causes); ++i) {
@@ -112,7 +113,8 @@ async::task<response> show_problems(bot_context& ctx, const update_context& t, c
     if (is_broker_away)
         m.html +=
             "\n\n" + v.text(say("The message broker is unreachable, so failed messages are not shown."));
-    else if (failures->empty() && broken.empty())
+    else if (failures->empty() && broken.empty() &&
+             std::ranges::all_of(readiness, &faults::course_readiness::is_ready))
         m.html += "\n\n✅ " + v.text(say("No problems found."));
     if (failures->size() > max_causes)
         m.html += "\n\n" + v.text(say("See the site for the full list."));

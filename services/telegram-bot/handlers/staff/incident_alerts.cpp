@@ -6,6 +6,7 @@
 #include "storage/outgoing_messages.hpp"
 
 #include "coursegate/db/lease.hpp"
+#include "coursegate/faults/boomstream_errors.hpp"
 #include "coursegate/site/course_titles.hpp"
 
 #include <algorithm>
@@ -37,22 +38,36 @@ const faults::fault& find_incident_problem(const incident& i, const std::vector<
         [&](const auto& f) { return f.course_id.value_or(0) == i.course_id && f.kind->name == i.kind; });
 }
 
+bool can_author_help(const faults::fault& f)
+{
+    const bool is_retried = f.kind->name == "videos_waiting" || f.kind->name == "free_lessons";
+    return !f.kind->is_notice && !(is_retried && faults::is_outage(f.detail));
+}
+
 // The course whose authors are told. 0: none; nullopt: all courses.
 std::optional<std::int64_t> course_to_notify(const faults::fault& f)
 {
+    if (!can_author_help(f))
+        return 0;
     if (faults::is_visible_to(*f.kind, "all_authors"))
         return std::nullopt;
     return faults::is_visible_to(*f.kind, "author") ? f.course_id.value_or(0) : 0;
 }
 
-// Sends an email to the authors without Telegram. The email links to the page that says what to do.
-void notify_by_email(db::transaction& tx, const incident& i, const faults::fault& f)
+// Sends an email to the authors without Telegram. It says what the alert on the site says.
+void notify_by_email(db::transaction& tx, const bot_context& ctx, const incident& i, const faults::fault& f)
 {
     for (const auto& author : authors_without_chat(tx, course_to_notify(f))) {
-        events::notification_requested n(events::sender::school(), author,
-            "incident/" + std::to_string(i.incident_id), say("“{course}” needs your attention"),
-            f.sentence().text, {{"course", title_of(f)}, {"n", std::to_string(f.n)}});
-        n.set_link(f.help_page_path(), say("Admin area"));
+        const texts::localizer tr(ctx.texts, {author.language, author.time_zone});
+        auto facts = f.explanation();
+        if (!f.impact().text.empty())
+            facts.insert(facts.begin(), f.impact());
+        events::notification_requested n(events::sender::school(), author.user_id,
+            "incident/" + std::to_string(i.incident_id), say("“{course}”: {problem}"), f.kind->advice,
+            {{"course", title_of(f)}, {"problem", translate(tr, f.headline())}});
+        if (!facts.empty())
+            n.details = translate(tr, facts);
+        n.set_link(f.help_page_path(), f.kind->link);
         n.course_id = f.course_id;
         save_notification_request(tx, n);
     }
@@ -121,11 +136,13 @@ void announce_incident(db::transaction& tx, bot_context& ctx, const incident& an
         if (other.incident_id == announced.incident_id ||
             problem.has_same_key(find_incident_problem(other, now)))
             same_cause.push_back(other);
-    notify_by_email(tx, same_cause.front(), problem);
+    notify_by_email(tx, ctx, same_cause.front(), problem);
     std::set<std::int64_t> told;
     for (const auto& other : same_cause)
         for (const auto& chat : chats_of_incident(tx, other.incident_id))
             told.insert(chat.chat_id);
+    if (!can_author_help(problem) && !faults::is_visible_to(*problem.kind, "operator"))
+        return;
     const auto staff = list_staff_chats(tx, course_to_notify(problem));
     for (const auto& chat : deduplicate_chats(ctx.bots, announced.course_id, staff)) {
         if (told.contains(chat.chat_id))
@@ -144,7 +161,7 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
     std::vector<new_message> all;
     for (const auto& i : claim_new_incidents(tx))
         announce_incident(tx, ctx, i, now, all);
-    for (const auto& i : claim_changed_incidents(tx))
+    for (const auto& i : claim_changed_incidents(tx)) {
         for (const auto& c : chats_of_incident(tx, i.incident_id)) {
             const texts::localizer v(ctx.texts, c.locale);
             auto change =
@@ -153,6 +170,8 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
             change.edited_message_key = incident_message_key(i, c);
             all.push_back(std::move(change));
         }
+        announce_incident(tx, ctx, i, now, all); // It may have become one that the author can fix.
+    }
     std::vector<std::pair<staff_chat, incident>> ended;
     const auto resolved = claim_resolved_incidents(tx);
     for (const auto& i : resolved)

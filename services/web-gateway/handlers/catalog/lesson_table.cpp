@@ -212,10 +212,16 @@ nlohmann::json lesson_table_figures(
     const page_translator& tr, const lesson_table_view& v, const std::vector<lesson_table_row>& rows)
 {
     const auto ready = std::ranges::count(v.media.existing, video_status::ready, &media_part::status);
-    const auto expected = std::ssize(v.media.existing) + std::ranges::count_if(rows, [](const auto& row) {
-        return row.videos.empty() && row.is_reported;
-    });
+    std::vector<std::int64_t> awaiting_video;
+    for (const auto& row : rows)
+        if (row.videos.empty() && row.is_reported)
+            awaiting_video.push_back(row.lesson->id);
+    const auto expected = std::ssize(v.media.existing) + std::ssize(awaiting_video);
     nlohmann::json out;
+    if (awaiting_video.size() > 1)
+        out["without_videos"] = {{"lesson_ids", awaiting_video},
+            {"sentence", tr.plural(say("{n} lesson has no video."), say("{n} lessons have no video."),
+                             std::ssize(awaiting_video))}};
     out["readiness"] =
         expected == 0 ? tr.text(say("No videos yet"))
                       : tr.plural(say("{ready} of {n} video is ready"),

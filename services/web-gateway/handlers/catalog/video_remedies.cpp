@@ -12,6 +12,7 @@
 #include "storage/catalog/media.hpp"
 
 #include <algorithm>
+#include <limits>
 
 namespace coursegate::web_gateway {
 namespace {
@@ -33,18 +34,28 @@ async::task<void> add_to_subscription(gateway& g, const actor& by, const media_v
         [&](db::transaction& tx) { record_added_to_subscription(tx, by, v.course.id, *video); });
 }
 
+// Never empty.
+std::vector<std::int64_t> named_lessons(form& sent)
+{
+    std::vector<std::int64_t> out;
+    for (const auto& id : sent.checked_boxes("lesson_"))
+        out.push_back(site::validate_number(id, "lesson", 1, std::numeric_limits<std::int64_t>::max()));
+    return out.empty() ? std::vector{sent.id("lesson")} : out;
+}
+
 } // namespace
 
 async::task<http::response> video_remedy_form(gateway& g, http::request& request, const visitor& who)
 {
     const auto course_id = path_id(request, "course_id");
     require_can_edit(who, course_id);
-    auto f = submitted_form(request);
+    auto f = submitted_form(request, form::signed_in_limits);
     const auto action =
         site::validate_one_of(f.text("action"), "action", {"add_to_subscription", "move", "needs_no_video"});
     const bool adds = action == "add_to_subscription", moves = action == "move";
     const auto video = adds ? f.text("video") : std::string();
-    const auto lesson_id = adds ? 0 : f.id("lesson");
+    const auto lessons = adds ? std::vector<std::int64_t>{0} : named_lessons(f);
+    const auto lesson_id = lessons.front();
     const auto target_id = moves ? f.id("to_lesson") : 0;
     f.reject_unread_fields();
 
@@ -55,7 +66,7 @@ async::task<http::response> video_remedy_form(gateway& g, http::request& request
         if (moves)
             move_videos(tx, by, v.course, lesson_id, target_id);
         else
-            mark_as_needing_no_video(tx, by, course_id, lesson_id);
+            mark_as_needing_no_video(tx, by, course_id, lessons);
     };
     auto error = co_await catch_form_error_text(
         g.pages, who, adds ? add_to_subscription(g, by, v, video) : g.db.transact(save));

@@ -3,27 +3,29 @@
 #include "handlers/middleware/admin_menu.hpp"
 #include "storage/operations/offline_daemons.hpp"
 
+#include "coursegate/faults/boomstream_errors.hpp"
+
 #include <nlohmann/json.hpp>
 
-#include <map>
 #include <set>
 
 namespace coursegate::web_gateway {
 namespace {
 
-// The problems that stop a whole course, and the part that each is reported as.
-const std::map<std::string, std::string> part_by_problem{{"stepik", "stepik"},
-    {"stepik_unavailable", "stepik"}, {"sweeps_late", "stepik-sync"}, {"boomstream", "boomstream"},
-    {"plan_limit", "boomstream"}, {"grants_failing", "boomstream"}, {"subscription_gone", "boomstream"},
-    {"calls_late", "boomstream-grant"}};
-
-std::set<std::string> stopped_daemons(db::transaction& tx)
+// The part that an operator has to look at. An author's own problem has none, or it would hide an outage.
+std::optional<std::string> failing_part_of(const faults::fault& problem)
 {
-    const auto offline = list_offline_daemons(tx);
-    std::set<std::string> out(offline.begin(), offline.end());
-    if (are_grants_halted(tx))
-        out.insert("boomstream-grant");
-    return out;
+    const auto& kind = problem.kind->name;
+    if (kind == "sweeps_late")
+        return "stepik-sync";
+    if (kind == "stepik_unavailable")
+        return "stepik";
+    if ((kind == "videos_waiting" || kind == "revocations_failing") && faults::is_outage(problem.detail))
+        return "boomstream";
+    if (kind == "writes_paused" || kind == "unlocking_stopped" ||
+        (kind == "videos_waiting" && problem.detail.empty()))
+        return "boomstream-grant";
+    return std::nullopt;
 }
 
 async::task<std::set<std::string>> failing_parts(gateway& g)
@@ -32,10 +34,11 @@ async::task<std::set<std::string>> failing_parts(gateway& g)
     try {
         if (cached_problems(g) == nullptr)
             co_await refresh_menu_state(g);
-        out = co_await g.db.snapshot(stopped_daemons);
+        const auto offline = co_await g.db.snapshot(list_offline_daemons);
+        out.insert(offline.begin(), offline.end());
         for (const auto& problem : *cached_problems(g))
-            if (const auto found = part_by_problem.find(problem.kind->name); found != part_by_problem.end())
-                out.insert(found->second);
+            if (const auto part = failing_part_of(problem))
+                out.insert(*part);
     }
     catch (const base::dependency_down&) {
         out.insert("database");

@@ -258,9 +258,29 @@ std::vector<site::alert> health_alerts(
         {"silent", false, tr.text(say("A service is not responding, so its checks are missing here."))},
         view.silent_daemons, rights_of(who));
     for (const auto& problem : view.problems)
-        if (out.emplace_back(problem_alert(tr, problem, who, links)).button.path == health_path)
+        if (problem.kind->name != "writes_paused" && // this page has more to say about it
+            out.emplace_back(problem_alert(tr, problem, who, links)).button.path == health_path)
             out.back().button = {};
     return out;
+}
+
+// The page's heading. The first match wins.
+nlohmann::json summary_json(
+    const page_translator& tr, const std::vector<faults::course_readiness>& courses, bool has_problems)
+{
+    using faults::course_readiness;
+    const auto summary = [&](std::string_view heading, const char* tone, const char* icon) {
+        return nlohmann::json{{"heading", tr.text(heading)}, {"tone", tone}, {"icon", icon}};
+    };
+    if (has_problems)
+        return summary(say("Some systems are having problems"), "moving", "warning");
+    if (std::ranges::any_of(courses, &course_readiness::queued))
+        return summary(say("Videos are being unlocked"), "", "clock");
+    if (!std::ranges::all_of(courses, &course_readiness::is_ready))
+        return summary(say("Some checks have not finished yet"), "", "clock");
+    if (std::ranges::any_of(courses, &course_readiness::needs_preview))
+        return summary(say("Playback is not confirmed"), "", "check");
+    return summary(say("All systems operational"), "open", "check");
 }
 
 site::alert missing_mail_alert(const page_translator& tr)
@@ -316,19 +336,20 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
     const bool is_paused = data["writes"].contains("paused");
     if (is_paused)
         alerts.insert(alerts.begin(),
-            {"paused", true, tr.text(say("Boomstream updates are paused")),
+            {"paused", true,
+                tr.text(say("Boomstream updates are paused, so new videos wait to be unlocked.")),
                 {data["writes"]["paused"].value("waits", "")}, {}, {},
                 {data["writes"]["paused"].value("sentence", ""),
                     tr.text(say("Nothing is lost. Pending updates will be applied in order."))}});
     data["alerts"] = site::alerts_json(std::move(alerts));
     data["nothing_needed"] = !needs_attention && !is_paused;
-    data["is_checked"] = std::ranges::all_of(found.readiness, &faults::course_readiness::is_checked);
     const auto unconfirmed = std::ranges::find_if(found.readiness, &faults::course_readiness::needs_preview);
     if (unconfirmed != found.readiness.end())
         data["unconfirmed"] = {{"course_id", unconfirmed->course_id},
             {"course_title", unconfirmed->course_title},
             {"may_preview", rights_of(who, right::course).can_edit(unconfirmed->course_id)}};
-    data["all_works"] = !needs_attention && !is_paused && data["failures"].empty();
+    data["summary"] =
+        summary_json(tr, found.readiness, needs_attention || is_paused || !data["failures"].empty());
     co_return render_admin_page(g, who, health_path, "health", std::move(data));
 }
 

@@ -6,34 +6,20 @@
 #include "handlers/operations/problem_students.hpp"
 
 #include <algorithm>
-#include <array>
 
 namespace coursegate::web_gateway {
 namespace {
 
 using texts::say;
 
-// What an alert says if one lesson has the problem.
-struct lesson_wording
-{
-    std::string_view kind, cause, button;
-};
-constexpr auto lesson_wordings = std::to_array<lesson_wording>({
-    {"video_missing", say("The video of “{lesson}” is missing"), say("Replace")},
-    {"video_not_in_subscription", say("The video of “{lesson}” is not in the subscription"),
-        say("Add to subscription")},
-    {"video_processing", say("The video of “{lesson}” is still processing"), say("View lesson")},
-    {"video_not_checked", say("The video of “{lesson}” could not be checked"), say("View lesson")},
-    {"lesson_without_video", say("“{lesson}” has no video"), say("Add video")},
-    {"lesson_disabled", say("Nobody can pass “{lesson}”"), say("View lesson")},
-});
+// The button of an alert about one lesson.
+constexpr std::pair<std::string_view, std::string_view> lesson_buttons[] = {{"video_missing", say("Replace")},
+    {"video_not_in_subscription", say("Add to subscription")}, {"lesson_without_video", say("Add video")}};
 
 // A team member sees every problem of the course, but fixing some requires other permissions.
 bool may_fix(const visitor& who, const staff_problem& problem)
 {
     const auto page = problem.help_page_path();
-    if (page == "/admin/problems#pause")
-        return rights_of(who, right::owner).repairs;
     const bool edits_course = problem.is_about_lessons() || problem.kind->name == "free_lessons" ||
                               problem.kind->name == "subscription_gone" ||
                               (page.starts_with("/admin/courses/") && std::ranges::count(page, '/') > 3);
@@ -53,8 +39,7 @@ std::string without_full_stop(std::string sentence)
 
 void name_lesson(site::alert& alert, const texts::localizer& tr, const staff_problem& problem)
 {
-    const auto wording = std::ranges::find(lesson_wordings, problem.kind->name, &lesson_wording::kind);
-    if (!problem.lesson_id || problem.detail.empty() || wording == lesson_wordings.end())
+    if (!problem.lesson_id || problem.detail.empty())
         return;
     alert.details.front() = problem.course_title + ". " + alert.cause;
     if (problem.is_critical())
@@ -62,10 +47,13 @@ void name_lesson(site::alert& alert, const texts::localizer& tr, const staff_pro
             say("{n} student cannot watch it"), say("{n} students cannot watch it"), problem.people)};
     else if (problem.people > 0)
         alert.facts.pop_back(); // the course
-    alert.cause = tr.text(wording->cause, {{"lesson", problem.detail}});
+    alert.cause = translate(tr, problem.headline());
     // The lesson's row says what a remedy does before it offers it.
     alert.button = {
-        tr.text(wording->button), path_of_lesson_row(problem.course_id.value_or(0), *problem.lesson_id)};
+        tr.text(say("View lesson")), path_of_lesson_row(problem.course_id.value_or(0), *problem.lesson_id)};
+    for (const auto& [kind, label] : lesson_buttons)
+        if (kind == problem.kind->name)
+            alert.button.label = tr.text(label);
 }
 
 } // namespace

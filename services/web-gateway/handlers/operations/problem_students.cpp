@@ -25,8 +25,8 @@ constexpr int problem_students_per_page = 200;
 // Those of the view catalog.problem_students.
 constexpr std::string_view kinds_with_students[] = {"video_missing", "video_not_in_subscription",
     "video_processing", "video_not_checked", "lesson_without_video", "students_not_connected", "plan_limit",
-    "grants_failing", "revocations_failing", "calls_late", "boomstream", "stepik", "stepik_unavailable",
-    "sweeps_late", stuck_on_tasks};
+    "videos_waiting", "revocations_failing", "boomstream", "stepik", "stepik_unavailable", "sweeps_late",
+    stuck_on_tasks};
 
 std::string_view blocked_reason_of(courses::task_state state)
 {

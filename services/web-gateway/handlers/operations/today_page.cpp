@@ -83,7 +83,7 @@ nlohmann::json readiness_json(const page_translator& tr, const std::vector<fault
     }
     return {{"ready", tr.number(ready)}, {"total", tr.number(earned)}, {"value", ready}, {"max", earned},
         {"has_earned", earned > 0}, {"shortfall", ready < earned ? tr.number(earned - ready) : ""},
-        {"is_checked", std::ranges::all_of(courses, &faults::course_readiness::is_checked)}};
+        {"is_checked", std::ranges::all_of(courses, &faults::course_readiness::is_ready)}};
 }
 
 nlohmann::json activity_json(const pages& p, const page_translator& tr, const today_view& m)

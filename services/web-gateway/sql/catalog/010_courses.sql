@@ -50,6 +50,16 @@ create or replace trigger bump_version after insert or update or delete on unloc
 create or replace trigger bump_version after insert or delete on free_lessons
     for each row execute function bump_map_version();
 
+-- A lesson that gets a video needs one after all, and so is reported if it loses that video again.
+create or replace function forget_needs_no_video() returns trigger language plpgsql as $$
+begin
+    delete from catalog.lessons_without_video where (course_id, lesson_id) = (new.course_id, new.lesson_id);
+    return null;
+end
+$$;
+create or replace trigger forget_needs_no_video after insert or update of lesson_id on lesson_media
+    for each row execute function forget_needs_no_video();
+
 -- For readers that must not see the keys in v_courses.
 create or replace view v_course_titles as
     select course_id, title, state, default_subscription, media_version, contact, archived_at, transferred_at, unlock_on_review
@@ -82,9 +92,14 @@ create or replace view served_courses as
 create or replace view v_open_problems as
     select f.slice, f.kind, f.course_id, coalesce(nullif(c.title, ''), c.course_id::text, '') as course_title, f.user_id, f.since,
            coalesce(f.n, 0) as n, coalesce(f.people, 0) as people, coalesce(f.detail, '') as detail,
-           coalesce(f.reasons, '[]') as reasons
+           coalesce(f.reasons, '[]') || coalesce((
+               select case when f.people is null then jsonb_build_array(jsonb_build_object(
+                       'text', 'Students who wait: {count}.', 'values', jsonb_build_object('count', students::text))) else '[]' end
+                   || jsonb_build_object('text', 'Lessons: {lessons}.', 'values', jsonb_build_object('lessons', lesson_titles))
+               from waiting_counts w where (w.course_id, w.kind) = (f.course_id, f.kind)
+                 and w.kind !~ '^(video|lesson)_'), '[]') as reasons -- those name their lessons in `detail`
     from accounts.v_problems f left join courses c using (course_id)
-    where f.course_id is null or c.state = 'connected' or f.kind in ('course_paused', 'revocations_failing')
+    where f.course_id is null or c.state = 'connected' or f.kind in ('course_paused', 'revocations_failing', 'videos_waiting')
        or f.slice <> 'stepik-sync' and f.kind <> 'external_buyers'
           and exists (select from served_courses s where s.course_id = f.course_id);
 
@@ -121,6 +136,13 @@ create or replace view v_free_lesson_requests as
 create or replace view v_video_previews as
     select preview_id, course_id, boom_media, subscription_code, ends_at from video_previews where ends_at > now();
 
+-- The lessons that lack a video, unless the author has said that they need none.
+create or replace view lessons_needing_video as
+    select course_id, lesson_id from learning.v_structure s
+    where not is_removed
+      and not exists (select from lesson_media m where (m.course_id, m.lesson_id) = (s.course_id, s.lesson_id))
+      and not exists (select from lessons_without_video n where (n.course_id, n.lesson_id) = (s.course_id, s.lesson_id));
+
 -- Lessons whose video cannot be watched, each with the kind of its problem and the number of students who have earned it.
 create or replace view lesson_problems as
     select 'video_' || case when status = 'ready' then 'not_checked' else status end as kind, course_id, lesson_id,
@@ -132,14 +154,12 @@ create or replace view lesson_problems as
       and (earned_count > 0 or not (select is_removed from learning.v_structure s
                                     where (s.course_id, s.lesson_id) = (m.course_id, m.lesson_id)))
     union all
-    select 'lesson_without_video', course_id, lesson_id, first_seen_at, (select count(*) from access.v_students_without_video w
-        where (w.course_id, w.lesson_id) = (l.course_id, l.lesson_id))
-    from (select course_id, lesson_id, first_seen_at from learning.v_structure s left join learning.v_added_lessons using (course_id, lesson_id)
-          where not is_removed and (first_seen_at is not null or (select true from access.v_grants g -- it had a video
-              where (g.course_id, g.lesson_id, g.state) = (s.course_id, s.lesson_id, 'confirmed')
-                and g.entitled_by is distinct from 'canary' limit 1))) l
-    where not exists (select from lesson_media m where (m.course_id, m.lesson_id) = (l.course_id, l.lesson_id))
-      and not exists (select from lessons_without_video n where (n.course_id, n.lesson_id) = (l.course_id, l.lesson_id))
+    select 'lesson_without_video', course_id, lesson_id, added.first_seen_at, waiting.students
+    from lessons_needing_video l join courses c using (course_id)
+    left join learning.v_added_lessons added using (course_id, lesson_id)
+    cross join lateral (select count(*) as students from access.v_students_without_video u
+        where (u.course_id, u.lesson_id) = (l.course_id, l.lesson_id) and (u.is_held or c.state = 'connected')) waiting
+    where waiting.students > 0 or added.first_seen_at is not null
     union all
     select 'lesson_disabled', course_id, lesson_id, null, 0 from learning.v_disabled_lessons l
     where exists (select from lesson_media m where (m.course_id, m.lesson_id) = (l.course_id, l.lesson_id))
@@ -153,22 +173,6 @@ create or replace view courses_needing_tokens as
     union all
     select course_id from courses left join learning.v_course_health using (course_id)
     where state = 'connected' and last_good_sweep_at is null;
-
--- The result of the main job in each running course, and in each paused or archived one with earned videos. A video counts
--- once for each student who has earned it.
-create or replace view v_course_readiness as
-    select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, v.earned,
-           greatest(v.ready - (select coalesce(sum(buyers), 0) from access.v_audit_findings f
-               where f.course_id = c.course_id and f.kind = 'buyers_missing'), 0) as ready, v.unchecked_videos,
-           (select last_good_sweep_at from learning.v_course_health h where h.course_id = c.course_id) as students_read_at,
-           exists (select from lesson_media m where m.course_id = c.course_id) as has_videos,
-           coalesce((select status from player_statuses p where p.course_id = c.course_id), 'unconfirmed') as player_status,
-           state <> 'connected' as is_paused
-    from courses c cross join lateral (
-        select coalesce(sum(earned_count), 0) as earned, coalesce(sum(ready_count), 0) as ready,
-               count(*) filter (where status = 'not_checked' or is_count_stale) as unchecked_videos
-        from access.v_video_statuses s where s.course_id = c.course_id) v
-    where (state = 'connected' or v.earned > 0) and course_id not in (table v_ended_courses);
 
 -- The failed attempts that amount to a problem: those of the last five students on one video, or in one course. An attempt
 -- has failed after a minute. A video that Boomstream has reported as broken has a problem of its own.
@@ -195,13 +199,10 @@ create or replace view v_problems as
     from used_subscriptions s join courses c using (course_id)
     where s.kind is null and s.set_at < now() - interval '1 minute' and c.boomstream_api_key_ciphertext is not null
     union all
-    select kind, course_id, null, min(since), null, max(affected.students), left(string_agg(distinct (select lesson_title
+    select kind, course_id, null, min(since), null, max(p.students), left(string_agg(distinct (select lesson_title
         from learning.v_structure s where (s.course_id, s.lesson_id) = (p.course_id, p.lesson_id)), '; '), 300), null
     from lesson_problems p join courses c using (course_id)
-    cross join lateral (select case when c.state = 'connected' or kind <> 'lesson_without_video' then p.students
-        else (select count(distinct user_id) from access.v_grants g -- during a pause, only they would get the video
-              where (g.course_id, g.lesson_id, g.state) = (p.course_id, p.lesson_id, 'confirmed')) end as students) affected
-    where course_id not in (table v_ended_courses) and (c.state = 'connected' or affected.students > 0)
+    where course_id not in (table v_ended_courses) and (c.state = 'connected' or p.students > 0)
     group by kind, course_id
     union all
     select case when course_id in (select course_id from player_statuses) and not bool_and(left_for_window)
@@ -210,6 +211,15 @@ create or replace view v_problems as
         from learning.v_structure s where (s.course_id, s.lesson_id) = (f.course_id, f.lesson_id)), '; '), 300), null
     from failing_playback f where course_id not in (table v_ended_courses)
     group by course_id
+    union all
+    select kind, course_id, null, since, null, students, error, null
+    from waiting_counts where kind = 'videos_waiting'
+    union all
+    select 'unlocking_stopped', null, null, null, null, null, null, null
+    where exists (select from access.v_stopped_unlocking)
+       or (select created_at from accounts.outbox order by id limit 1) < now() - interval '5 minutes'
+    union all
+    select 'writes_paused', null, null, paused_at, null, null, reason, null from accounts.v_boomstream_pause
     union all
     select 'course_paused', course_id, null, null, null, null, null, null from courses
     where state = 'paused' and archived_at is null and course_id not in (table v_ended_courses)

@@ -113,19 +113,3 @@ create or replace view blocked_videos as
     join courses c on c.course_id = b.course_id
     where d.reason = 'not_passed' and c.archived_at is null
         and exists (select from lesson_media m where (m.course_id, m.lesson_id) = (b.course_id, b.lesson_id));
-
--- The students behind the problems of the main job. A student may have several rows.
-create or replace view problem_students as
-    select kind, course_id, user_id from lesson_problems join access.v_grants g using (course_id, lesson_id)
-    where kind like 'video%' and g.state <> 'revoked'
-    union all
-    select kind, course_id, user_id from lesson_problems join access.v_students_without_video using (course_id, lesson_id)
-    union all
-    select 'students_not_connected', course_id, id from learning.v_unconnected_students join accounts.users using (stepik_user_id)
-    union all
-    select kind, course_id, user_id from accounts.v_user_enrollments, unnest('{stepik, stepik_unavailable, sweeps_late}'::text[]) kind
-    where left_at is null and not is_teacher
-    union all
-    select 'stuck_on_tasks', course_id, user_id from blocked_videos
-    union all
-    select kind, course_id, user_id from access.v_delayed_students;

@@ -271,13 +271,15 @@ std::vector<std::int64_t> list_lessons_awaiting_video(db::transaction& tx, std::
 }
 
 void mark_as_needing_no_video(
-    db::transaction& tx, const actor& by, std::int64_t course_id, std::int64_t lesson_id)
+    db::transaction& tx, const actor& by, std::int64_t course_id, const std::vector<std::int64_t>& lesson_ids)
 {
-    if (std::ranges::count(list_lessons_awaiting_video(tx, course_id), lesson_id) == 0)
-        return;
-    tx.exec(insert_lesson_without_video, course_id, lesson_id);
-    write_audit(
-        tx, by, "media.change", lesson_target(course_id, lesson_id), nullptr, {{"needs_video", false}});
+    for (const auto lesson_id : list_lessons_awaiting_video(tx, course_id)) {
+        if (std::ranges::count(lesson_ids, lesson_id) == 0)
+            continue;
+        tx.exec(insert_lesson_without_video, course_id, lesson_id);
+        write_audit(
+            tx, by, "media.change", lesson_target(course_id, lesson_id), nullptr, {{"needs_video", false}});
+    }
 }
 
 } // namespace coursegate::web_gateway

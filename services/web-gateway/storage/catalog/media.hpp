@@ -56,7 +56,7 @@ void record_added_to_subscription(
 // Lessons that were added on Stepik, and about whose video the author has not decided.
 std::vector<std::int64_t> list_lessons_awaiting_video(db::transaction& tx, std::int64_t course_id);
 // Does nothing for any other lesson.
-void mark_as_needing_no_video(
-    db::transaction& tx, const actor& by, std::int64_t course_id, std::int64_t lesson_id);
+void mark_as_needing_no_video(db::transaction& tx, const actor& by, std::int64_t course_id,
+    const std::vector<std::int64_t>& lesson_ids);
 
 } // namespace coursegate::web_gateway

@@ -11,20 +11,10 @@ constexpr db::statement select_offline_daemons{"accounts.select_offline_daemons"
     where (service <> 'telegram-bot' or exists (select from telegram.v_bots))
     except select application_name from pg_stat_activity where datname = current_database() order by 1)"};
 
-// boomstream-grant counts the students of each video every minute, also while nobody passes a lesson.
-constexpr db::statement select_halted_grants{"accounts.select_halted_grants", R"(
-    select where exists (select from accounts.v_boomstream_pause)
-      or (select bool_and(is_count_stale) from access.v_video_statuses))"};
-
 constexpr db::statement select_missing_mail_server{
     "telegram.select_missing_mail_server", "select from telegram.v_mail_setup where not has_server"};
 
 } // namespace
-
-bool are_grants_halted(db::transaction& tx)
-{
-    return !tx.exec(select_halted_grants).empty();
-}
 
 bool is_mail_server_missing(db::transaction& tx)
 {

@@ -11,9 +11,6 @@ namespace coursegate::web_gateway {
 // The enabled daemons without a connection, by name. telegram-bot counts only once a bot has been set up.
 std::vector<std::string> list_offline_daemons(db::transaction& tx);
 
-// Whether an operator has paused the updates of Boomstream, or boomstream-grant hangs.
-bool are_grants_halted(db::transaction& tx);
-
 // Whether the daemon that sends notifications has reported that it has no mail server.
 bool is_mail_server_missing(db::transaction& tx);
 

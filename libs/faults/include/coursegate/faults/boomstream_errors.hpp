@@ -15,4 +15,7 @@ bool needs_author(std::string_view boomstream_message);
 // Whether a retry is known to be enough. Neither this nor needs_author() holds for an error that is not recognized.
 bool is_temporary(std::string_view boomstream_message);
 
+// Whether Boomstream is down, overloaded or out of our reach. An author can do nothing about that.
+bool is_outage(std::string_view boomstream_message);
+
 } // namespace coursegate::faults

@@ -48,6 +48,7 @@ struct fault
 
     bool is_critical() const;                       // otherwise it is a warning
     texts::phrase sentence() const;                 // what is broken
+    texts::phrase headline() const;                 // the same, with the lesson if only one is concerned
     texts::phrase impact() const;                   // how many are concerned; may have no text
     std::vector<texts::phrase> explanation() const; // `reasons`, then `detail`
     std::string help_page_path() const;             // the path on the site where help is

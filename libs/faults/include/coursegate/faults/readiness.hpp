@@ -1,5 +1,5 @@
 // The result of the main job in one figure for each course. The site, the bot, coursegate-ctl and the metrics all read it
-// here. A shortfall is either work in progress, or belongs to a problem (faults.hpp).
+// here. It counts the rows of catalog.waiting_students.
 #pragma once
 
 #include "coursegate/db/pool.hpp"
@@ -18,7 +18,11 @@ struct course_readiness
     std::string course_title;
     // A video counts once for each student. Both counts may be a minute or two old.
     std::int64_t earned = 0;
-    std::int64_t ready = 0; // Boomstream has confirmed both the video and the student's code
+    std::int64_t ready = 0;        // Boomstream has confirmed both the video and the student's code
+    std::int64_t overdue = 0;      // have waited for five minutes; each belongs to a problem
+    std::int64_t queued = 0;       // have waited as long, but in a queue that moves
+    std::int64_t minutes_left = 0; // until that queue is empty
+    bool are_counts_current = false;
     std::int64_t unchecked_videos = 0;
     std::optional<base::time_point> students_read_at{}; // the end of the last complete sweep
     bool has_videos = false;
@@ -29,7 +33,12 @@ struct course_readiness
     {
         return !is_paused && has_videos && player_status == faults::player_status::unconfirmed;
     }
-    bool is_checked() const { return (is_paused || students_read_at) && unchecked_videos == 0; }
+    bool is_checked() const
+    {
+        return (is_paused || students_read_at) && are_counts_current && unchecked_videos == 0;
+    }
+    // No reader may call a course healthy unless this holds, whatever its problems are.
+    bool is_ready() const { return is_checked() && overdue + queued == 0; }
     std::vector<texts::phrase> sentences() const;
 };
 

@@ -21,6 +21,7 @@ struct fault_kind
     std::string runbook;             // the anchor in docs/operations/runbook.md; only for operators
     std::string command;             // the command that fixes it; empty: use `page`
     bool is_critical = false;        // people do not get what they have earned or bought
+    bool is_notice = false;          // authors can do nothing about it, so they get no message
 };
 
 } // namespace coursegate::slices
