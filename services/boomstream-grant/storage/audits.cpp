@@ -268,6 +268,21 @@ constexpr db::statement record_missing{"access.record_missing", R"(
     on conflict (course_id, kind, subscription_code) do update
     set buyers = excluded.buyers)"};
 
+// A repair that did not last is not believed a second time, until an audit finds the buyer. $2: the audit
+constexpr db::statement count_lost_again{"access.count_lost_again", R"(
+    select count(*)::int as buyers
+    from buyers b
+    where course_id = $1
+      and (state, reason) = ('gone', 'not in Boomstream''s list')
+      and settled_at >= (select started_at from audits where request_id = $2)
+      and exists (
+        select from buyers earlier
+        where (earlier.user_id, earlier.subscription_code, earlier.scope, earlier.state, earlier.reason)
+            = (b.user_id, b.subscription_code, b.scope, b.state, b.reason)
+          and earlier.settled_at between b.created_at - interval '1 day' and b.created_at
+          and b.created_at > now() - interval '3 days'
+      ))"};
+
 constexpr db::statement delete_missing{
     "access.delete_missing", "delete from audit_findings where course_id = $1 and kind = 'buyers_missing'"};
 
@@ -480,10 +495,14 @@ void finish_audit(db::transaction& tx, const audit_request& a, const audit_resul
     outbox::add(tx, service_name, done);
     if (!e.failed) {
         delete_obsolete_findings(tx, a.course_id); // an event may have been lost
-        if (e.still_missing == 0)
+        const int still_missing =
+            e.still_missing +
+            (e.repaired > 0 ? get<int>(tx.exec(count_lost_again, a.course_id, a.request_id)[0], "buyers")
+                            : 0);
+        if (still_missing == 0)
             tx.exec(delete_missing, a.course_id);
         else if (!a.dry_run || !a.daily || daily_budget == 0) // else the repair follows at once
-            tx.exec(record_missing, a.course_id, e.still_missing);
+            tx.exec(record_missing, a.course_id, still_missing);
     }
     if (a.daily && a.dry_run && !e.failed && daily_budget > 0 &&
         e.missing + e.extra + e.wrong_expiry_count > 0)

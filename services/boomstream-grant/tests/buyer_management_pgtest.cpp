@@ -347,3 +347,25 @@ TEST_CASE("lost buyers are reported until an audit finds them all")
         CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
     });
 }
+
+TEST_CASE("a buyer that is lost again after its repair is reported until an audit finds it")
+{
+    school s;
+    const auto findings = [&] {
+        return s.query_value("select kind || ' ' || buyers from access.v_audit_findings");
+    };
+    const auto lose_and_repair = [&]() -> async::task<void> {
+        s.stub.buyers["SUB11"].clear();
+        co_await s.request_audit(false, 10);
+        co_await s.until("repaired", [&] { return s.stub.count_buyers("SUB11") == 1 && s.is_idle(); });
+    };
+    s.run_scenario([&]() -> async::task<void> {
+        co_await s.unlock_lesson();
+        co_await lose_and_repair();
+        CHECK(findings() == "(none)");
+        co_await lose_and_repair();
+        co_await s.until("reported", [&] { return findings() == "buyers_missing 1"; });
+        co_await s.run_audit();
+        CHECK(findings() == "(none)");
+    });
+}
