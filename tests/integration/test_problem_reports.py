@@ -144,7 +144,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         + lesson_sql(17, "2021-01-01"),
         "delete from learning.stepik_lessons; delete from learning.stepik_modules",
     ),
-    "students_unread": (
+    "stepik_incomplete": (
         "update learning.courses set skipped_pages = 1 where course_id = 5",
         "update learning.courses set skipped_pages = 0",
     ),

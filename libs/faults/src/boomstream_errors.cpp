@@ -54,7 +54,8 @@ constexpr auto known_errors = std::to_array<known_error>({
         say("Boomstream sent a response that we cannot read.")},
     {{"looked for in the list"}, say("We are checking that Boomstream has saved the access code.")},
     {{"no reason given"}, say("Boomstream rejected the request without giving a reason.")},
-    {{"timed out", "timeout", "failed unexpectedly"}, say("Boomstream is not responding."), remedy::wait},
+    {{"timed out", "timeout", "failed unexpectedly", "too many recent failures"},
+        say("Boomstream is not responding."), remedy::wait},
 });
 
 const known_error* find_known_error(std::string_view message)

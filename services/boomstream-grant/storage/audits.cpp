@@ -412,6 +412,11 @@ void record_subscription_problem(
                                          : tx.exec(insert_gone_finding, course_id, subscription, problem);
     if (changed.affected_rows() == 0)
         return;
+    if (problem.empty()) { // A subscription that was created again has lost its buyers.
+        constexpr int max_repairs = 1000;
+        tx.exec(insert_audit, base::new_uuid(), course_id, false, max_repairs, service_name);
+        tx.wake_after_commit(audits_topic);
+    }
     request_video_checks(tx, course_id);
     tx.exec(recheck_free_videos, course_id, subscription);
     tx.wake_after_commit(free_videos_topic);

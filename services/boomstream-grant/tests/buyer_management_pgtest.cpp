@@ -309,7 +309,13 @@ TEST_CASE("a deleted subscription is reported as long as the course uses it")
         co_await s.run_audit();
         CHECK(s.query_value("select kind || ' ' || subscription_code from access.v_audit_findings") ==
               "subscription_gone SUB11");
+        s.stub.buyers["SUB11"].clear(); // It is created again, without its buyers.
         co_await s.run_audit();
+        co_await s.until("restored", [&] {
+            return s.stub.count_buyers("SUB11") == 1 &&
+                   s.query_number("select count(*) from access.audits where finished_at is null") == 0 &&
+                   s.is_idle();
+        });
         CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
 
         // Nor is it reported once the videos and the students have moved to another one.

@@ -196,9 +196,11 @@ TEST_CASE_METHOD(
     poll(true);
     CHECK(problems().empty());
     poll(true);
-    CHECK(problems() == "students_unread 1");
+    CHECK(problems() == "stepik_incomplete 1");
     poll(false);
     CHECK(problems().empty());
+    sql("update courses set structure_failures = 3");
+    CHECK_THAT(query_value("select reasons from v_problems"), Catch::Contains("lessons and tasks"));
 }
 
 TEST_CASE_METHOD(free_course, "failed refreshes keep the token, and become a course problem", "[free]")

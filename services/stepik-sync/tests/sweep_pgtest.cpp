@@ -503,7 +503,8 @@ TEST_CASE_METHOD(world, "a page that keeps failing costs only its own rows, and 
     deliver_work();
     CHECK(query_value("select outcome || ' ' || rows_read from sweeps order by started_at desc limit 1") ==
           "good 3");
-    CHECK(query_value("select string_agg(kind || ' ' || people, '') from v_problems") == "students_unread 1");
+    CHECK(
+        query_value("select string_agg(kind || ' ' || people, '') from v_problems") == "stepik_incomplete 1");
     run_full_sweep();
     CHECK(query_value("select count(*) from v_problems") == "0");
 }

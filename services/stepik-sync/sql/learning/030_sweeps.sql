@@ -91,18 +91,15 @@ create or replace view v_problems as
     from v_course_health
     where not ok and (problems <> '{}' or problem_names <> '{}')
     union all
-    select 'students_unread', course_id, null, null, null, max(students), null, null
-    from (
-      select course_id, skipped_pages * page_rows as students
-      from courses
-      where skipped_pages > 0
-      union all
-      select course_id, count(*)::int
-      from unread_students
-      where course_id in (select course_id from course_health where ok) -- otherwise all of them are reported
-      group by course_id
-    ) unread
-    group by course_id
+    select 'stepik_incomplete', course_id, null, null, null, nullif(greatest(skipped_pages * page_rows, unread.students), 0), null,
+      case when structure_failures >= 3 then
+        jsonb_build_array(jsonb_build_object('text', 'We cannot read the lessons and tasks, so changes to them do not count yet.'))
+      end
+    from courses c
+    cross join lateral (select count(*)::int as students from unread_students u where u.course_id = c.course_id) unread
+    where skipped_pages > 0
+      or (unread.students > 0 or structure_failures >= 3)
+        and course_id in (select course_id from course_health where ok) -- otherwise the whole course is reported
     union all
     select 'students_not_connected', course_id, null, min(unconnected_since), null, count(*)::int, null, null
     from v_unconnected_students

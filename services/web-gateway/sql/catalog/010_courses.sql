@@ -136,6 +136,8 @@ create or replace view v_free_lesson_requests as
 create or replace view v_video_previews as
     select preview_id, course_id, boom_media, subscription_code, ends_at from video_previews where ends_at > now();
 
+create or replace view courses_missing_subscription as select course_id from access.v_audit_findings where kind = 'subscription_gone';
+
 -- The lessons that lack a video, unless the author has said that they need none.
 create or replace view lessons_needing_video as
     select course_id, lesson_id from learning.v_structure s
@@ -203,6 +205,7 @@ create or replace view v_problems as
         from learning.v_structure s where (s.course_id, s.lesson_id) = (p.course_id, p.lesson_id)), '; '), 300), null
     from lesson_problems p join courses c using (course_id)
     where course_id not in (table v_ended_courses) and (c.state = 'connected' or p.students > 0)
+      and not (kind like 'video\_%' and course_id in (table courses_missing_subscription)) -- that is the cause of all
     group by kind, course_id
     union all
     select case when course_id in (select course_id from player_statuses) and not bool_and(left_for_window)

@@ -6,12 +6,11 @@
 create or replace view missing_videos as
     -- Its code does not play.
     select v.course_id, v.lesson_id, v.user_id, v.boom_media, v.since, true as has_grant, v.is_queued, v.error,
-        case when s.status not in ('ready', 'not_checked') then 'video_' || s.status
+        case when v.course_id in (table courses_missing_subscription) then 'subscription_gone'
+             when s.status not in ('ready', 'not_checked') then 'video_' || s.status
              when exists (select from accounts.v_boomstream_pause) then 'writes_paused'
              when exists (select from access.v_stopped_unlocking) then 'unlocking_stopped'
              when v.course_id in (select course_id from access.v_provider_health where not ok) then 'boomstream'
-             when (v.course_id, v.subscription_code) in (select course_id, subscription_code from access.v_audit_findings
-                 where kind = 'subscription_gone') then 'subscription_gone'
              when v.error ~* 'buyer limit|quota|tariff' then 'plan_limit'
              when v.is_refused then 'refused' end as likely_kind
     from access.v_undelivered_videos v
@@ -21,7 +20,8 @@ create or replace view missing_videos as
     where v.subscription_code = coalesce(m.subscription_code, c.default_subscription)
     union all
     -- The code is in order, but the video is not.
-    select course_id, lesson_id, g.user_id, boom_media, greatest(s.status_since, g.queued_at), true, false, null, 'video_' || s.status
+    select course_id, lesson_id, g.user_id, boom_media, greatest(s.status_since, g.queued_at), true, false, null,
+        case when course_id in (table courses_missing_subscription) then 'subscription_gone' else 'video_' || s.status end
     from access.v_video_statuses s join lesson_media m using (course_id, boom_media)
     cross join lateral (select user_id, queued_at from access.v_grants g
         where (g.course_id, g.lesson_id, g.state) = (m.course_id, m.lesson_id, 'confirmed') and m.boom_media = any (g.videos) offset 0) g
@@ -92,7 +92,8 @@ create or replace view v_course_readiness as
 
 -- The students behind the problems of the main job. A student may have several rows.
 create or replace view problem_students as
-    select kind, course_id, user_id from waiting_students
+    select kind, course_id, user_id from (select distinct kind, course_id from v_open_problems) p -- so that other kinds skip the view
+    cross join lateral (select user_id from waiting_students w where (w.course_id, w.kind) = (p.course_id, p.kind) offset 0) w
     union all
     select kind, course_id, user_id from lesson_problems join access.v_grants g using (course_id, lesson_id)
     where kind = 'video_not_checked' and g.state <> 'revoked'
