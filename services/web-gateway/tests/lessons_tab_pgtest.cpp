@@ -65,7 +65,9 @@ TEST_CASE("earned lessons that never had a video are one problem, and one click 
             " values ('" +
             c.anna + "', 5, " + std::to_string(lesson) + ", false, 'no_video', '', true)");
     };
-    const auto is_reported = [&] { return c.author.get("/admin/problems").contains("no video"); };
+    const auto is_reported = [&] {
+        return c.author.get("/admin/problems").contains("Not every lesson has a video");
+    };
     CHECK_FALSE(is_reported());
     earn(502);
     earn(503);

@@ -67,7 +67,6 @@ class Lesson:
     is_new: bool = True  # it was added after the course was connected
     is_known: bool = True  # we have read it at least once
     is_deleted: bool = False
-    had_video: bool = False
 
     @property
     def rule(self):
@@ -278,7 +277,6 @@ class Model:
             for lesson in self.lessons:
                 access, course = self.access[student, lesson], lesson.course
                 access.watched = playing.get((student, lesson))
-                lesson.had_video |= bool(lesson.video)
                 if course in student.courses or student in course.unseen:
                     is_seen = self.can_read(student, course) and not {student, lesson} & course.unseen
                     if self.has_solved(student, lesson) and not lesson.is_deleted:

@@ -77,12 +77,22 @@ class Verdict:
             return set()
         if not video:
             is_awaited = lesson.is_new or any(school.access[student, lesson].watched for student in holders)
-            is_awaited |= not course.is_paused and any(school.has_earned(s, lesson) == YES for s in school.accounts())
+            is_awaited |= any(self._waits_for_upload(student, lesson) for student in school.accounts())
             return {"lesson_without_video"} if is_awaited and not lesson.is_deleted else set()
         kinds = set() if video.is_unseen else {video.cause()} - {None, "video_processing"}
         if lesson.disabled_tasks and not lesson.tasks and lesson.rule == "on_pass":
             kinds |= set() if course.is_paused or lesson.is_deleted else {"lesson_disabled"}
         return kinds
+
+    def _waits_for_upload(self, student, lesson):
+        school = self.school
+        if (
+            lesson.course.is_paused
+            or school.is_locked(student, lesson)
+            or school.why_unreadable(student, lesson.course)
+        ):
+            return False
+        return school.rule_allows(student, lesson) == YES
 
     def _judge(self, student, lesson, stage, sentence, problems):
         school, earned = self.school, self.school.has_earned(student, lesson)

@@ -69,7 +69,7 @@ create or replace view waiting_students as
 -- The result of the main job in each running course, and in each paused or archived one with earned videos. A video counts
 -- once for each student who has earned it.
 create or replace view v_course_readiness as
-    select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, v.earned + w.without_grant as earned,
+    select course_id, coalesce(nullif(title, ''), course_id::text) as course_title, greatest(v.earned + w.without_grant, w.videos) as earned,
            greatest(least(v.ready, v.earned + w.without_grant - w.videos) - (select coalesce(sum(buyers), 0)
                from access.v_audit_findings f where f.course_id = c.course_id and f.kind = 'buyers_missing'), 0) as ready,
            v.unchecked_videos,
