@@ -12,7 +12,7 @@ using texts::say;
 
 // The author is notified only after this many failed calls in a row.
 constexpr int min_failures_to_report = 3;
-constexpr std::chrono::minutes max_harmless_pause{5};
+constexpr std::chrono::minutes max_harmless_delay{3}; // by Stepik's rate limit
 constexpr std::size_t max_steps_listed = 5;
 
 // What counts is when the students were last read, however busy the sweep is. A page takes a second of the sweeps' half
@@ -100,7 +100,7 @@ void add_sync_problems(const connection_facts& facts, base::time_point now, std:
         out.push_back({"rate_limited",
             {say("The Stepik rate limit was reached. Sync resumes at {when}."), {},
                 {{"when", *facts.rate_limited_until}}},
-            *facts.rate_limited_until > now + max_harmless_pause});
+            sweep_overdue_by(facts, now) + (*facts.rate_limited_until - now) > max_harmless_delay});
     if (facts.structure_synced_at && facts.lessons == 0)
         out.push_back({"structure_empty",
             {say("Stepik shows no lessons in this course. Check that the course has lessons and that the "
