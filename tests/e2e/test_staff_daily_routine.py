@@ -154,7 +154,6 @@ def test_team_works_through_a_morning_from_today(world):
     students = world.control("POST", "/students", {"course": COURSE, "count": STUDENTS})["students"]
     lessons = [lesson for lesson, steps in world.connect_course() if steps > 0][:3]
     world.attach_videos(lessons)
-    world.mark_other_lessons_as_needing_no_video()
     eventually(
         60,
         "the first sweep is over",

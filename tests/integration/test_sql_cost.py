@@ -59,7 +59,6 @@ def school():
         world.start_all(stepik_sync={"STEPIK_SWEEP_SECONDS": "3600"})
         first, *newcomers = world.enrol(REPEATS + 1)
         world.attach_videos([lesson for lesson, steps in world.connect_course() if steps])
-        world.mark_other_lessons_as_needing_no_video()
         swept = "select 1 from learning.v_course_health where last_good_sweep_at is not null"
         eventually(120, "the first sweep ends", lambda: world.sql(swept))
         pass_and_await_grant(world, first, first_lesson(world))  # this one also waits for the address trial

@@ -378,7 +378,6 @@ def record_conversations(world, mailbox, mail_port):
     world.start("telegram-bot")
     lessons = [l for l, steps in world.connect_course() if steps > 0]
     world.attach_videos(lessons[:3])
-    world.mark_other_lessons_as_needing_no_video()
     people = {}
     for language in LANGUAGES:
         people[language] = world.enrol(2)

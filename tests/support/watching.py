@@ -13,7 +13,6 @@ class WatchingSchool:
         (self.student,) = world.control("POST", "/students", {"course": COURSE, "count": 1})["students"]
         lessons = [lesson for lesson, tasks in world.connect_course() if tasks > 0][:2]
         world.attach_videos(lessons)
-        world.mark_other_lessons_as_needing_no_video()
         self.lesson, self.email = lessons[0], self.student["email"]
         account = {"email": self.email, "stepik_user_id": self.student["user"], "locale": "en"}
         link_account(world, self.student["user"], world.gateway("POST", "/v1/users", account)["id"])

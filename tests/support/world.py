@@ -537,12 +537,9 @@ class World:
             out.append((student["user"], user))
         return out
 
-    def mark_other_lessons_as_needing_no_video(self):
-        """Otherwise Health reports the lessons that students have earned."""
-        self.sql("insert into catalog.lessons_without_video (course_id, lesson_id) table catalog.lessons_needing_video")
-
     def attach_videos(self, lesson_ids, single=True):
-        """A video for each lesson, all in one subscription: of type single, or else the group."""
+        """A video for each lesson, all in one subscription: of type single, or else the group. The other lessons are
+        marked as needing none, or Health would report those that students earn."""
         listed = self.control("GET", "/subscriptions")
         video = {l["lesson"]: l for l in listed["lessons"]}
         self.gateway(
@@ -560,6 +557,7 @@ class World:
                 ]
             },
         )
+        self.sql("insert into catalog.lessons_without_video (course_id, lesson_id) table catalog.lessons_needing_video")
 
     def visitor(self, email):
         """Returns a signed-in Visitor."""
