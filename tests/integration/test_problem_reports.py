@@ -418,10 +418,13 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
     assert not status["ok"] and sorted(f["kind"] for f in status["problems"]) == sorted(
         of_operators
     ), f"status reports {status['problems']}"
+    # doctor adds the author's problems of a course with an overdue student, and an earned video that is not checked.
+    runbooks = dict.fromkeys(("plan_limit", "revocations_failing", "video_not_checked"), "grantsdelayed")
+    runbooks |= {name: kind["runbook"] for name, kind in of_operators.items()}
     for name, kind in KINDS.items():
         sentence = kind["says"][0].replace("{n}", "1").rstrip(".")
         pages = [f["runbook"].split("#")[1] for f in doctor["findings"] if sentence in f["message"]]
-        assert pages == ([kind["runbook"]] if name in of_operators else []), f"{name}: doctor leads to {pages}"
+        assert pages == ([runbooks[name]] if name in runbooks else []), f"{name}: doctor leads to {pages}"
     eventually(60, "the metric is 1 for each kind", lambda: fault_metrics(world) == dict.fromkeys(KINDS, 1))
     # The authors' own problems, such as a rejected Boomstream key, are not the operator's.
     failing = set(call(world.gateway_url, "GET", "/healthz?deep=1")[1]["failing"])

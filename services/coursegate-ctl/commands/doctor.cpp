@@ -342,7 +342,9 @@ void check_backups(diagnostics& x, db::session& owner)
 void add_author_findings(diagnostics& x, const system_state& state, const faults::course_readiness& course)
 {
     for (const auto& problem : state.author_faults) {
-        if (problem.course_id != course.course_id || (problem.people == 0 && !problem.is_critical()) ||
+        const bool concerns_students = problem.people > 0 || problem.is_critical();
+        const bool may_lack_videos = course.overdue > 0 || problem.kind->name == "video_not_checked";
+        if (problem.course_id != course.course_id || !concerns_students || !may_lack_videos ||
             faults::is_visible_to(*problem.kind, "operator"))
             continue;
         auto what = format_problem(problem);
@@ -364,8 +366,7 @@ void check_operations(diagnostics& x, db::session& owner)
     for (const auto& course : state.readiness) {
         x.notes["work"].push_back(
             fmt::format("course {}: {}", course.course_id, in_english(course.sentences())));
-        if (course.overdue + course.unchecked_videos > 0)
-            add_author_findings(x, state, course);
+        add_author_findings(x, state, course);
     }
     for (const auto& o : state.outboxes)
         if (o.oldest_seconds > 60)
