@@ -12,10 +12,10 @@ bool plays_video(const coverage& covers, const std::string& video)
     return covers.is_scope_open(video) || (covers.is_scope_open(whole_group) && covers.has_video(video));
 }
 
-// A pause holds back only a lesson that the student never had, so its video has nothing to wait for.
+// The former lesson may have other terms, such as a purchase. So only the new one says whether the video may play.
 bool may_keep_video(const lesson_decision& new_place)
 {
-    return new_place.action != access_action::revoke && new_place.reason != reason::course_paused;
+    return new_place.open || new_place.lacks == reason::no_subscription;
 }
 
 } // namespace
