@@ -117,8 +117,13 @@ inline constexpr kept_history kept_histories[]{
         "link_stepik other; lock other A1; unlock ann A1; link_stepik ann; link_to_new_account; buy_course ann A for_good"},
     {"a purchase in a paused course does not revive the code of a video that has moved",
         "solve A1; end_access ann A yesterday; link_to_new_account; move_video A2 A3; pause A; buy_course other A for_a_day"},
+    {"a purchase of a lesson does not revive the expired code of a video that has left it",
+        "solve A1; end_access ann A yesterday; link_to_new_account; move_video A1 A3; buy_lesson other A1 for_a_day"},
     {"a lesson that never had a video is reported", "solve A3; wait_a_day"},
+    {"a student is reported whose video is replaced while a call is unanswered",
+        "break_boomstream lost_request additions; unlock other A1; solve A4; set_video_subscription A2 G2; replace_video A1 V6; repair_boomstream"},
     {"an erased account waits for no video", "solve A3; erase ann"},
+    {"nobody waits for the video of a rule that was taken back", "set_rule A3 always; set_rule A3 on_pass"},
     {"both courses report the student whose shared buyer fails",
         "solve A1; solve B1; break_boomstream rejected all; replace_video A1 V5; replace_video B1 V5; wait_a_day; repair_boomstream"},
 };

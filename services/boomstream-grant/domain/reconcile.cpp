@@ -37,12 +37,15 @@ const desired_grant* find_desired(const lesson_decision& decision, const std::st
     return found == decision.desired.end() ? nullptr : &*found;
 }
 
-// The lesson lacks a video or a subscription, or the subscription's type is unknown.
-bool is_undeliverable(const lesson_decision& decision)
+// The lesson has no video, or one of its videos has no subscription of a known type.
+bool is_undeliverable(const course_settings& course, const lesson_decision& decision)
 {
-    return decision.desired.empty() &&
-           (decision.action == access_action::deliver || decision.lacks == reason::no_video ||
-               decision.lacks == reason::no_subscription);
+    if (decision.action != access_action::deliver)
+        return decision.lacks == reason::no_video || decision.lacks == reason::no_subscription;
+    std::size_t delivered = 0;
+    for (const auto& desired : decision.desired)
+        delivered += desired.covers.videos.size();
+    return delivered < course.media.at(decision.lesson_id).size();
 }
 
 // Whether the course has videos, and all of them are in other subscriptions.
@@ -150,8 +153,8 @@ void planner::withdraw_grant(planned_grant& planned)
 
 void planner::record_decision(std::int64_t course_id, const lesson_decision& decision)
 {
-    published_verdict now{
-        decision.open, std::string(to_string(decision.reason)), decision.detail, is_undeliverable(decision)};
+    published_verdict now{decision.open, std::string(to_string(decision.reason)), decision.detail,
+        is_undeliverable(*courses_.at(course_id), decision)};
     const auto before = student_.decisions.find({course_id, decision.lesson_id});
     if (before != student_.decisions.end() && before->second == now)
         return;

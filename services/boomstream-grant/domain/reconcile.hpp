@@ -74,8 +74,7 @@ struct published_verdict
     bool open = false;
     std::string reason;
     std::string detail;
-    bool is_undeliverable =
-        false; // earned, but the author has to supply something before a grant can be made
+    bool is_undeliverable = false; // earned, but a video or a subscription is missing
     bool operator==(const published_verdict&) const = default;
 };
 

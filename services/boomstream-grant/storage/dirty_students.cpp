@@ -75,7 +75,12 @@ const std::string insert_dirty_course_sql = marking(R"(
           select e.user_id
           from v_entitlements e
           where e.course_id = $1
-          -- A manual grant may still wait for its lesson's video.
+          -- Whoever waits for a video is counted by Health, until the lesson is decided again.
+          union
+          select d.user_id
+          from lesson_decisions d
+          where d.course_id = $1 and d.is_undeliverable
+          -- A manual grant may still wait for the end of a pause.
           union
           select r.user_id
           from requests r

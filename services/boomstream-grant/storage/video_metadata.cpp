@@ -149,11 +149,15 @@ constexpr db::statement update_video_counts{"access.update_video_counts", R"(
       left join catalog.v_lesson_media using (course_id, boom_media)
     ),
     unfinished as materialized (
-      select course_id, lesson_id, count(*) as n
-      from grants
+      select course_id, lesson_id, count(distinct user_id) as n
+      from grants g
       where course_id = any (array(select course_id from due))
         and state in ('pending', 'requested', 'failed')
         and entitled_by is distinct from 'canary'
+        and not exists ( -- A student who is moving to another subscription has two grants.
+          select from grants former
+          where (former.user_id, former.course_id, former.lesson_id, former.state) = (g.user_id, g.course_id, g.lesson_id, 'confirmed')
+        )
       group by 1, 2
     )
     update media m

@@ -174,6 +174,7 @@ TEST_CASE("no subscription and a deleted account are reasons too")
     w.add_lesson(12);
     w.attach_video(11, "MEDIA011");
     w.attach_video(12, "MEDIA012", "SUB12");
+    w.attach_video(12, "MEDIA013", "", 2);
     const auto anna = w.add_user(101), deleted = w.add_user(102, "");
     w.run_scenario([&]() -> async::task<void> {
         co_await w.record_and_deliver_pass(101, 11);
@@ -183,8 +184,14 @@ TEST_CASE("no subscription and a deleted account are reasons too")
                    w.decision_reason(deleted, 12) == "no_code";
         });
         CHECK(w.query_number("select count(*) from access.grants") == 0);
+        CHECK(w.stub.count_changes() == 0);
+
+        co_await w.record_and_deliver_pass(101, 12);
+        co_await w.wait_for_grant_state(anna, 12, "confirmed");
     });
-    CHECK(w.stub.count_changes() == 0);
+    CHECK(w.query_value(
+              "select string_agg(boom_media, ' ' order by boom_media) from catalog.waiting_students") ==
+          "MEDIA011 MEDIA013");
 }
 
 TEST_CASE("two instances never make one call twice")

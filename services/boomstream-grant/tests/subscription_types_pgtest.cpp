@@ -1,6 +1,7 @@
 // How a course changes from a group to a single subscription, and in which order videos unlock there.
 #include "coursegate/events/device_reset_requested.hpp"
 #include "fixture.hpp"
+#include "handlers/timers.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;
@@ -74,6 +75,10 @@ TEST_CASE("a group's code goes once the student's codes in the single subscripti
         co_await c.wait_for_grant_state(c.ann, 12, "confirmed,failed");
         CHECK(
             c.query_value("select state from access.buyers where subscription_code = 'SBXGROUP'") == "live");
+        co_await c.check_videos_until("select count(*) = 4 from access.media");
+        c.sql("update access.media set next_count_at = now()");
+        co_await update_student_counts(c.daemons[0]->context);
+        CHECK(c.query_number("select sum(earned_count) from access.v_video_statuses") == 2);
 
         c.release_retries();
         co_await c.until("the old buyer is gone", [&] { return c.stub.count_buyers("SBXGROUP") == 0; });

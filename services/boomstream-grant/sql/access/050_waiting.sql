@@ -14,6 +14,8 @@ create or replace view v_recent_confirmations as
     where state = 'live' and not extend and settled_at > now() - interval '5 minutes';
 
 -- The videos of unlocked lessons whose code does not play, with the call that they wait for, if there is one.
+--   boom_media: null for a grant that is not confirmed. It lacks all the videos of its subscription, and keeps naming a
+--     replaced one while its call is in flight.
 --   is_queued: that call has never failed, and its course's calls are being confirmed.
 --   is_refused: no call is made until a person asks for it.
 create or replace view v_undelivered_videos as
@@ -32,9 +34,9 @@ create or replace view v_undelivered_videos as
       ) as is_queued
     from (
       select g.*, video
-      from grants g, unnest(videos) video
+      from grants g, unnest(case when state = 'confirmed' then videos else '{null}' end) video
       where state <> 'revoked' and not (playable_scopes @> videos or playable_scopes @> '{*}')
-        and video <> all (playable_scopes)
+        and (video is null or video <> all (playable_scopes))
       union all
       -- Boomstream had the buyer, but it has expired there, or the player has stalled and the repair fails.
       select g.*, video
@@ -51,7 +53,7 @@ create or replace view v_undelivered_videos as
         failures + unsent_count = 0 and coalesce(request_deadline > now(), due_at is not null) as is_untried
       from buyers b
       where (b.user_id, b.subscription_code) = (g.user_id, g.subscription_code)
-        and b.scope = any (g.scopes) and b.scope in ('*', g.video) and b.state <> 'gone'
+        and b.scope = any (g.scopes) and (g.video is null or b.scope in ('*', g.video)) and b.state <> 'gone'
       order by b.failures + b.unsent_count desc, b.state = 'live'
       limit 1
     ) call on true

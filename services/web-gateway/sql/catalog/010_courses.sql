@@ -201,7 +201,9 @@ create or replace view v_problems as
     from used_subscriptions s join courses c using (course_id)
     where s.kind is null and s.set_at < now() - interval '1 minute' and c.boomstream_api_key_ciphertext is not null
     union all
-    select kind, course_id, null, min(since), null, max(p.students), left(string_agg(distinct (select lesson_title
+    select kind, course_id, null, min(since), null,
+        greatest(max(p.students), (select students from waiting_counts w where (w.course_id, w.kind) = (p.course_id, p.kind))),
+        left(string_agg(distinct (select lesson_title
         from learning.v_structure s where (s.course_id, s.lesson_id) = (p.course_id, p.lesson_id)), '; '), 300), null
     from lesson_problems p join courses c using (course_id)
     where course_id not in (table v_ended_courses) and (c.state = 'connected' or p.students > 0)

@@ -5,7 +5,7 @@
 -- waiting_counts.
 create or replace view missing_videos as
     -- Its code does not play.
-    select v.course_id, v.lesson_id, v.user_id, v.boom_media, v.since, true as has_grant, v.is_queued, v.error,
+    select v.course_id, v.lesson_id, v.user_id, m.boom_media, v.since, true as has_grant, v.is_queued, v.error,
         case when v.course_id in (table courses_missing_subscription) then 'subscription_gone'
              when s.status not in ('ready', 'not_checked') then 'video_' || s.status
              when exists (select from accounts.v_boomstream_pause) then 'writes_paused'
@@ -14,10 +14,10 @@ create or replace view missing_videos as
              when v.error ~* 'buyer limit|quota|tariff' then 'plan_limit'
              when v.is_refused then 'refused' end as likely_kind
     from access.v_undelivered_videos v
-    join lesson_media m using (course_id, lesson_id, boom_media)
+    join lesson_media m using (course_id, lesson_id)
     join courses c using (course_id)
-    left join access.v_video_statuses s using (course_id, boom_media)
-    where v.subscription_code = coalesce(m.subscription_code, c.default_subscription)
+    left join access.v_video_statuses s on (s.course_id, s.boom_media) = (m.course_id, m.boom_media)
+    where v.subscription_code = coalesce(m.subscription_code, c.default_subscription) and coalesce(v.boom_media = m.boom_media, true)
     union all
     -- The code is in order, but the video is not.
     select course_id, lesson_id, g.user_id, boom_media, greatest(s.status_since, g.queued_at), true, false, null,
@@ -41,6 +41,9 @@ create or replace view missing_videos as
     join courses c using (course_id)
     cross join lateral (select user_id, since from access.v_students_without_video u
         where (u.course_id, u.lesson_id) = (l.course_id, l.lesson_id) and (u.is_held or c.state = 'connected') offset 0) u
+    where l.boom_media is null or not exists (select from access.v_grants g -- another part of the lesson may play
+        where (g.user_id, g.course_id, g.lesson_id, g.state) = (u.user_id, l.course_id, l.lesson_id, 'confirmed')
+          and l.boom_media = any (g.videos) offset 0)
     union all
     -- boomstream-grant has not heard of the pass.
     select course_id, lesson_id, e.user_id, m.boom_media, greatest(p.seen_at, u.updated_at), false, false, null, 'unlocking_stopped'
