@@ -35,7 +35,12 @@ try {
     daemon.run_periodically(
         15s, "enqueue-unfinished-students", [&] { return enqueue_unfinished_students(context); });
     daemon.run_when(student_is_due, "enqueue-due-students", [&] { return enqueue_due_students(context); });
-    daemon.run_periodically(60s, "enqueue-stale-students", [&] { return enqueue_stale_students(context); });
+    auto receiving_since = base::now();
+    daemon.run_periodically(60s, "enqueue-stale-students", [&] {
+        if (!daemon.is_broker_healthy())
+            receiving_since = base::now();
+        return enqueue_stale_students(context, receiving_since);
+    });
 
     // Maintenance.
     daemon.run_periodically(15s, "report", [&] { return report_health(context); });

@@ -14,6 +14,7 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 constexpr std::chrono::seconds full_sweep_interval{3600};
+constexpr std::chrono::seconds time_for_queued_events{30}; // they mark the same students, and more urgently
 constexpr int stale_batch_size = 2000;
 
 } // namespace
@@ -31,10 +32,14 @@ async::task<void> enqueue_due_students(worker_context& context)
     co_await context.db.autocommit(mark_due_dirty);
 }
 
-async::task<void> enqueue_stale_students(worker_context& context)
+async::task<void> enqueue_stale_students(worker_context& context, base::time_point receiving_since)
 {
+    const auto receiving_for = std::chrono::ceil<std::chrono::seconds>(base::now() - receiving_since);
+    const auto max_age = receiving_for < time_for_queued_events
+                             ? full_sweep_interval
+                             : std::min(receiving_for, full_sweep_interval);
     co_await context.db.transact(
-        [](db::transaction& tx) { mark_stale_dirty(tx, full_sweep_interval, stale_batch_size); });
+        [&](db::transaction& tx) { mark_stale_dirty(tx, max_age, stale_batch_size); });
 }
 
 async::task<void> request_daily_audits(worker_context& context)

@@ -414,6 +414,11 @@ TEST_CASE("lost events are found by the sweep")
         w.sql("update access.students set reconciled_at = now() - interval '2 hours'");
         co_await enqueue_stale_students(w.daemons[0]->context);
         co_await w.wait_for_grant_state(anna, 12, "confirmed");
+
+        w.write_pass(101, 13); // during an outage of the broker that ended a minute ago
+        w.sql("update access.students set reconciled_at = now() - interval '2 minutes'");
+        co_await enqueue_stale_students(w.daemons[0]->context, base::now() - 1min);
+        co_await w.wait_for_grant_state(anna, 13, "confirmed");
     });
 }
 
