@@ -98,7 +98,7 @@ void add_sync_problems(const connection_facts& facts, base::time_point now, std:
                 {{"response", facts.last_error}}, {{"when", facts.failing_since.value_or(now)}}}});
     if (facts.rate_limited_until && *facts.rate_limited_until > now)
         out.push_back({"rate_limited",
-            {say("The Stepik rate limit was reached. Sync resumes at {when}."), {},
+            {say("The Stepik rate limit was reached. Sync resumes {when}."), {},
                 {{"when", *facts.rate_limited_until}}},
             sweep_overdue_by(facts, now) + (*facts.rate_limited_until - now) > max_harmless_delay});
     if (facts.structure_synced_at && facts.lessons == 0)
@@ -119,8 +119,8 @@ void add_sync_problems(const connection_facts& facts, base::time_point now, std:
     phrase late{say("The first full progress sync has not finished, although the course was connected at "
                     "{when}.")};
     if (facts.last_good_sweep_at)
-        late = {say("The last full progress sync was at {when}, but it should run every {n} minute."),
-            say("The last full progress sync was at {when}, but it should run every {n} minutes."),
+        late = {say("The last full progress sync ran {when}, but it should run every {n} minute."),
+            say("The last full progress sync ran {when}, but it should run every {n} minutes."),
             std::max<std::int64_t>(1, std::chrono::ceil<std::chrono::minutes>(facts.sweep_every).count())};
     late.times = {{"when", since}};
     out.push_back({"sweep_too_old", late});

@@ -225,8 +225,10 @@ async::task<bool> lookups::look_up_next_email()
         // Stepik shows the list of students to fewer people than the grades, so a rejection is not a connection
         // problem.
         const bool is_refused = error.code == stepik_errc::forbidden || is_object_specific_error(error);
-        if (!is_rate_limit_error(error) && !is_refused)
+        if (!is_rate_limit_error(error) && !is_refused) {
             co_await monitor_.record_failure(claim->course, error);
+            co_await emails_.record_failure(*claim);
+        }
         co_await emails_.postpone_course(*claim, backoff_after(error, is_refused));
         co_return !may_affect_all_courses(error);
     }

@@ -88,13 +88,9 @@ async::task<token_source::failure> token_source::read_enrollment(
             co_return std::nullopt;
         co_return course.error();
     }
-    if (course->is_enrolled == false && (snapshot.context.is_enrolled || priority == call_priority::urgent)) {
-        const auto is_own = co_await stepik_.is_token_of(student, snapshot.context.stepik_user_id, priority);
-        if (!is_own.has_value())
-            co_return is_own.error();
-        if (!*is_own)
-            co_return base::fail(stepik_errc::token_refused, "Stepik takes the student for a guest");
-    }
+    if (course->is_enrolled == false && (snapshot.context.is_enrolled || priority == call_priority::urgent))
+        if (const auto error = co_await verify_token(student, priority))
+            co_return error;
     snapshot.has_checked_enrollment = course->is_enrolled.has_value();
     if (course->is_enrolled == true) {
         snapshot.row = snapshot.row.value_or(stored_row_of(snapshot.context));
@@ -102,6 +98,18 @@ async::task<token_source::failure> token_source::read_enrollment(
     }
     else if (course->is_enrolled == false)
         snapshot.row.reset();
+    co_return std::nullopt;
+}
+
+// Stepik may treat a revoked token as a guest's, and then returns nothing instead of an error.
+async::task<token_source::failure> token_source::verify_token(
+    const student_access& student, call_priority priority)
+{
+    const auto is_own = co_await stepik_.is_token_of(student, student.stepik_user_id, priority);
+    if (!is_own.has_value())
+        co_return is_own.error();
+    if (!*is_own)
+        co_return base::fail(stepik_errc::token_refused, "Stepik takes the student for a guest");
     co_return std::nullopt;
 }
 
@@ -134,6 +142,9 @@ async::task<token_source::failure> token_source::read_tasks(
         const auto response = co_await stepik_.fetch_progresses(student, ids, priority);
         if (!response.has_value())
             co_return response.error();
+        if (response->items.empty())
+            if (const auto error = co_await verify_token(student, priority))
+                co_return error;
         for (const auto& step : response->items) {
             if (step.is_passed)
                 selection.mark_passed(step.id);

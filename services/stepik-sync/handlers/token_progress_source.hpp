@@ -28,6 +28,8 @@ private:
     async::task<failure> read_tasks(
         const student_access& student, progress_snapshot& snapshot, call_priority priority);
 
+    async::task<failure> verify_token(const student_access& student, call_priority priority);
+
     stepik_client& stepik_;
     token_refresh tokens_;
     const base::keyring& keys_;

@@ -74,6 +74,7 @@ constexpr db::statement settle_email{"learning.settle_email", R"(
         outcome = $3::text,
         stepik_user_id = $7::bigint,
         claimed_until = null,
+        failing_since = null,
         not_found_count = case
           when account_updated_at > $6::timestamptz then not_found_count
           else $4::int
@@ -88,6 +89,7 @@ constexpr db::statement back_off_rejected_email{"learning.back_off_rejected_emai
     update email_lookups
     set not_found_count = not_found_count + 1,
         claimed_until = null,
+        failing_since = null,
         due_at = now() + $3::bigint * interval '1 second'
     where user_id = $1::uuid and course_id = $2::bigint)"};
 
@@ -96,6 +98,11 @@ constexpr db::statement postpone_emails{"learning.postpone_emails", R"(
     set due_at = now() + $2::bigint * interval '1 second',
         claimed_until = null
     where course_id = $1::bigint and due_at <= now() + $2::bigint * interval '1 second')"};
+
+constexpr db::statement mark_email_failing{"learning.mark_email_failing", R"(
+    update email_lookups
+    set failing_since = now()
+    where user_id = $1::uuid and course_id = $2::bigint and failing_since is null)"};
 
 constexpr db::statement purge_emails{"learning.purge_emails", R"(
     delete from email_lookups l
@@ -165,6 +172,12 @@ async::task<void> email_store::record_rejection(const email_claim& claim)
         tx.exec(back_off_rejected_email, claim.user_id, claim.course.course_id,
             backoff_seconds(claim, claim.not_found_count + 1));
     });
+}
+
+async::task<void> email_store::record_failure(const email_claim& claim)
+{
+    co_await pool_.autocommit(
+        [&](db::transaction& tx) { tx.exec(mark_email_failing, claim.user_id, claim.course.course_id); });
 }
 
 std::int64_t email_store::backoff_seconds(const email_claim& claim, int not_found_count) const

@@ -50,7 +50,8 @@ public:
     // Publishes stepik_account_found only for an exact match.
     async::task<void> save_search_result(const email_claim& claim, const email_search& search);
     async::task<void> record_rejection(
-        const email_claim& claim); // Stepik rejected: backs off this lookup only
+        const email_claim& claim);                              // Stepik rejected: backs off this lookup only
+    async::task<void> record_failure(const email_claim& claim); // reported if it lasts
     // All of the course's lookups.
     async::task<void> postpone_course(const email_claim& claim, std::chrono::seconds backoff);
     async::task<void> purge_obsolete_lookups(); // accounts that are linked or gone

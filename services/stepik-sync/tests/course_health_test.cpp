@@ -64,17 +64,17 @@ TEST_CASE("each problem has its message")
                 f.failing_since = noon - 2min;
                 f.last_error = "no route";
             }},
-        {"rate_limited", "resumes at 2026-01-02 12:01 UTC", false,
+        {"rate_limited", "resumes 2026-01-02 12:01 UTC", false,
             [](auto& f) { f.rate_limited_until = noon + 1min; }},
-        {"rate_limited", "resumes at 2026-01-02 13:00 UTC", true,
+        {"rate_limited", "resumes 2026-01-02 13:00 UTC", true,
             [](auto& f) { f.rate_limited_until = noon + 1h; }},
-        {"rate_limited", "resumes at 2026-01-02 12:01 UTC", true,
+        {"rate_limited", "resumes 2026-01-02 12:01 UTC", true,
             [](auto& f) {
                 f.rate_limited_until = noon + 1min;
                 f.last_good_sweep_at = noon - 9min;
             }},
         {"structure_empty", "no lessons", true, [](auto& f) { f.lessons = 0; }},
-        {"sweep_too_old", "sync was at 2026-01-02 11:40 UTC", true,
+        {"sweep_too_old", "sync ran 2026-01-02 11:40 UTC", true,
             [](auto& f) { f.last_good_sweep_at = noon - 20min; }},
         {"sweep_too_old", "has not finished", true, [](auto& f) { f.last_good_sweep_at.reset(); }},
         {"lessons_not_visible", "2 lessons", false, [](auto& f) { f.unreadable_lessons = 2; }},

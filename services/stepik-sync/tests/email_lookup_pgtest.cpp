@@ -119,6 +119,26 @@ TEST_CASE_METHOD(roster_world, "lookups back off if Stepik hides the student lis
     CHECK(problem_names().empty());
 }
 
+TEST_CASE_METHOD(
+    roster_world, "a lookup that keeps failing is a problem, and so is an event that is not sent")
+{
+    const auto problems = [&] {
+        return query_value("select coalesce(string_agg(kind, ' '), '') from v_problems");
+    };
+    add_account("ann@example.org");
+    stub.overrides["/api/members"].assign(20, stub_stepik::error_response(500, "no"));
+    enqueue_and_look_up();
+    CHECK(problem_names().empty());
+    CHECK(problems().empty());
+    sql("update email_lookups set due_at = now(), failing_since = failing_since - interval '3 minutes'");
+    CHECK(problems() == "stepik_incomplete");
+    stub.overrides.clear();
+    run_lookups();
+    CHECK(problems().empty());
+    sql("update outbox set created_at = now() - interval '4 minutes'");
+    CHECK(problems() == "sweeps_late");
+}
+
 TEST_CASE_METHOD(roster_world, "another person is never linked, whatever Stepik's search matches", "[email]")
 {
     auto& other = stub.add_student(ann + 3);

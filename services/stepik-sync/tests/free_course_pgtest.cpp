@@ -291,6 +291,16 @@ TEST_CASE_METHOD(free_course, "neither a clean stop nor a wrong key loses a stud
     CHECK(query_value("select count(*) from v_lost_connections") == "0");
 }
 
+TEST_CASE_METHOD(free_course, "a token that Stepik takes for a guest's is noticed at the next read", "[free]")
+{
+    run_lookups();
+    stub.overrides["/api/progresses"].assign(
+        2, http::response::text(200, R"({"meta": {"has_next": false}, "progresses": []})"));
+    stub.overrides["/api/stepics/1"].assign(
+        2, http::response::text(200, R"({"meta": {"has_next": false}, "users": [{"id": 1}]})"));
+    CHECK(poll_student() == stepik_errc::refused);
+}
+
 TEST_CASE_METHOD(free_course, "all pages of progresses are read", "[free]")
 {
     stub.pass_lesson(vera, 20);

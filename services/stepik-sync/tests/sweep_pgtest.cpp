@@ -345,7 +345,8 @@ TEST_CASE_METHOD(
     CHECK(student_lesson_pairs(take_pass_events()) == pairs{{ann, 10}, {ben, 20}});
     CHECK(problem_names() == "rows_skipped");
     run_full_sweep();
-    CHECK(problem_names() == "rows_skipped"); // still there, still reported
+    CHECK(query_value("select kind || ' ' || people from v_problems") ==
+          "stepik_incomplete 1"); // it is still there
     stub.find_student(ann).results["20-1"]["step_id"] = 200;
     run_full_sweep();
     CHECK(student_lesson_pairs(take_pass_events()) == pairs{{ann, 20}});

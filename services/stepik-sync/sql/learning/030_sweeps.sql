@@ -59,7 +59,7 @@ create or replace view v_course_health as
     ) s on true;
 
 -- The students whom Stepik has not shown us for three minutes, although we keep asking. The successes of other students
--- say nothing about them.
+-- say nothing about them. An account that cannot be looked up by its email has no Stepik ID yet.
 create or replace view unread_students as
     select course_id, stepik_user_id
     from (
@@ -70,7 +70,11 @@ create or replace view unread_students as
       join enrollments e using (course_id, stepik_user_id)
       where p.paused_until > now()
     ) failing
-    where left_at is null and unconnected_since is null and last_read_at < now() - interval '3 minutes';
+    where left_at is null and unconnected_since is null and last_read_at < now() - interval '3 minutes'
+    union all
+    select course_id, null
+    from email_lookups
+    where failing_since < now() - interval '3 minutes';
 
 -- The kind says who can help: the author, nobody, or the operator.
 create or replace view v_problems as
@@ -91,13 +95,20 @@ create or replace view v_problems as
     from v_course_health
     where not ok and (problems <> '{}' or problem_names <> '{}')
     union all
-    select 'stepik_incomplete', course_id, null, null, null, nullif(greatest(skipped_pages * page_rows, unread.students), 0), null,
+    -- Sweeps and passes go through the broker, and a sweep is called late only after three of its intervals.
+    select 'sweeps_late', course_id, null, null, null, students, null,
+      jsonb_build_array(jsonb_build_object('text', 'The sync service cannot reach the message broker.'))
+    from v_course_health
+    where ok and (select created_at from outbox order by id limit 1) < now() - interval '3 minutes'
+    union all
+    select 'stepik_incomplete', course_id, null, null, null,
+      nullif(greatest(skipped_pages * page_rows + skipped_rows, unread.students), 0), null,
       case when structure_failures >= 3 then
         jsonb_build_array(jsonb_build_object('text', 'We cannot read the lessons and tasks, so changes to them do not count yet.'))
       end
     from courses c
     cross join lateral (select count(*)::int as students from unread_students u where u.course_id = c.course_id) unread
-    where skipped_pages > 0
+    where skipped_pages + skipped_rows > 0
       or (unread.students > 0 or structure_failures >= 3)
         and course_id in (select course_id from course_health where ok) -- otherwise the whole course is reported
     union all
