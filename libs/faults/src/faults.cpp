@@ -55,6 +55,16 @@ constexpr std::pair<std::string_view, std::string_view> lesson_headlines[] = {
     {"lesson_disabled", texts::say("Nobody can pass “{lesson}”")},
 };
 
+std::vector<std::string> split_at_semicolons(const std::string& list)
+{
+    std::vector<std::string> out;
+    for (std::size_t from = 0, end = 0; !list.empty() && end != list.npos; from = end + 2) {
+        end = list.find("; ", from);
+        out.push_back(list.substr(from, end - from));
+    }
+    return out;
+}
+
 // Runs no statement unless several courses have trouble with a provider.
 void identify_shared_keys(db::transaction& tx, std::vector<fault>& all)
 {
@@ -134,6 +144,13 @@ texts::phrase fault::headline() const
     return sentence();
 }
 
+std::vector<std::string> fault::lesson_titles() const
+{
+    const auto is_own = [&](const auto& headline) { return headline.first == kind->name; };
+    return std::ranges::any_of(lesson_headlines, is_own) ? split_at_semicolons(detail)
+                                                         : std::vector<std::string>();
+}
+
 texts::phrase fault::impact() const
 {
     const auto count = people > 0 ? people : n;
@@ -146,16 +163,14 @@ std::vector<texts::phrase> fault::explanation() const
     if (detail.empty())
         return out;
     if (std::ranges::count(kinds_with_boomstream_error, kind->name) == 0) {
-        const bool has_titles = std::ranges::any_of(
-            lesson_headlines, [&](const auto& headline) { return headline.first == kind->name; });
+        const bool has_titles = kind->name.starts_with("playback_") || !lesson_titles().empty();
         out.push_back(has_titles ? texts::phrase(texts::say("Lessons: {lessons}."), {{"lessons", detail}})
                                  : texts::phrase(detail));
         return out;
     }
-    for (std::size_t from = 0, end = 0; end != detail.npos; from = end + 2) {
-        end = rows > 1 ? detail.find("; ", from) : detail.npos; // as read_by_course() has joined them
-        out.push_back(describe_boomstream_error(detail.substr(from, end - from)));
-    }
+    // read_by_course() has joined the errors of several rows.
+    for (const auto& error : rows > 1 ? split_at_semicolons(detail) : std::vector{detail})
+        out.push_back(describe_boomstream_error(error));
     return out;
 }
 

@@ -18,6 +18,12 @@ constexpr db::statement upsert_active{"telegram.upsert_active", R"(
     where (i.detail, i.affected_count) is distinct from (excluded.detail, excluded.affected_count)
       or i.recovered_at is not null)"};
 
+// An edit of a message notifies nobody. So a lesson that the author has not heard of begins a new incident.
+constexpr db::statement end_outgrown{"telegram.end_outgrown", R"(
+    update telegram.incidents set ended_at = now()
+    where (course_id, kind) = ($1, $2) and ended_at is null and notified_at is not null
+      and exists (select from unnest($3::text[]) title where strpos(notified_detail, title) = 0))"};
+
 constexpr db::statement update_recovered{"telegram.update_recovered", R"(
     update telegram.incidents set recovered_at = now() where ended_at is null and recovered_at is null
       and (course_id, kind) not in (select * from unnest($1::bigint[], $2::text[])))"};
@@ -97,8 +103,10 @@ void sync_incidents(db::transaction& tx, const std::vector<faults::fault>& now)
     for (const auto& f : now) {
         courses.push_back(f.course_id.value_or(0));
         kinds.push_back(f.kind->name);
-        details.push_back(std::to_string(f.n) + " " + in_english(f.explanation()));
+        details.push_back(std::to_string(f.n) + " " + in_english(f.reasons) + " " + f.detail);
         people.push_back(f.people);
+        if (const auto titles = f.lesson_titles(); f.is_critical() && !titles.empty())
+            tx.exec(end_outgrown, courses.back(), kinds.back(), titles);
     }
     tx.exec(upsert_active, courses, kinds, details, people);
     tx.exec(update_recovered, courses, kinds);

@@ -170,6 +170,13 @@ TEST_CASE("an email has the alert's headline and count, and is sent only if the 
                                  Catch::Contains("At least 3 students") &&
                                  Catch::Contains("Upload the video again"));
         CHECK(count_messages(w) == 1);
+        w.sql(R"(
+    insert into learning.stepik_lessons values (5, 78, 1, 78, 'Lists', 2, 1, '2020-01-01');
+    insert into catalog.lesson_media values (5, 78, 1, 'VIDEO078');
+    insert into access.media (course_id, boom_media, status, earned_count) values (5, 'VIDEO078', 'missing', 1))");
+        co_await watch_for_a_minute();
+        CHECK_THAT(emails(), Catch::Contains("Lessons: Lists; Loops."));
+        CHECK(count_messages(w) == 2);
     });
 }
 

@@ -134,7 +134,7 @@ TEST_CASE("an alert names its lesson, is critical once the video is earned, and 
     CHECK(page.contains("Health <span class=\"badge bad\">1</span>"));
     const auto alert = page.text.substr(page.text.find("alert bad\" id=\"video_missing"));
     const auto visible = alert.substr(0, alert.find("<details"));
-    CHECK(has(visible, "<b>Critical</b> · 7 students cannot watch it"));
+    CHECK(has(visible, "<b>Critical</b> · 7 students cannot watch it · "));
     CHECK(has(visible, "href=\"/admin/courses/5?lesson=501#lesson-501\">Replace</a>"));
     CHECK_FALSE(has(visible, "Upload the video again"));
     CHECK(has(alert, "Upload the video again"));

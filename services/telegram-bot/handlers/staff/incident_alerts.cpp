@@ -62,9 +62,12 @@ void notify_by_email(db::transaction& tx, const bot_context& ctx, const incident
         auto facts = f.explanation();
         if (!f.impact().text.empty())
             facts.insert(facts.begin(), f.impact());
+        auto headline = translate(tr, f.headline());
+        if (headline.ends_with('.')) // it is the subject
+            headline.pop_back();
         events::notification_requested n(events::sender::school(), author.user_id,
             "incident/" + std::to_string(i.incident_id), say("“{course}”: {problem}"), f.kind->advice,
-            {{"course", title_of(f)}, {"problem", translate(tr, f.headline())}});
+            {{"course", title_of(f)}, {"problem", headline}});
         if (!facts.empty())
             n.details = translate(tr, facts);
         n.set_link(f.help_page_path(), f.kind->link);

@@ -41,12 +41,10 @@ void name_lesson(site::alert& alert, const texts::localizer& tr, const staff_pro
 {
     if (!problem.lesson_id || problem.detail.empty())
         return;
-    alert.details.front() = problem.course_title + ". " + alert.cause;
+    alert.details.front() = alert.cause;
     if (problem.is_critical())
-        alert.facts = {tr.plural(
-            say("{n} student cannot watch it"), say("{n} students cannot watch it"), problem.people)};
-    else if (problem.people > 0)
-        alert.facts.pop_back(); // the course
+        alert.facts.front() = tr.plural(
+            say("{n} student cannot watch it"), say("{n} students cannot watch it"), problem.people);
     alert.cause = translate(tr, problem.headline());
     // The lesson's row says what a remedy does before it offers it.
     alert.button = {

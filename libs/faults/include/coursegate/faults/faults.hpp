@@ -51,6 +51,7 @@ struct fault
     texts::phrase headline() const;                 // the same, with the lesson if only one is concerned
     texts::phrase impact() const;                   // how many are concerned; may have no text
     std::vector<texts::phrase> explanation() const; // `reasons`, then `detail`
+    std::vector<std::string> lesson_titles() const; // empty unless the fault is one of lessons
     std::string help_page_path() const;             // the path on the site where help is
     bool has_same_key(const fault& other) const;
 };
