@@ -263,7 +263,7 @@ try {
     await mainButton.click();
     const player = frame.frameLocator('iframe.player');
     await player.locator('body[data-state=plays]').waitFor();
-    await mainButton.waitFor({ state: 'hidden' });
+    assert.ok(await mainButton.isHidden(), 'the main button takes room from the video');
     await checkPage(frame, 'lesson-playing');
     const link = `/app/play/${(await watchRequest).postDataJSON().link}`;
     assert.match(link, /^\/app\/play\/[0-9a-f]{64}$/);

@@ -82,6 +82,7 @@ async function onTheSite(page) {
   await watchButton(page).click();
   await assertHelp(page, 'There is no connection', 'Try again');
   await page.context().setOffline(false);
+  await assertHelp(page, 'If the video does not start, try again.', 'Try again');
   const playerRequest = page.waitForRequest(/id_recovery/);
   const pagesInHistory = await page.evaluate(() => window.history.length);
   await page.getByRole('button', { name: 'Try again' }).click();
@@ -191,9 +192,11 @@ async function inPreview(page) {
   await skipStartTimeout(page);
   await page.screenshot({ path: `${images}/player-preview.png`, scale: 'css', fullPage: true });
   await control('PUT', 'settings', { player_is_silent: false });
+  const nextPage = page.waitForResponse(/\/preview$/);
   await page.getByRole('button', { name: 'The video is playing here' }).click();
-  await page.getByText('playback is not monitored').waitFor();
+  assert.match(await (await nextPage).text(), /playback is not monitored/);
   await page.getByText('Playback is confirmed.').waitFor();
+  assert.equal(await page.getByText('playback is not monitored').count(), 0);
   await page.goto(`${site}/admin/problems`);
   await page.getByText('Earned videos that are ready').waitFor();
   assert.doesNotMatch(await page.locator('main').innerText(), /not confirmed|not monitored/);

@@ -131,9 +131,9 @@ void next_action_chooser::add_video(const visible_lesson& lesson)
         active_at_ = std::max(active_at_, grant.confirmed_at.value_or(active_at_));
 
     const auto video = make_video_view(lesson.t, false);
-    if (lesson.t.media.empty() || video.is_watched)
+    if (lesson.t.media.empty() || (video.is_watched && video.position == 0))
         return;
-    if (!is_set(unwatched_))
+    if (!video.is_watched && !is_set(unwatched_))
         unwatched_ = action_for(lesson, action_kind::catch_up);
     const auto unlocked_at = recently_unlocked_at(lesson.t);
     if (video.position > 0) {

@@ -250,6 +250,7 @@ TEST_CASE("without an enrollment, progress counts the lessons that were watched 
         "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (5, 501, 2, 'EEEEEEEE')");
     CHECK(c.dashboard().contains("Watched 1 of 4 lessons"));
     CHECK(count_in_lists() == "1 of 4");
+    CHECK(c.b.get("/go/5/501").header("Location") == "/lessons/501?course=5#part-2");
 }
 
 TEST_CASE("the purchase prompt appears once with a shop button, and not for earlier students")

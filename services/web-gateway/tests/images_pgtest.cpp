@@ -139,7 +139,10 @@ TEST_CASE("a video resumes at the student's position, and completion is recorded
 
     // A second viewing resumes, too, unless the recording has been replaced.
     c.report_playback(next, 484, 84);
-    CHECK(c.b.get("/lessons/501").contains("Resume from 1:24"));
+    c.g.sql("delete from fixture.v_grants where lesson_id <> 501;"
+            "update fixture.v_lesson_state set passed = false, steps_passed = 0 where lesson_id <> 501");
+    for (const auto* path : {"/lessons/501", "/dashboard"})
+        CHECK(c.b.get(path).contains("Resume from 1:24"));
     CHECK(c.report_playback(c.open_player(), 0, 0) == "84");
     c.g.sql("update fixture.v_media set seconds = 300; insert into fixture.v_media_versions values (5, 2)");
     CHECK_FALSE(c.b.get("/lessons/501").contains("Resume from"));

@@ -13,6 +13,7 @@
 #include "storage/work_requests.hpp"
 
 #include "coursegate/courses/entitlements.hpp"
+#include "coursegate/courses/video_view.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/request_reader.hpp"
 
@@ -60,6 +61,13 @@ std::optional<lesson_copy> better_copy(const student_snapshot& view, const std::
                 out = copy;
         }
     return out;
+}
+
+// Empty where the page begins with that part anyway.
+std::string anchor_of_next_part(const found_lesson& lesson)
+{
+    const int part = courses::make_video_view(lesson.t, false).part;
+    return part > 1 ? "#part-" + std::to_string(part) : "";
 }
 
 // Has no titles, because the course may be private.
@@ -133,7 +141,7 @@ async::task<http::response> lesson_link_page(gateway& g, http::request& request,
         if (is_click && own && !is_staff)
             record_lesson_link_use(tx, course_id);
         if (own || is_staff)
-            return {path_of_lesson(lesson_id, course_id)};
+            return {path_of_lesson(lesson_id, course_id) + (own ? anchor_of_next_part(*own) : "")};
         if (must_connect)
             return {with_return_to_lesson(std::string(courses::connect_stepik_path), course_id, lesson_id)};
         return {"", join_course_data(tx, g, view, course_id, lesson_id)};

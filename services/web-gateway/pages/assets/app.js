@@ -68,7 +68,7 @@ async function signIn() {
 
 // ---- Scripts of other daemons' pages (libs/site/README.md) ----
 
-window.miniApp = { request, show: navigate, refresh: live.refresh, setFullscreen, token: () => token };
+window.miniApp = { request, show: navigate, refresh: live.refresh, setFullscreen, syncButtons, token: () => token };
 
 // A module runs once. The event tells the modules that already run that the view has changed.
 function runScripts() {

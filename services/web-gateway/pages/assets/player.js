@@ -151,7 +151,6 @@ class Help {
   withdraw() {
     this.#stop();
     this.box.hidden = !('stays' in this.box.dataset);
-    this.box.querySelector('[data-silent]')?.remove(); // this player has reported
   }
 
   // The student's own request for a repair goes first at Boomstream, so it is worth a short wait.
@@ -185,7 +184,7 @@ class Help {
     if (isFailure) return [sentence, remedy];
     if (this.#hasLeft && saysContact) return [saysContact, 'contact'];
     if (remedy === 'window') return [sentence, remedy];
-    if (!this.link || isFrameLimited || needsWindow()) return [saysWindow, 'window'];
+    if (!saysRetry || isFrameLimited || needsWindow()) return [saysWindow, 'window'];
     return [this.isLoaded ? saysLoaded : sentence ?? saysRetry, 'retry'];
   }
 
@@ -323,6 +322,7 @@ class Player {
 
   async #confirm() {
     this.help.withdraw();
+    for (const outdated of document.querySelectorAll('[data-silent]')) outdated.remove();
     if (this.link) setNeedsWindow(false);
     const form = this.box.querySelector('[data-confirm]'); // of a preview
     const response = form && await post(form.action, [...new FormData(form), ['witness', 'player']]);
@@ -342,6 +342,7 @@ function startPlayer(place, form) {
   box.querySelector('[name=csrf]').value = form.elements.csrf.value; // live updates do not reach a template
   place.replaceWith(box);
   players.set(box, new Player(box, form));
+  window.miniApp?.syncButtons();
 }
 
 // A video on another page of the site. That page starts it, as soon as it has been read that far.
