@@ -44,9 +44,9 @@ def overdue_call_sql(state, failures, reason="null"):
     )
 
 
-def finding_sql(kind):
+def finding_sql(kind, course=5):
     return (
-        f"insert into access.audit_findings (course_id, kind, buyers) values (5, '{kind}', 1)",
+        f"insert into access.audit_findings (course_id, kind, buyers) values ({course}, '{kind}', 1)",
         f"delete from access.audit_findings where kind = '{kind}'",
     )
 
@@ -183,7 +183,7 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         f" values ({STUDENT}, 5, 2, 'always', now(), true)",
         "delete from access.unlocks; delete from access.grants; delete from access.buyers",
     ),
-    "subscription_gone": finding_sql("subscription_gone"),
+    "subscription_gone": finding_sql("subscription_gone", 7),  # It would replace the problems of course 5's videos.
     "course_paused": (
         "update catalog.courses set state = 'paused' where course_id = 9",
         "update catalog.courses set state = 'connected'",
@@ -409,7 +409,14 @@ def fault_metrics(world):
     }
 
 
+def failing_parts(world):
+    return set(call(world.gateway_url, "GET", "/healthz?deep=1")[1]["failing"])
+
+
 def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
+    for reader in readers:  # The bot writes only to a chat that it knows.
+        reader.request_menu()
+        reader.menu()
     eventually(60, "the metric is 0 for each kind", lambda: fault_metrics(world) == dict.fromkeys(KINDS, 0))
     for name in INJECTIONS:
         inject(name)
@@ -427,8 +434,8 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
         assert pages == ([runbooks[name]] if name in runbooks else []), f"{name}: doctor leads to {pages}"
     eventually(60, "the metric is 1 for each kind", lambda: fault_metrics(world) == dict.fromkeys(KINDS, 1))
     # The authors' own problems, such as a rejected Boomstream key, are not the operator's.
-    failing = set(call(world.gateway_url, "GET", "/healthz?deep=1")[1]["failing"])
-    assert {"stepik", "stepik-sync"} < failing and "boomstream" not in failing
+    eventually(30, "the outside check names Stepik", lambda: {"stepik", "stepik-sync"} < failing_parts(world))
+    assert "boomstream" not in failing_parts(world)
 
     for reader in readers:
         for kind in filter(reader.should_see, KINDS.values()):  # the button leads to a page that this reader may open
