@@ -65,6 +65,25 @@ std::vector<std::string> split_at_semicolons(const std::string& list)
     return out;
 }
 
+// catalog.v_open_problems gives each course two reasons, which count its waiting students and name their lessons.
+void add_waiting_students(
+    std::vector<texts::phrase>& reasons, const std::vector<texts::phrase>& of_other_course)
+{
+    for (const auto& other : of_other_course) {
+        const bool is_count = other.text == "Students who wait: {count}.";
+        if (!is_count && other.text != "Lessons: {lessons}.")
+            continue;
+        const auto own = std::ranges::find(reasons, other.text, &texts::phrase::text);
+        if (own == reasons.end())
+            reasons.push_back(other);
+        else if (is_count)
+            own->values["count"] =
+                std::to_string(std::stoll(own->values["count"]) + std::stoll(other.values.at("count")));
+        else if (own->values != other.values)
+            own->values["lessons"] += "; " + other.values.at("lessons");
+    }
+}
+
 // Runs no statement unless several courses have trouble with a provider.
 void identify_shared_keys(db::transaction& tx, std::vector<fault>& all)
 {
@@ -206,6 +225,7 @@ std::vector<fault> merge_by_key(std::vector<fault> all)
         first->course_title += ", " + next.course_title;
         first->n += next.n;
         first->people += next.people;
+        add_waiting_students(first->reasons, next.reasons);
     }
     return out;
 }

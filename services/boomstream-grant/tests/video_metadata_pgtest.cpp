@@ -85,6 +85,9 @@ TEST_CASE("attached videos soon get their length and poster, with one Boomstream
         };
         co_await v.sync_until("another poster", renamed);
 
+        v.sql("update access.media set is_rejected = true");
+        CHECK(v.query_number("select count(*) from access.v_video_statuses where status = 'ready'") == 0);
+
         v.sql("delete from catalog.lesson_media where lesson_id = 11");
         co_await v.sync_until_posters("0");
         CHECK(v.stored_metadata("MEDIA011") == "(none)");

@@ -180,6 +180,20 @@ TEST_CASE("an email has the alert's headline and count, and is sent only if the 
     });
 }
 
+TEST_CASE("the problem of a key counts the waiting students of all its courses")
+{
+    const auto waiting = [](const std::string& students, const std::string& lesson) {
+        faults::fault out;
+        out.kind = &faults::kinds().front();
+        out.key_id = 5;
+        out.reasons = {{"Students who wait: {count}.", {{"count", students}}},
+            {"Lessons: {lessons}.", {{"lessons", lesson}}}};
+        return out;
+    };
+    const auto merged = faults::merge_by_key({waiting("1", "Loops"), waiting("3", "Lists")});
+    CHECK(in_english(merged.at(0).reasons) == "Students who wait: 4. Lessons: Loops; Lists.");
+}
+
 TEST_CASE("a brief problem is not reported, and each kind of problem is a separate incident")
 {
     staff_fixture w;

@@ -2,10 +2,12 @@
 
 create or replace view v_media as select course_id, boom_media, seconds, poster_id, title from media;
 
--- The counts are of students, and at most a minute or two old.
+-- The counts are of students, and at most a minute or two old. A video for which Boomstream has rejected a call is ready
+-- only once another check has said so.
 create or replace view v_video_statuses as
-    select course_id, boom_media, status, status_since, checked_at, was_ready, earned_count,
-      case when status = 'ready' then earned_count else 0 end as ready_count,
+    select course_id, boom_media, case when status = 'ready' and is_rejected then 'not_checked' else status end as status,
+      status_since, checked_at, was_ready, earned_count,
+      case when status = 'ready' and not is_rejected then earned_count else 0 end as ready_count,
       next_count_at < now() - interval '5 minutes' as is_count_stale
     from media;
 
