@@ -119,6 +119,8 @@ inline constexpr kept_history kept_histories[]{
         "solve A1; end_access ann A yesterday; link_to_new_account; move_video A2 A3; pause A; buy_course other A for_a_day"},
     {"a purchase of a lesson does not revive the expired code of a video that has left it",
         "solve A1; end_access ann A yesterday; link_to_new_account; move_video A1 A3; buy_lesson other A1 for_a_day"},
+    {"a purchase does not send the unlock of a Stepik ID that has left the account",
+        "rotate_key A; solve B2; link_stepik other; unlink_stepik; buy_course ann B for_good; enter_key"},
     {"a lesson that never had a video is reported", "solve A3; wait_a_day"},
     {"a student is reported whose video is replaced while a call is unanswered",
         "break_boomstream lost_request additions; unlock other A1; solve A4; set_video_subscription A2 G2; replace_video A1 V6; repair_boomstream"},

@@ -288,7 +288,14 @@ constexpr db::statement mark_grants_requested{"access.mark_grants_requested", R"
     update unlocks k
     set is_sent = true
     from requested g
-    where (k.user_id, k.course_id, k.lesson_id) = (g.user_id, g.course_id, g.lesson_id) and not k.is_sent)"};
+    where (k.user_id, k.course_id, k.lesson_id) = (g.user_id, g.course_id, g.lesson_id)
+      and not k.is_sent
+      -- The planner no longer sees a row whose Stepik ID has left the account, so it could not withdraw it.
+      and (k.stepik_user_id is null or exists (
+        select from accounts.v_stepik_unlocks own
+        where (own.user_id, own.unlock_id) = (k.user_id, k.unlock_id)
+        offset 0
+      )))"};
 
 // A course whose calls may go out now.
 struct callable_course
