@@ -58,9 +58,10 @@ language sql stable as $$
         or exists (select from learning.v_enrollments e where e.stepik_user_id = u.stepik_user_id
             and e.course_id = any (courses) and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids)))
         or exists (select from accounts.v_contacts c where c.user_id = u.id and c.course_id = any (courses))
-        or exists (select from accounts.v_unlocks k where k.user_id = u.id and k.course_id = any (courses)
-            and k.entitled_by is null and k.request_id is null)
         or exists (select from accounts.lesson_views w where w.user_id = u.id and w.course_id = any (courses))
+        -- Without OFFSET, one account that is not enrolled would make PostgreSQL hash all unlocks of the courses.
+        or exists (select from accounts.v_unlocks k where k.user_id = u.id and k.course_id = any (courses)
+            and k.entitled_by is null and k.request_id is null offset 0)
         -- A null would not skip the function, whose time would reveal a hidden account.
         or ((u.created_by = creator or u.guest_course_ids && courses) is true and accounts.creator_has_access(u))) $$;
 
