@@ -94,6 +94,17 @@ bool grant_daemon::has_work_within(std::chrono::seconds delay)
     });
 }
 
+void grant_daemon::recheck_students_within(std::chrono::seconds delay, simulated_boomstream& boomstream)
+{
+    static constexpr db::statement expedite{
+        "test.expedite", "update students set recheck_at = now() where recheck_at <= now() + $1::interval"};
+    session_.transact([&](db::transaction& tx) {
+        tx.exec(expedite, delay.count());
+        grants::mark_due_dirty(tx);
+    });
+    run_until_idle(boomstream);
+}
+
 void grant_daemon::deliver(events::envelope event)
 {
     events::message_context context;

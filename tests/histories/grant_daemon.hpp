@@ -33,6 +33,8 @@ public:
 
     // Whether the daemon wants to look at a student again within that time.
     bool has_work_within(std::chrono::seconds delay);
+    // Plans those students now. No time passes, so late responses stay late.
+    void recheck_students_within(std::chrono::seconds delay, simulated_boomstream& boomstream);
 
 private:
     void deliver(events::envelope event);

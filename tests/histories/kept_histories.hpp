@@ -124,6 +124,8 @@ inline constexpr kept_history kept_histories[]{
     {"a lesson that never had a video is reported", "solve A3; wait_a_day"},
     {"a student is reported whose video is replaced while a call is unanswered",
         "break_boomstream lost_request additions; unlock other A1; solve A4; set_video_subscription A2 G2; replace_video A1 V6; repair_boomstream"},
+    {"a part that is attached during a call is reported once the daemon has planned it",
+        "break_boomstream late_response all; set_rule A2 always; attach_video A2 V5; repair_boomstream"},
     {"an erased account waits for no video", "solve A3; erase ann"},
     {"nobody waits for the video of a rule that was taken back", "set_rule A3 always; set_rule A3 on_pass"},
     {"both courses report the student whose shared buyer fails",

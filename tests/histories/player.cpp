@@ -5,6 +5,8 @@
 
 namespace coursegate::histories {
 
+constexpr std::chrono::seconds short_timer{2};
+
 struct player::progress
 {
     model school;
@@ -99,7 +101,6 @@ void player::pass_time(std::chrono::seconds elapsed, progress& state)
 // Some work waits for a timer of a few seconds. The model ignores those, because its own times are minutes apart.
 void player::let_daemon_work(progress& state)
 {
-    constexpr std::chrono::seconds pause{2};
     constexpr int max_pauses = 5;
     constexpr std::chrono::seconds request_timer{15};
     constexpr auto count_pending_requests = "select count(*) from access.v_requests where state = 'pending'";
@@ -109,10 +110,10 @@ void player::let_daemon_work(progress& state)
         daemon_.mark_unfinished_students();
         daemon_.work(state.boomstream);
     }
-    for (int pauses = 0; state.school.is_settled() && daemon_.has_work_within(pause); ++pauses) {
+    for (int pauses = 0; state.school.is_settled() && daemon_.has_work_within(short_timer); ++pauses) {
         if (pauses == max_pauses)
             throw std::runtime_error("the daemon looks at the student again and again");
-        pass_time(pause, state);
+        pass_time(short_timer, state);
         daemon_.work(state.boomstream);
     }
     state.checks.check_events(database_.take_events("access"));
@@ -126,7 +127,17 @@ void player::work_and_check(const step& last, progress& state)
     state.checks.check_pages(state.school, last, shown);
     state.checks.check_dead_key(state.school, last, shown, state.boomstream);
     check_boomstream(state.school, shown, state.boomstream);
-    check_health(state.school, shown, site_.read_health());
+    try {
+        check_health(state.school, shown, site_.read_health());
+    }
+    catch (const failure&) {
+        // In an outage the short timers have not run yet, and Health has five minutes.
+        if (!state.school.is_daemon_running || !daemon_.has_work_within(short_timer))
+            throw;
+        daemon_.recheck_students_within(short_timer, state.boomstream);
+        state.checks.check_events(database_.take_events("access"));
+        check_health(state.school, site_.read_pages(state.school), site_.read_health());
+    }
 }
 
 } // namespace coursegate::histories
