@@ -12,10 +12,11 @@ namespace {
 
 // `shown` is the course that select_people chooses. The counts are those of accounts.course_progress(), which is too slow
 // to call for everybody. The planner knows the column $7, and drops what the other columns would read.
+// Inlined, the estimated cost of `listed` would hide that of the join, and a nested loop would look as good as any.
 constexpr db::statement select_sorted_contacts{"accounts.select_sorted_contacts", R"(
     with contacts as not materialized (select id, email, nullif(trim(first_name || ' ' || last_name), '') as name
       from accounts.listed_students_in_scope($1, $2, $3, $4::text, $5)),
-    listed as (select *, id as contact_id from contacts where $6::uuid[] is null
+    listed as materialized (select *, id as contact_id from contacts where $6::uuid[] is null
       union all
       select u.id, u.email, c.name, c.id from unnest($6) a (id) join accounts.users u using (id) left join contacts c using (id)
       where $6 is not null and ($4 is null or c.id is not null)),
