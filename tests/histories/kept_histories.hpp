@@ -126,6 +126,8 @@ inline constexpr kept_history kept_histories[]{
         "break_boomstream lost_request additions; unlock other A1; solve A4; set_video_subscription A2 G2; replace_video A1 V6; repair_boomstream"},
     {"a part that is attached during a call is reported once the daemon has planned it",
         "break_boomstream late_response all; set_rule A2 always; attach_video A2 V5; repair_boomstream"},
+    {"a replaced video goes once its successor plays in the lesson to which it has moved",
+        "unlock ann A2; break_boomstream lost_response additions; replace_video A2 V5; move_video A2 A3; repair_boomstream"},
     {"an erased account waits for no video", "solve A3; erase ann"},
     {"nobody waits for the video of a rule that was taken back", "set_rule A3 always; set_rule A3 on_pass"},
     {"both courses report the student whose shared buyer fails",

@@ -57,6 +57,12 @@ constexpr db::statement lock_students_of_calls{"access.lock_students_of_calls", 
           and g.state <> 'revoked'
           and g.playable_scopes <> g.scopes
           and o.state in ('requested', 'confirmed')
+      )
+      -- The lesson from which a video has moved keeps its previous version until the new lesson plays.
+      or exists (
+        select from catalog.v_video_moves m
+        join grants g on (g.course_id, g.lesson_id) = (m.course_id, m.from_lesson_id)
+        where g.user_id = s.user_id and g.scopes <> '{}'
       ) as needs_recheck
     from students s
     where s.user_id = any (array(select unnest($1::uuid[])))
