@@ -4196,7 +4196,8 @@ paths:
       description: >-
         A lesson unlocks by its rule, but not before its own date or, without one, its module's. Manual grants, free
         lessons and purchases that unlock at once ignore dates, and no date locks an unlocked lesson. The scope `course`
-        dates all modules, from the first. Emits `access_rule_changed`.
+        dates all modules, from the first. If modules already have dates and `every_days` is omitted, it moves all dates
+        together instead, so that the first dated module gets the given one. Emits `access_rule_changed`.
       parameters:
         - $ref: '#/components/parameters/Actor'
         - $ref: '#/components/parameters/IdempotencyKey'

@@ -72,6 +72,13 @@ TEST_CASE("an author dates one module each week, and students read the date in t
     CHECK(c.explain(504).at("/stage") == "being_decided");
     REQUIRE(c.submit("save", "module:51", "").status == 303);
     CHECK(c.stored_dates() == "50 03-23 08");
+
+    // Postponing the course keeps the intervals, also those of a lesson's own date.
+    REQUIRE(c.submit("save", "module:51", "2037-04-13T09:00").status == 303);
+    REQUIRE(c.submit("save", "lesson:502", "2037-03-25T18:00").status == 303);
+    CHECK(c.author.get("/admin/courses/5/calendar").contains(R"(max="365" value="")"));
+    REQUIRE(c.submit("save", "course", "2037-03-30T10:00").status == 303);
+    CHECK(c.stored_dates() == "50 03-30 08, 51 04-20 08, 502 04-01 17");
 }
 
 TEST_CASE("the API refuses a wrong date by its field, and a copy shifts the dates by calendar days")

@@ -35,6 +35,18 @@ void erase_date(course_calendar& dates, const std::string& scope, std::int64_t s
         dates, [&](const unlock_date_entry& d) { return d.scope == scope && d.scope_id == scope_id; });
 }
 
+// Moves `first` to `target`, and the other dates by as many calendar days and by as much within their day.
+course_calendar shift_dates(course_calendar dates, const unlock_date_entry& first, base::time_point target)
+{
+    const auto target_time = site::to_time_input(target, first.time_zone).local;
+    const int days = site::calendar_days_until(
+        first.not_before, first.time_zone, target_time.substr(0, target_time.find('T')), "not_before");
+    const auto within_day = target - site::add_calendar_days(first.not_before, days, first.time_zone);
+    for (auto& date : dates)
+        date.not_before = site::add_calendar_days(date.not_before, days, date.time_zone) + within_day;
+    return dates;
+}
+
 } // namespace
 
 const unlock_date_entry* find_unlock_date(
@@ -45,6 +57,15 @@ const unlock_date_entry* find_unlock_date(
     return found == dates.end() ? nullptr : &*found;
 }
 
+std::optional<unlock_date_entry> first_module_date(
+    const course_calendar& dates, const std::vector<lesson>& structure)
+{
+    for (const auto& date : dates_in_course(dates, structure))
+        if (date.scope == "module")
+            return date;
+    return std::nullopt;
+}
+
 course_calendar change_calendar(
     course_calendar dates, const std::vector<lesson>& structure, const calendar_change& change)
 {
@@ -52,6 +73,9 @@ course_calendar change_calendar(
         throw invalid("every_days", "Only the date of a module or of the course can be repeated.");
     if (!change.not_before && change.scope == "course")
         return {};
+    if (change.scope == "course" && !change.every_days)
+        if (const auto first = first_module_date(dates, structure))
+            return shift_dates(std::move(dates), *first, *change.not_before);
     const std::string scope = change.scope == "lesson" ? "lesson" : "module";
     int days = 0;
     for (const auto id : ids_to_date(structure, change)) {

@@ -36,7 +36,12 @@ struct calendar_change
 const unlock_date_entry* find_unlock_date(
     const course_calendar& dates, std::string_view scope, std::int64_t scope_id);
 
-// The scope `course` dates all modules, from the first. Lessons keep their own dates. Throws `request_error`:
+// The date of the first module that has one.
+std::optional<unlock_date_entry> first_module_date(
+    const course_calendar& dates, const std::vector<lesson>& structure);
+
+// The scope `course` dates all modules, from the first, and lessons keep their own dates. But without `every_days` it
+// moves an existing calendar as a whole, so that first_module_date() becomes the given date. Throws `request_error`:
 // module_not_found or lesson_not_found (scope_id), invalid_value (every_days).
 course_calendar change_calendar(
     course_calendar dates, const std::vector<lesson>& structure, const calendar_change& change);

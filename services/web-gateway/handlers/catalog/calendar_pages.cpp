@@ -129,6 +129,7 @@ http::response render_calendar_form(gateway& g, const visitor& who, const calend
     data["wrong"] = wrong;
     data["where"] = scope_label(tr, v.media, entered.scope, entered.scope_id);
     data["is_course"] = entered.scope == "course";
+    data["can_shift"] = entered.scope == "course" && first_module_date(v.dates, v.media.structure);
     data["can_repeat"] = entered.scope != "lesson";
     data["zone"] = site::format_time_zone(tr, time_zone_of_author(who), tr.now());
     return render_admin_page(
@@ -172,12 +173,11 @@ async::task<http::response> course_calendar_page(gateway& g, http::request& requ
         co_await g.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
     calendar_input current{parse_rule_scope(std::string(request.query.get("place").value_or("course")), id)};
     const auto* date = find_unlock_date(v.dates, current.scope, current.scope_id);
-    if (current.scope == "course") {
-        const auto first = std::ranges::find(v.media.structure, false, &lesson::is_removed);
-        date = first == v.media.structure.end() ? nullptr
-                                                : find_unlock_date(v.dates, "module", first->module_id);
+    const auto first = first_module_date(v.dates, v.media.structure);
+    if (current.scope == "course" && first)
+        date = &*first;
+    else if (current.scope == "course")
         current.every_days = "7";
-    }
     if (date != nullptr)
         current.not_before = site::to_time_input(date->not_before, time_zone_of_author(who)).local;
     co_return render_calendar_form(g, who, v, current, "");
