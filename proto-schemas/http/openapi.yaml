@@ -2428,7 +2428,8 @@ paths:
                   format: date
                   description: >-
                     Required to copy a course that has unlock dates. Its earliest date moves to this day, and the others
-                    by as many calendar days. Each keeps its time of day in the time zone in which it was set.
+                    by as many calendar days. Each keeps its time of day in the time zone in which it was set. A day
+                    in the past is refused.
                 copy_without_paywall:
                   type: boolean
                   description: Must be true to copy a course that requires a purchase, because the copy requires none.

@@ -52,6 +52,9 @@ TEST_CASE("an author dates one module each week, and students read the date in t
     const auto preview = c.submit("look", "course", "2037-03-23T09:00", "7");
     CHECK(preview.contains("30 March 2037 at 09:00"));
     CHECK(preview.contains("ignore these dates"));
+    CHECK_FALSE(preview.contains("have already passed"));
+    const auto mistyped = c.submit("look", "course", "2025-03-23T09:00", "7");
+    CHECK((mistyped.contains("have already passed") && mistyped.contains(">in the past<")));
     CHECK(c.stored_dates().empty());
     REQUIRE(c.submit("save", "course", "2037-03-23T09:00", "7").status == 303);
     CHECK(c.stored_dates() == "50 03-23 08, 51 03-30 07"); // the clocks go forward in between
@@ -81,6 +84,20 @@ TEST_CASE("an author dates one module each week, and students read the date in t
     CHECK(c.stored_dates() == "50 03-30 08, 51 04-20 08, 502 04-01 17");
 }
 
+TEST_CASE("an author who corrects a date can lock what the wrong one has unlocked")
+{
+    dated_classroom c;
+    REQUIRE(c.submit("save", "lesson:501", "2025-03-23T09:00").status == 303);
+    CHECK(c.submit("look", "lesson:501", "2037-03-23T09:00").contains("1 student will lose videos"));
+    REQUIRE(c.author
+                .post("/admin/courses/5/calendar",
+                    {{"csrf", c.author.csrf()}, {"step", "save"}, {"place", "lesson:501"},
+                        {"not_before", "2037-03-23T09:00"}, {"lock_unlocked", "on"}})
+                .status == 303);
+    CHECK(c.g.query_value("select kind from accounts.requests where lesson_id = 501") == "reset");
+    CHECK(c.stored_dates() == "501 03-23 08");
+}
+
 TEST_CASE("the API refuses a wrong date by its field, and a copy shifts the dates by calendar days")
 {
     dated_classroom c;
@@ -101,14 +118,16 @@ TEST_CASE("the API refuses a wrong date by its field, and a copy shifts the date
     const std::string copy = R"({"copy_from": 5, "stepik_client_id": "a", "stepik_client_secret": "b")";
     CHECK(c.g.call("PUT", "/v1/courses/7", copy + "}").at("/field") == "first_unlock_date");
     CHECK(c.g.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2027-02-30"})").status == 400);
-    REQUIRE(c.g.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2027-10-25"})").status == 201);
+    CHECK(c.g.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2025-10-20"})").at("/field") ==
+          "first_unlock_date");
+    REQUIRE(c.g.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2037-10-19"})").status == 201);
     c.g.sql(R"(
     insert into fixture.v_structure (course_id, module_id, module_position, module_title, lesson_id, lesson_position, lesson_title, gradable_steps)
     select 7, module_id + 20, module_position, module_title || ' renamed', lesson_id + 200, lesson_position, lesson_title, gradable_steps
     from fixture.v_structure)");
     auto finish = [](db::transaction& tx) { finish_course_copy(tx); };
     c.g.run([&]() -> async::task<void> { co_await c.g.db().transact(finish); });
-    CHECK(c.stored_dates(7) == "70 10-25 07, 71 11-01 08");
+    CHECK(c.stored_dates(7) == "70 10-19 07, 71 10-26 08");
 
     REQUIRE(put(R"({"scope": "course", "unlock_not_before": null})").status == 200);
     CHECK(c.stored_dates().empty());

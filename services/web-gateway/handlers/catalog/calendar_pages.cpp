@@ -39,8 +39,9 @@ struct calendar_view
     web_gateway::course course;
     media_catalog media;
     course_summary summary;
-    course_calendar dates; // in the order of the course
-    rule_impact gains;     // only in a preview
+    course_calendar dates;      // in the order of the course
+    course_calendar past_dates; // only in a preview: the new dates that have already passed
+    rule_impact gains;          // only in a preview
     site::contact_links links;
 };
 
@@ -59,7 +60,11 @@ calendar_view preview_calendar_change(db::transaction& tx, const visitor& who, b
 {
     auto out = load_calendar_view(tx, course_id, "course_id");
     require_structure(tx, out.media, out.course, "course_id");
-    out.dates = dates_in_course(change_calendar(out.dates, out.media.structure, change), out.media.structure);
+    const auto stored = out.dates;
+    out.dates = dates_in_course(change_calendar(stored, out.media.structure, change), out.media.structure);
+    for (const auto& date : out.dates)
+        if (date.not_before <= base::now() && std::ranges::count(stored, date) == 0)
+            out.past_dates.push_back(date);
     const auto rules = load_access_rules(tx, course_id);
     const auto redated = with_unlock_dates(out.media.structure, out.dates);
     out.gains = compute_rule_impact(tx, out.course, out.media, rules, rules, sees_everybody,
@@ -112,7 +117,8 @@ nlohmann::json calendar_page_json(
     data["has_dates"] = !v.dates.empty();
     for (const auto& date : v.dates) {
         nlohmann::json one{{"dated", scope_label(tr, v.media, date.scope, date.scope_id)},
-            {"date", tr.with_full_dates().format_event_time(date.not_before)}};
+            {"date", tr.with_full_dates().format_event_time(date.not_before)},
+            {"is_past", std::ranges::count(v.past_dates, date) > 0}};
         if (links_dates)
             one["edit_path"] = path_of_course(v.course.id) + "/calendar?place=" + date.scope + ":" +
                                std::to_string(date.scope_id);
@@ -142,8 +148,10 @@ http::response render_calendar_impact(
     auto data = calendar_page_json(g, who, v, entered, false);
     data["outlasts_access"] = std::ranges::any_of(
         v.dates, [&](const unlock_date_entry& date) { return v.course.has_ended(date.not_before); });
-    add_impact_data(data, page_translator(g.pages, who), v.media, v.gains, v.links,
-        visible_names_limit(who, v.course.id) > 0);
+    data["has_past_dates"] = !v.past_dates.empty();
+    const page_translator tr(g.pages, who);
+    add_lock_offer(data, tr, who, v.course.id, v.gains);
+    add_impact_data(data, tr, v.media, v.gains, v.links, visible_names_limit(who, v.course.id) > 0);
     return render_admin_page(g, who, courses_path, "calendar_impact", std::move(data));
 }
 
@@ -191,6 +199,7 @@ async::task<http::response> course_calendar_form(gateway& g, http::request& requ
     require_can_edit(who, id);
     auto f = submitted_form(request);
     const bool saves = f.text("step") == "save";
+    const bool locks = read_lock_option(f, who, id);
     calendar_input entered{parse_rule_scope(f.text("place"), id)};
     entered.not_before = f.text("not_before");
     entered.every_days = f.text_or("every_days", "");
@@ -203,8 +212,13 @@ async::task<http::response> course_calendar_form(gateway& g, http::request& requ
         if (const auto why = validate_line(entered.reason, "reason", 500); !why.empty())
             by.why = why;
         if (saves)
-            v = co_await g.db.transact(
-                [&](db::transaction& tx) { return save_calendar_change(tx, by, id, change); });
+            v = co_await g.db.transact([&](db::transaction& tx) {
+                if (locks) {
+                    lock_course(tx, id);
+                    lock_lessons(tx, by, id, preview_calendar_change(tx, who, false, id, change).gains);
+                }
+                return save_calendar_change(tx, by, id, change);
+            });
         else
             v = co_await g.db.snapshot([&](db::transaction& tx) {
                 return preview_calendar_change(tx, who, rights_of(who).sees_all, id, change);

@@ -12,7 +12,6 @@
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/media.hpp"
 #include "storage/catalog/rule_impact.hpp"
-#include "storage/lesson_access_batches.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
 #include "coursegate/site/contact_links.hpp"
@@ -23,7 +22,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <set>
 
 namespace coursegate::web_gateway {
 namespace {
@@ -108,20 +106,7 @@ void lock_what_rule_unlocked(
     lock_course(tx, course_id);
     const auto v = load_rules_view(tx, course_id);
     const auto after = replace_rule(v.rules, entered.scope, entered.scope_id, entered.rule);
-    const auto lockable = compute_rule_impact(tx, v.course, v.media, v.rules, after, false, 0).lockable;
-    if (lockable.size() > max_lockable)
-        throw invalid("lock_unlocked", "Too many lessons would be locked at once.");
-    reset_to_rules(tx, by, course_id, lockable);
-}
-
-std::string lockable_text(const page_translator& tr, const std::vector<user_lesson>& lockable)
-{
-    std::set<base::uuid> students;
-    for (const auto& one : lockable)
-        students.insert(one.user_id);
-    return tr.plural(say("{n} student will lose videos ({total} in all)."),
-        say("{n} students will lose videos ({total} in all)."), std::ssize(students),
-        {{"total", tr.number(std::ssize(lockable))}});
+    lock_lessons(tx, by, course_id, compute_rule_impact(tx, v.course, v.media, v.rules, after, false, 0));
 }
 
 http::response render_rule_impact(gateway& g, const visitor& who, const rules_view& v,
@@ -138,10 +123,7 @@ http::response render_rule_impact(gateway& g, const visitor& who, const rules_vi
                                    : tr.text(say("use the inherited rule"));
     data["change"] = tr.text(say("{where}: {rule}"),
         {{"where", scope_label(tr, v.media, entered.scope, entered.scope_id)}, {"rule", what}});
-    if (gains.lockable.size() > max_lockable)
-        data["has_too_many_to_lock"] = true;
-    else if (!gains.lockable.empty() && rights_of(who, right::students).can_edit(v.course.id))
-        data["lockable"] = lockable_text(tr, gains.lockable);
+    add_lock_offer(data, tr, who, v.course.id, gains);
     add_impact_data(data, tr, v.media, gains, links, visible_names_limit(who, v.course.id) > 0);
     return render_admin_page(g, who, courses_path, "rule_impact", std::move(data));
 }
@@ -191,9 +173,7 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
     require_can_edit(who, id);
     auto f = submitted_form(request);
     const bool saves = f.text("step") == "save";
-    const bool locks = f.text_or("lock_unlocked", "") == "on";
-    if (locks && !rights_of(who, right::students).can_edit(id))
-        throw invalid("lock_unlocked", "Locking lessons requires the permission to manage students.");
+    const bool locks = read_lock_option(f, who, id);
     rule_input entered{parse_rule_scope(f.text("place"), id)};
     entered.reason = f.text_or("reason", "");
     entered.name = f.text("rule");

@@ -5,12 +5,14 @@
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/catalog/media_view.hpp"
 #include "handlers/middleware/staff_auth.hpp"
+#include "storage/lesson_access_batches.hpp"
 
 #include "coursegate/site/validation.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <set>
 
 namespace coursegate::web_gateway {
 namespace {
@@ -22,6 +24,16 @@ std::string title_of(const media_catalog& media, std::int64_t lesson_id)
     const auto found = std::find_if(
         media.structure.begin(), media.structure.end(), [&](const lesson& l) { return l.id == lesson_id; });
     return found == media.structure.end() || found->title.empty() ? std::to_string(lesson_id) : found->title;
+}
+
+std::string lockable_text(const page_translator& tr, const std::vector<user_lesson>& lockable)
+{
+    std::set<base::uuid> students;
+    for (const auto& one : lockable)
+        students.insert(one.user_id);
+    return tr.plural(say("{n} student will lose videos ({total} in all)."),
+        say("{n} students will lose videos ({total} in all)."), std::ssize(students),
+        {{"total", tr.number(std::ssize(lockable))}});
 }
 
 } // namespace
@@ -96,6 +108,30 @@ void add_impact_data(nlohmann::json& data, const page_translator& tr, const medi
         data["people"].push_back(std::move(one));
     }
     data["more"] = gains.people.size() == max_listed_people;
+}
+
+void add_lock_offer(nlohmann::json& data, const page_translator& tr, const visitor& who,
+    std::int64_t course_id, const rule_impact& impact)
+{
+    if (impact.lockable.size() > max_lockable)
+        data["has_too_many_to_lock"] = true;
+    else if (!impact.lockable.empty() && rights_of(who, right::students).can_edit(course_id))
+        data["lockable"] = lockable_text(tr, impact.lockable);
+}
+
+bool read_lock_option(site::form& submitted, const visitor& who, std::int64_t course_id)
+{
+    const bool locks = submitted.text_or("lock_unlocked", "") == "on";
+    if (locks && !rights_of(who, right::students).can_edit(course_id))
+        throw invalid("lock_unlocked", "Locking lessons requires the permission to manage students.");
+    return locks;
+}
+
+void lock_lessons(db::transaction& tx, const actor& by, std::int64_t course_id, const rule_impact& impact)
+{
+    if (impact.lockable.size() > max_lockable)
+        throw invalid("lock_unlocked", "Too many lessons would be locked at once.");
+    reset_to_rules(tx, by, course_id, impact.lockable);
 }
 
 nlohmann::json impact_json(const rule_impact& gains, const site::contact_links& links)

@@ -5,6 +5,7 @@
 #include "storage/catalog/rule_impact.hpp"
 
 #include "coursegate/site/contact_links.hpp"
+#include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -37,5 +38,12 @@ void add_impact_data(nlohmann::json& data, const page_translator& tr, const medi
 
 // The same for the API.
 nlohmann::json impact_json(const rule_impact& gains, const site::contact_links& links);
+
+// Unlocked lessons stay unlocked, so an author who corrects a mistake is offered to lock what it has unlocked. These
+// make the offer, read the answer and act on it. The last two throw `request_error` naming "lock_unlocked".
+void add_lock_offer(nlohmann::json& data, const page_translator& tr, const visitor& who,
+    std::int64_t course_id, const rule_impact& impact);
+bool read_lock_option(site::form& submitted, const visitor& who, std::int64_t course_id);
+void lock_lessons(db::transaction& tx, const actor& by, std::int64_t course_id, const rule_impact& impact);
 
 } // namespace coursegate::web_gateway

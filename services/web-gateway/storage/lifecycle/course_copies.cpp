@@ -92,6 +92,11 @@ int days_to_shift(db::transaction& tx, std::int64_t source_id, const std::string
         throw validation_error("first_unlock_date",
             texts::say("That course has unlock dates. Select the day of the first one in the copy."));
     const auto first = std::ranges::min(dates, {}, &unlock_date_entry::not_before);
+    // A copy has no preview, and what a mistyped year unlocks would stay unlocked.
+    if (site::calendar_days_until(base::now(), first.time_zone, first_unlock_date, "first_unlock_date") < 0)
+        throw validation_error("first_unlock_date",
+            texts::say(
+                "That day has already passed. Select today or a later day. You can move the dates afterwards."));
     return site::calendar_days_until(
         first.not_before, first.time_zone, first_unlock_date, "first_unlock_date");
 }
