@@ -73,7 +73,7 @@ TEST_CASE("a copied lesson keeps its rule in another module, and an ambiguous ti
     CHECK(matches.at(2).id == 12);
     CHECK(matches.at(5).id == 5);
     CHECK_FALSE(matches.contains(4));
-    CHECK(copied_rules({{"module", 20, rule_kind::manual}}, original, matches, 7) ==
+    CHECK(copied_rules({{"module", 20, rule_kind::manual}}, original, copy, matches, 7) ==
           std::vector<access_rule>{{"module", 40, rule_kind::manual}, {"lesson", 13, rule_kind::manual}});
 }
 

@@ -6,6 +6,55 @@
 #include <utility>
 
 namespace coursegate::web_gateway {
+namespace {
+
+using module_origins =
+    std::map<std::int64_t, std::int64_t>; // the original's modules, by the ID of the copy's
+
+// A module matches the one from which its lessons come, and an equal title wins. If all its lessons are renamed, it
+// matches a remaining module by its title, else by its position.
+module_origins match_copied_modules(
+    const std::vector<lesson>& original, const std::vector<lesson>& copy, const lesson_matches& matches)
+{
+    module_origins out;
+    for (const bool needs_equal_title : {true, false})
+        for (const auto& old : original)
+            if (const auto match = matches.find(old.id);
+                match != matches.end() &&
+                (!needs_equal_title || old.module_title == match->second.module_title))
+                out.emplace(match->second.module_id, old.module_id);
+    const auto match_by = [&](auto key) {
+        for (const auto& copied : copy)
+            for (const auto& old : original)
+                if (!copied.is_removed && !old.is_removed && copied.*key == old.*key &&
+                    std::ranges::count(out, old.module_id, &module_origins::value_type::second) == 0)
+                    out.emplace(copied.module_id, old.module_id);
+    };
+    match_by(&lesson::module_title);
+    match_by(&lesson::module_position);
+    return out;
+}
+
+bool is_matched(const lesson_matches& matches, const lesson& copied)
+{
+    return std::ranges::any_of(matches, [&](const auto& match) { return match.second.id == copied.id; });
+}
+
+// Adds each renamed lesson that has kept its place in its module. That is too weak a reason to give it a video, but
+// enough to make it wait as its original does.
+lesson_matches with_renamed_lessons(lesson_matches matches, const std::vector<lesson>& original,
+    const std::vector<lesson>& copy, const module_origins& origins)
+{
+    for (const auto& copied : copy)
+        if (!copied.is_removed && origins.contains(copied.module_id) && !is_matched(matches, copied))
+            for (const auto& old : original)
+                if (!old.is_removed && old.module_id == origins.at(copied.module_id) &&
+                    old.position == copied.position)
+                    matches.emplace(old.id, copied);
+    return matches;
+}
+
+} // namespace
 
 lesson_matches match_copied_lessons(std::vector<lesson> original, std::vector<lesson> copy)
 {
@@ -31,7 +80,8 @@ lesson_matches match_copied_lessons(std::vector<lesson> original, std::vector<le
 }
 
 std::vector<access_rule> copied_rules(const std::vector<access_rule>& rules,
-    const std::vector<lesson>& original, const lesson_matches& matches, std::int64_t copy_id)
+    const std::vector<lesson>& original, const std::vector<lesson>& copy, const lesson_matches& matches,
+    std::int64_t copy_id)
 {
     std::vector<access_rule> out;
     const auto add = [&](access_rule rule, std::int64_t scope_id) {
@@ -40,57 +90,55 @@ std::vector<access_rule> copied_rules(const std::vector<access_rule>& rules,
                 out, [&](const access_rule& r) { return r.scope == rule.scope && r.scope_id == scope_id; }))
             out.push_back(std::move(rule));
     };
+    const auto origins = match_copied_modules(original, copy, matches);
     for (const auto& rule : rules) {
         if (rule.scope == "course")
             add(rule, copy_id);
-        for (const auto& l : original) {
-            const auto copy = matches.find(l.id);
-            if (copy == matches.end())
-                continue;
-            if (rule.scope == "lesson" && rule.scope_id == l.id)
-                add(rule, copy->second.id);
-            if (rule.scope == "module" && rule.scope_id == l.module_id &&
-                l.module_title == copy->second.module_title)
-                add(rule, copy->second.module_id);
-        }
+        if (rule.scope == "lesson" && matches.contains(rule.scope_id))
+            add(rule, matches.at(rule.scope_id).id);
+        for (const auto& [module_id, origin_id] : origins)
+            if (rule.scope == "module" && rule.scope_id == origin_id)
+                add(rule, module_id);
     }
     // A lesson whose module differs in the copy gets a rule of its own.
     for (const auto& l : original)
-        if (const auto copy = matches.find(l.id); copy != matches.end()) {
+        if (const auto match = matches.find(l.id); match != matches.end()) {
             auto in_original = l;
             in_original.gradable_steps =
-                copy->second.gradable_steps; // added or removed tasks are no reason for one
+                match->second.gradable_steps; // added or removed tasks are no reason for one
             const auto wanted = rule_for(in_original, rules);
-            const auto inherited = rule_for(copy->second, out);
+            const auto inherited = rule_for(match->second, out);
             if (wanted.rule != inherited.rule || wanted.days != inherited.days)
-                add({"lesson", 0, wanted.rule, wanted.days}, copy->second.id);
+                add({"lesson", 0, wanted.rule, wanted.days}, match->second.id);
         }
     return out;
 }
 
 course_calendar copied_dates(const course_calendar& dates, const std::vector<lesson>& original,
-    const lesson_matches& matches, int shift_days)
+    const std::vector<lesson>& copy, const lesson_matches& matches, int shift_days)
 {
-    std::map<std::int64_t, std::int64_t> origins; // of the copy's modules; an equal title wins
-    for (const bool needs_equal_title : {true, false})
-        for (const auto& l : original)
-            if (const auto copy = matches.find(l.id);
-                copy != matches.end() && (!needs_equal_title || l.module_title == copy->second.module_title))
-                origins.emplace(copy->second.module_id, l.module_id);
+    const auto origins = match_copied_modules(original, copy, matches);
     course_calendar out;
     const auto add = [&](const unlock_date_entry* date, const char* scope, std::int64_t scope_id) {
         if (date != nullptr)
             out.push_back({scope, scope_id,
                 site::add_calendar_days(date->not_before, shift_days, date->time_zone), date->time_zone});
     };
-    for (const auto& [module_id, origin_id] : origins)
-        add(find_unlock_date(dates, "module", origin_id), "module", module_id);
-    for (const auto& l : original)
-        if (const auto copy = matches.find(l.id); copy != matches.end()) {
-            const auto* date = find_unlock_date(dates, "lesson", l.id);
-            if (date == nullptr && origins.at(copy->second.module_id) != l.module_id)
-                date = find_unlock_date(dates, "module", l.module_id);
-            add(date, "lesson", copy->second.id);
+    const unlock_date_entry* module_date = nullptr; // a new module keeps that of the module before it
+    for (const auto& copied : copy) {
+        if (copied.is_removed || find_unlock_date(out, "module", copied.module_id) != nullptr)
+            continue;
+        if (origins.contains(copied.module_id))
+            module_date = find_unlock_date(dates, "module", origins.at(copied.module_id));
+        add(module_date, "module", copied.module_id);
+    }
+    const auto counterparts = with_renamed_lessons(matches, original, copy, origins);
+    for (const auto& old : original)
+        if (const auto match = counterparts.find(old.id); match != counterparts.end()) {
+            const auto* date = find_unlock_date(dates, "lesson", old.id);
+            if (date == nullptr && origins.at(match->second.module_id) != old.module_id)
+                date = find_unlock_date(dates, "module", old.module_id);
+            add(date, "lesson", match->second.id);
         }
     return out;
 }

@@ -15,13 +15,14 @@ using lesson_matches = std::map<std::int64_t, lesson>; // the copy's lessons, by
 // module's, else by its title alone. An ambiguous title matches nothing, because a guess would unlock a wrong video.
 lesson_matches match_copied_lessons(std::vector<lesson> original, std::vector<lesson> copy);
 
-// Rules under which each matched lesson unlocks as its original does.
+// Rules under which each matched lesson unlocks as its original does. A renamed module keeps its rule, too.
 std::vector<access_rule> copied_rules(const std::vector<access_rule>& rules,
-    const std::vector<lesson>& original, const lesson_matches& matches, std::int64_t copy_id);
+    const std::vector<lesson>& original, const std::vector<lesson>& copy, const lesson_matches& matches,
+    std::int64_t copy_id);
 
-// The dates of the copy, `shift_days` calendar days after those of the original. A module of the copy takes the date
-// of the module from which its lessons come, so that lessons without a match wait, too.
+// The dates of the copy, `shift_days` calendar days after those of the original. Renamed modules and lessons keep their
+// dates, and a new module waits as long as the one before it, because a video that unlocks too early stays unlocked.
 course_calendar copied_dates(const course_calendar& dates, const std::vector<lesson>& original,
-    const lesson_matches& matches, int shift_days);
+    const std::vector<lesson>& copy, const lesson_matches& matches, int shift_days);
 
 } // namespace coursegate::web_gateway

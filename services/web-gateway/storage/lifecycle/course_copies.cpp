@@ -183,11 +183,13 @@ void finish_course_copy(db::transaction& tx)
     const auto copy = require_course(tx, db::get<std::int64_t>(due[0], "course_id"), "course_id");
     const auto source_id = db::get<std::int64_t>(due[0], "pending_copy_from");
     const auto original = load_course_lessons(tx, source_id);
-    const auto matches = match_copied_lessons(original, load_course_lessons(tx, copy.id));
-    for (const auto& rule : copied_rules(load_access_rules(tx, source_id), original, matches, copy.id))
+    const auto copied = load_course_lessons(tx, copy.id);
+    const auto matches = match_copied_lessons(original, copied);
+    for (const auto& rule :
+        copied_rules(load_access_rules(tx, source_id), original, copied, matches, copy.id))
         put_rule(tx, by, copy, rule);
     copy_unlock_dates(tx, by, copy.id,
-        copied_dates(load_unlock_dates(tx, source_id), original, matches,
+        copied_dates(load_unlock_dates(tx, source_id), original, copied, matches,
             db::get<int>(due[0], "pending_copy_shift_days")));
     std::vector<std::int64_t> original_ids, copy_ids;
     for (const auto& [id, l] : matches) {
