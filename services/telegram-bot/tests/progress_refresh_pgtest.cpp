@@ -73,6 +73,22 @@ TEST_CASE("a refresh that finds nothing says so, and what is still missing", "[t
                  "The video unlocks when you solve all tasks in “Tasks &amp; more”: 1 of 2 so far."));
 }
 
+TEST_CASE("a refresh names the date for which a passed lesson waits, whoever found the pass", "[telegram]")
+{
+    student_fixture s;
+    s.sql("insert into catalog.unlock_dates values (5, 'lesson', 504, '2037-03-23 12:00Z', 'UTC')");
+    s.pass_lesson(504);
+    for (const auto& newly_passed : {std::vector<std::int64_t>{504}, std::vector<std::int64_t>{}}) {
+        const auto id = base::new_uuid();
+        s.responses.push_back(accepted_response(id));
+        auto update = s.make_update(anna);
+        s.commit_response(update, s.run_command(refresh_progress, update));
+        s.deliver_sync_completed(sync_completed_event(id, newly_passed));
+        CHECK_THAT(last_message(s),
+            Contains("23 March 2037") && Contains(newly_passed.empty() ? "No new" : "Newly"));
+    }
+}
+
 TEST_CASE("a student who navigated away keeps the menu and gets the result below it", "[telegram]")
 {
     student_fixture s;

@@ -92,6 +92,7 @@ private:
             append_passed_lesson(*course, c.newly_passed_lesson_ids[i]);
         if (const auto more = c.newly_passed_lesson_ids.size() - named; more > 0)
             out_.html += "\n" + translate_html(v_, say("and {n} more"), {{"n", std::to_string(more)}});
+        add_awaited_date(*course, c.newly_passed_lesson_ids);
         if (c.newly_passed_lesson_ids.empty())
             add_remaining_tasks(*course);
     }
@@ -116,6 +117,29 @@ private:
         out_.html += "\n" + sign + title_html(card->lesson.title);
         out_.rows.push_back({callback_button(
             sign + card->lesson.title, make_callback_data("lesson", {card->course_id, lesson_id}))});
+    }
+
+    // Names the date for which a passed lesson waits, so that its lock does not read as a pass that did not count.
+    // Polling often finds a pass first, so without news it takes the nearest date of any passed lesson.
+    void add_awaited_date(
+        const courses::student_course& course, const std::vector<std::int64_t>& newly_passed)
+    {
+        if (newly_passed.empty() && m_.lesson_id != 0)
+            return; // add_remaining_tasks() explains the lesson that was asked about
+        std::string sentence;
+        auto nearest = base::time_point::max();
+        courses::for_each_lesson(view_, course, [&](const courses::visible_lesson& lesson) {
+            const auto date = lesson.t.current_verdict.not_before;
+            const bool is_passed = newly_passed.empty()
+                                       ? lesson.t.progress && lesson.t.progress->passed
+                                       : std::ranges::count(newly_passed, lesson.t.lesson.id) > 0;
+            if (is_passed && lesson.at == courses::stage::scheduled && date && *date < nearest) {
+                nearest = *date;
+                sentence = build_lesson_card(v_, lesson).sentence;
+            }
+        });
+        if (!sentence.empty())
+            out_.html += "\n\n" + escape_html(sentence);
     }
 
     // A student who refreshes waits for a locked lesson, even if there is a video left to watch.
