@@ -45,7 +45,6 @@
 #include "handlers/operations/boomstream_write_pause.hpp"
 #include "handlers/operations/branding.hpp"
 #include "handlers/operations/dead_letter_pages.hpp"
-#include "handlers/operations/expiry_calendar.hpp"
 #include "handlers/operations/grant_list_api.hpp"
 #include "handlers/operations/health_check.hpp"
 #include "handlers/operations/health_page.hpp"
@@ -571,10 +570,6 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/analytics/csv", with_staff_auth(g, right::students, analytics_csv)},
         {"GET", "/admin/analytics/students", with_staff_auth(g, right::students, segment_students_page)},
         {"GET", "/admin/analytics/students/csv", with_staff_auth(g, right::exports, segment_students_csv)},
-        {"GET", "/admin/calendar", with_staff_auth(g, right::students, calendar_page)},
-        {"POST", "/admin/calendar", with_staff_auth(g, right::students, calendar_link_form)},
-        {"GET", "/admin/calendar/ics", with_staff_auth(g, right::students, calendar_file)},
-        {"GET", "/calendar/{secret_token}/expiries.ics", open(subscribed_calendar_route)},
         {"GET", "/admin/audit-log", with_staff_auth(g, right::owner, audit_log_page)},
         {"GET", "/admin/audit-log/csv", with_staff_auth(g, right::owner, audit_log_csv)},
         // The admin area: a course, its media map and its rules

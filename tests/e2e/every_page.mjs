@@ -13,7 +13,7 @@ await mkdir(images, { recursive: true });
 // Routes that do not return a page.
 const notPages = [
   /\/live\/recording\/download$/, // a file; tests/e2e/live/test_recording.py
-  /\/(stream|updates|csv|ics|expiries\.ics|receipt|file|indicator)$/, // event streams, downloads and plain-text status
+  /\/(stream|updates|csv|ics|receipt|file|indicator)$/, // event streams, downloads and plain-text status
   /^\/(app\/)?play\//, // one use each; tests/e2e/test_site.py
   /^\/certificates\/(keys\/|issuer$|achievements\/|revocations$|.*\.jws$)/, // for validators; tests/e2e/rewards
   /^\/(tickets\/\{id\}|accept-ticket)\//, // need a ticket; tests/e2e/shows/test_tickets.py

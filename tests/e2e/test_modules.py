@@ -24,7 +24,7 @@ WITHOUT_SAMPLE = (
     r"^/(me|openapi.yaml|go/.*|p/.*|profile/sign-in-methods|admin/health|admin/rewards/templates|app/parts/live)$|/order$",  # redirects
     r"^/admin/courses/[^/]+/preview$",  # redirects to a lesson's preview
     r"^/(login|connect)/|/confirm$",  # steps of signing in
-    r"/play/|^/block-sender|^/(t|calendar|ticket-calendar)/",  # need a token
+    r"/play/|^/block-sender|^/(t|ticket-calendar)/",  # need a token
     r"^/school/|/(signatures|pictures)/|^/events/.*/posters/|/(picture|file|download)$",  # uploaded files
     r"^/certificates/.+/",  # files of a certificate that its holder has shared
     r"/exams/.*/stepik(-questions)?$",  # needs an import in progress

@@ -5,7 +5,7 @@ page to a playing video in four taps, and gets a refund by one button on each si
 the same way by each provider, also without JavaScript. On the phone the student also buys homework reviews, sends
 one, and sees the answer arrive. Anonymous visitors buy by an email alone and by Telegram; a user who bought by
 Stepik and comes back by Telegram keeps one account and one payment. A worker of the older system does a task
-through the gateway. A student gets an access expiry date, and a calendar app reads it. On desktop and on a phone,
+through the gateway. A student gets an access expiry date, which reaches Boomstream. On desktop and on a phone,
 each page with axe-core."""
 import re
 
@@ -115,7 +115,7 @@ def test_strangers_sign_up_and_buy_by_email_telegram_and_stepik(world, mail):
 
 
 def test_purchases_by_every_provider_then_refunds_and_reports(world, lessons, shop):
-    """The calendar and the older worker's statistics come last, because they report on these orders."""
+    """The older worker's statistics come last, because they report on these orders."""
     reviews = sell_review_package(world.visitor("author@example.org"), COURSE, "Homework review", {"RUB": "700"})
     who = {"reviews": f"/shop/{reviews}", "token": TOKEN}
     for number, (screen, (student, _)) in enumerate(zip(SCREENS, world.enrol(len(SCREENS), accounts=False))):

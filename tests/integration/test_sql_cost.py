@@ -28,7 +28,6 @@ MAX_PER_STAFF_PAGE = {
     "/admin/search?q=student+{number}": Cost(statements=9, plans=0, buffers=600),
     "/admin/search?q=nobody{number}": Cost(statements=13, plans=0, buffers=600),
     "/admin/problems": Cost(statements=11, plans=3, buffers=1000),
-    "/admin/calendar": Cost(statements=8, plans=0, buffers=200),
     "/admin/new-message?audience=stuck": Cost(statements=8, plans=0, buffers=2500),
 }
 

@@ -53,15 +53,11 @@ std::string ical_timestamp(base::time_point t)
 std::string ical_event(const calendar_event& e, base::time_point now)
 {
     auto out = "BEGIN:VEVENT\r\n" + fold_ical_line("UID:" + escape_ical_text(e.uid)) +
-               fold_ical_line("DTSTAMP:" + ical_timestamp(now));
-    if (e.day.empty())
-        out += fold_ical_line("DTSTART:" + ical_timestamp(e.starts_at)) +
+               fold_ical_line("DTSTAMP:" + ical_timestamp(now)) +
+               fold_ical_line("DTSTART:" + ical_timestamp(e.starts_at)) +
                fold_ical_line("DTEND:" + ical_timestamp(e.ends_at)) +
                fold_ical_line("SEQUENCE:" + std::to_string(e.sequence)) +
                fold_ical_line(e.is_cancelled ? "STATUS:CANCELLED" : "STATUS:CONFIRMED");
-    else
-        out += fold_ical_line("DTSTART;VALUE=DATE:" + in_basic_format(e.day)) +
-               "DURATION:P1D\r\nTRANSP:TRANSPARENT\r\n";
     out += fold_ical_line("SUMMARY:" + escape_ical_text(e.summary)) +
            fold_ical_line("DESCRIPTION:" + escape_ical_text(e.description));
     if (!e.location.empty())

@@ -1,4 +1,4 @@
-// Access expiry for courses and students, the expiry calendar, and enrollment: on pages, in the API and in previews.
+// Access expiry for courses and students, and enrollment: on pages, in the API and in previews.
 #include "classroom_fixture.hpp"
 
 #include "storage/accounts/identities.hpp"
@@ -378,55 +378,28 @@ TEST_CASE("a person's later accounts inherit restrictions, except those that sta
     check_restricted_courses(fourth, "{6}");
 }
 
-TEST_CASE("the calendar has each expiry on its last day, for those who see its course", "[calendar]")
+TEST_CASE("Today leads to the students whose access ends within a week and is not continued")
 {
     classroom c;
     c.g.add_course(6);
-    const auto id = c.add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
+    c.add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
     auto clara = c.signed_in_browser("clara@example.net", "333333333");
-    c.g.sql(R"(
-    update accounts.users set time_zone = 'Asia/Tokyo';
-    update catalog.courses set access_until = '2090-01-01 00:00+09';
-    insert into accounts.student_expiries select id, 5, '2080-03-01 00:30+09' from accounts.users where first_name = 'Anna';
-    insert into accounts.users (id, email) values (gen_random_uuid(), 'hidden@example.org');
-    insert into fixture.v_entitlements (slice, user_id, course_id, since, until, cause)
-    select slice, id, course, since::timestamptz, until::timestamptz, cause from accounts.users, (values
-      ('billing', 5, '2026-01-01', '2060-01-01 00:00+09', 'bought'), -- renewed
-      ('billing', 5, '2060-01-01 00:00+09', '2061-01-01 00:00+09', 'bought'),
-      ('a-later-daemon', 5, '2062-01-01', '2063-01-01 00:00+09', null),
-      ('billing', 5, '2085-01-01', '2095-01-01', 'bought'), -- the course ends first
-      ('billing', 6, '2026-01-01', '2070-01-01', 'bought')) e (slice, course, since, until, cause)
-    where email in ('anna@example.org', 'hidden@example.org'))");
-    const auto days_in = [](const page_response& page, const std::string& mark, std::size_t length) {
-        std::string out;
-        for (auto at = page.text.find(mark); at != std::string::npos; at = page.text.find(mark, at + 1))
-            out += page.text.substr(at + mark.size(), length) + " ";
-        return out;
+    const auto entitle = [&](const std::string& course_and_period) {
+        c.g.sql(
+            "insert into fixture.v_entitlements (slice, user_id, course_id, since, until) values ('billing', '" +
+            c.anna + "', " + course_and_period + ")");
     };
-    const auto page = clara.get("/admin/calendar");
-    CHECK(days_in(page, "<h2 id=\"day-", 10) == "2060-12-31 2062-12-31 2080-03-01 2089-12-31 ");
-    CHECK(page.contains("Access expires (bought)</strong>: 2 students"));
-    CHECK((page.contains("31 December 2089") && page.contains("/admin/new-message?student=" + c.anna) &&
-           !page.contains("hidden@")));
-    CHECK(days_in(clara.get("/admin/calendar?from=2080-03-01"), "<h2 id=\"day-", 10) ==
-          "2080-03-01 2089-12-31 ");
-
-    const auto press = [&](const std::string& what) {
-        const auto text = clara.post("/admin/calendar", {{"csrf", clara.csrf()}, {"what", what}}).text;
-        const auto at = std::min(text.find("/calendar/", text.find("<textarea")), text.size());
-        return text.substr(at, text.find('<', at) - at);
+    const auto is_listed = [&] {
+        const bool is_on_today = clara.get("/admin").contains("href=\"/admin/students?audience=expiring");
+        CHECK(clara.get("/admin/students?audience=expiring:7").contains("anna@example.org") == is_on_today);
+        return is_on_today;
     };
-    browser app(c.g);
-    const auto first = press("renew");
-    CHECK(days_in(app.get(first), "DTSTART;VALUE=DATE:", 8) == "20601231 20621231 20800301 20891231 ");
-    CHECK_FALSE(app.get(first).contains("Anna"));
-    const auto second = press("renew");
-    CHECK((app.get(first).status == 404 && app.get(second).status == 200));
-    press("off");
-    CHECK(app.get(second).status == 404);
-    const auto third = press("renew");
-    c.g.sql("delete from accounts.user_roles where user_id = '" + id + "'");
-    CHECK(app.get(third).status == 404);
+    entitle("6, now(), current_date + 3"); // another author's course
+    CHECK_FALSE(is_listed());
+    entitle("5, now(), current_date + 3");
+    CHECK(is_listed());
+    entitle("5, current_date + 3, current_date + 30"); // renewed
+    CHECK_FALSE(is_listed());
 }
 
 TEST_CASE("the table of students follows the list's filter, whatever its length", "[table]")

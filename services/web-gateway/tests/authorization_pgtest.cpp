@@ -193,9 +193,6 @@ struct authorization_fixture : classroom
             {"POST /admin/students/{id}/courses/{course_id}/closure",
                 {"/admin/students/" + anna + "/courses/5/closure", resource_owner::course_5,
                     {{"what", "reopen"}, {"reason", reason}}}},
-            {"GET /admin/calendar", {"/admin/calendar", resource_owner::course_5}},
-            {"GET /admin/calendar/ics", {"/admin/calendar/ics", resource_owner::course_5}},
-            {"POST /admin/calendar", {"/admin/calendar", resource_owner::course_5, {{"what", "remove"}}}},
             {"GET /admin/students/import", {"/admin/students/import", resource_owner::staffs}},
             {"GET /admin/students/imports/{id}",
                 {"/admin/students/imports/" + import, resource_owner::course_5}},
@@ -347,8 +344,7 @@ struct authorization_fixture : classroom
     }
 
     // Tested with what they need, each in a test of its own: sign-in and sign-out, streams, one-time links, the
-    // broker. A calendar subscription is authorised by the secret in its URL, not by a session, so this walk does not
-    // apply; access_expiry_pgtest tries revoked links, a former author and another author's course.
+    // broker.
     static bool is_tested_elsewhere(const std::string& route)
     {
         static const std::set<std::string> list{"POST /login", "POST /logout",
@@ -366,21 +362,21 @@ struct authorization_fixture : classroom
             "GET /login/password/set", "POST /login/password/set", "GET /profile/password",
             "POST /profile/password/email", "POST /profile/password/remove", "GET /profile/email",
             "POST /profile/email", "GET /profile/email/confirm", "POST /profile/email/confirm",
-            "GET /calendar/{secret_token}/expiries.ics", "POST /admin/guest-emails/{id}",
-            "GET /admin/events/{id}/guests", "POST /admin/events/{id}/guests",
-            "POST /admin/students/imports/{id}/emails", "POST /admin/courses/{course_id}/archive",
-            "GET /course-transfers/{course_id}", "POST /course-transfers/{course_id}",
-            "GET /team-invitations/{secret_code}", "POST /team-invitations/{secret_code}",
-            "GET /block-sender", "POST /block-sender", "POST /admin/students/{id}/stepik",
-            "POST /profile/identities/telegram/bot", "GET /connect/telegram",
-            "POST /admin/students/{id}/invitation", "POST /admin/students/{id}/sign-in-link",
-            "GET /admin/students/{id}/merge", "POST /admin/students/{id}/merge", "POST /login/stepik/account",
-            "POST /profile/password", "GET /login/reauthenticate", "POST /login/reauthenticate",
-            "GET /login/email", "POST /login/email", "POST /login/email/code", "GET /login/email/link",
-            "POST /login/email/link", "GET /login/add-method", "GET /connect/stepik", "GET /profile/merge",
-            "POST /profile/merge", "POST /profile/merge/begin", "POST /login/reauthenticate/email",
-            "GET /login/resume", "GET /login/second-factor", "POST /login/second-factor",
-            "GET /profile/second-factor", "POST /profile/second-factor", "POST /profile/second-factor/codes",
+            "POST /admin/guest-emails/{id}", "GET /admin/events/{id}/guests",
+            "POST /admin/events/{id}/guests", "POST /admin/students/imports/{id}/emails",
+            "POST /admin/courses/{course_id}/archive", "GET /course-transfers/{course_id}",
+            "POST /course-transfers/{course_id}", "GET /team-invitations/{secret_code}",
+            "POST /team-invitations/{secret_code}", "GET /block-sender", "POST /block-sender",
+            "POST /admin/students/{id}/stepik", "POST /profile/identities/telegram/bot",
+            "GET /connect/telegram", "POST /admin/students/{id}/invitation",
+            "POST /admin/students/{id}/sign-in-link", "GET /admin/students/{id}/merge",
+            "POST /admin/students/{id}/merge", "POST /login/stepik/account", "POST /profile/password",
+            "GET /login/reauthenticate", "POST /login/reauthenticate", "GET /login/email",
+            "POST /login/email", "POST /login/email/code", "GET /login/email/link", "POST /login/email/link",
+            "GET /login/add-method", "GET /connect/stepik", "GET /profile/merge", "POST /profile/merge",
+            "POST /profile/merge/begin", "POST /login/reauthenticate/email", "GET /login/resume",
+            "GET /login/second-factor", "POST /login/second-factor", "GET /profile/second-factor",
+            "POST /profile/second-factor", "POST /profile/second-factor/codes",
             "POST /profile/second-factor/off", "GET /profile/second-factor/bot",
             "POST /profile/second-factor/bot"};
         return list.contains(route) || is_api_route(route) ||
@@ -452,10 +448,9 @@ TEST_CASE("no route exposes or changes another user's data", "[with-all][slow]")
             INFO(page.status << " " << page.text.substr(0, 300));
             CHECK(page.status < 500);
             CHECK_FALSE(authorization_fixture::leaks_private_data(page));
-            // Everybody may download the own part of the log, the own students and the own calendar.
-            s.g.sql(
-                "delete from accounts.audit_log where action in ('audit_log.download', 'calendar.download') "
-                "or after->>'table' = 'progress'");
+            // Everybody may download the own part of the log and the own students.
+            s.g.sql("delete from accounts.audit_log where action = 'audit_log.download' "
+                    "or after->>'table' = 'progress'");
             if (a.object != resource_owner::own)
                 CHECK(s.g.database_snapshot() == before);
             return page.status;

@@ -146,9 +146,8 @@ TEST_CASE("the lesson page has the lesson list, the next video and the homework"
     // The end of a package is not the end of access to its course.
     c.g.sql("update fixture.v_bought_goods set until = now() + interval '1 day'");
     c.add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
-    CHECK(c.signed_in_browser("clara@example.net", "333333333")
-            .get("/admin/calendar")
-            .contains("A purchased add-on expires</strong>: 1 student"));
+    CHECK_FALSE(
+        c.signed_in_browser("clara@example.net", "333333333").get("/admin").contains("Access expires"));
 
     c.g.sql("update fixture.v_bought_goods set until = now()"); // the answer stays
     const auto later = c.b.get("/lessons/501");

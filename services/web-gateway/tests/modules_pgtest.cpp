@@ -41,7 +41,7 @@ TEST_CASE("links, permissions, scopes, audit filters and routes of a module exis
     const auto served = web_gateway::routes(c.g.wiring());
     for (const std::string path : {"/v1/courses/{course_id}/uploads", "/admin/guest-emails/{id}"})
         CHECK((std::ranges::count(served, path, &http::route::pattern) == 1) == has_modules);
-    for (const auto* path : {"/dashboard", "/lessons/501", "/profile", "/admin/calendar"})
+    for (const auto* path : {"/dashboard", "/lessons/501", "/profile", "/admin/students?audience=expiring:7"})
         CHECK(c.b.get(path).status == 200);
 }
 

@@ -87,8 +87,6 @@ class Owner:
                 return self.person.get("/tickets")
             case "/entrance/":
                 return self.send_as_author(f"/admin{self.show['path']}/entrances", title=self.person.email)
-            case "/calendar/":
-                return self.send_as_author("/admin/calendar", what="renew")
             case "/invite/":
                 return self.send_as_author("/admin/guests/new-link", course=str(COURSE))
             case "/team-invitations/":

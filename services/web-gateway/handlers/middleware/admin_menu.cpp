@@ -123,7 +123,6 @@ std::vector<navigation_entry> all_menu_entries(const gateway& g)
         builtin_entry("/admin/faq", say("FAQ"), right::course, settings, audience::authors),
         builtin_entry("/profile/api-keys", say("API keys"), right::owner, settings)};
     out.insert(out.end(), g.navigation.begin(), g.navigation.end());
-    out.push_back(builtin_entry("/admin/calendar", say("Access expiry"), right::students, contacts));
     out.push_back(builtin_entry("/admin/audit-log", say("Audit log"), right::owner, settings));
     out.push_back(builtin_entry(health_path, say("Health"), right::students, today));
     return out;

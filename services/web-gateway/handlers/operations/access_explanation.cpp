@@ -58,7 +58,7 @@ course resolve_lesson_course(
 }
 
 // Finds the lesson and its predecessor in the course, skipping vanished lessons.
-void find_lesson(const std::vector<lesson>& structure, std::int64_t lesson_id, access_trail& t)
+void set_trail_lesson(const std::vector<lesson>& structure, std::int64_t lesson_id, access_trail& t)
 {
     const auto found =
         std::find_if(structure.begin(), structure.end(), [&](const lesson& l) { return l.id == lesson_id; });
@@ -92,7 +92,7 @@ void load_access_facts(db::transaction& tx, const texts::localizer& to_staff, ac
 {
     const auto media = load_media_catalog(tx, t.course);
     require_structure(tx, media, t.course, "course");
-    find_lesson(media.structure, t.lesson.id, t);
+    set_trail_lesson(media.structure, t.lesson.id, t);
     t.rule = rule_for(t.lesson, load_access_rules(tx, t.course.id));
     std::copy_if(media.existing.begin(), media.existing.end(), std::back_inserter(t.media),
         [&](const media_part& m) { return m.lesson_id == t.lesson.id; });

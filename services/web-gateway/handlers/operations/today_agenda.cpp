@@ -11,11 +11,11 @@
 #include "storage/catalog/courses.hpp"
 #include "storage/operations/agenda_items.hpp"
 #include "storage/operations/blocked_videos.hpp"
-#include "storage/operations/expiry_calendar.hpp"
 #include "storage/people/former_students.hpp"
 #include "storage/people/student_list.hpp"
 
 #include "coursegate/base/money.hpp"
+#include "coursegate/site/audience.hpp"
 #include "coursegate/site/local_dates.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/time_zones.hpp"
@@ -32,8 +32,6 @@ namespace {
 constexpr int max_stuck_listed = 3;
 constexpr int max_problems_listed = 3;
 constexpr int max_problems_read = 50; // the critical ones among them are listed first
-constexpr std::chrono::hours expiry_window{7 * 24};
-constexpr int max_expiries = 1000; // entries of the calendar
 
 // "Today 14 students were active, 9 passed a lesson, 1 is stuck"
 std::string headline_of(const page_translator& tr, const daily_activity& today, int stuck)
@@ -220,24 +218,15 @@ struct agenda_writer
 
     void add_expiring_access(db::transaction& tx, const std::vector<std::int64_t>& courses) const
     {
-        student_scope scope;
-        scope.everybody = false;
-        scope.courses = courses;
-        auto near = list_expiries(
-            tx, scope, {tr.now(), tr.seen_by.time_zone, max_expiries, 0, tr.now() + expiry_window});
-        // A student whose add-on ends, such as a homework package, keeps the course.
-        std::erase_if(near, [](const access_expiry& e) { return e.kind == "goods"; });
-        std::int64_t n = 0;
-        for (const auto& e : near)
-            n += e.people;
-        if (n == 0)
-            return;
-        const auto first = std::ranges::min_element(near, {}, &access_expiry::at)->at;
-        lines.push_back({"ends",
-            tr.plural(say("Access expires for {n} student within a week"),
-                say("Access expires for {n} students within a week"), n),
-            tr.text(say("Next expiry: {when}"), {{"when", tr.format_expiry(first)}}),
-            {{tr.text(say("View list")), "/admin/calendar"}}});
+        const site::audience_term within_week{"expiring", "7"};
+        site::audience expiring;
+        expiring.parts.push_back({.term = within_week, .courses = courses});
+        if (const int people = site::count_audience(tx, expiring); people > 0)
+            lines.push_back({"ends",
+                tr.plural(say("Access expires for {n} student within a week"),
+                    say("Access expires for {n} students within a week"), people),
+                "",
+                {{tr.text(say("View list")), "/admin/students?" + site::to_query_string({{within_week}})}}});
     }
 };
 

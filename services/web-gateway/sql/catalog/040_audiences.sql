@@ -5,8 +5,9 @@
 create or replace view extended_access as
     select own.* from accounts.student_expiries own join courses c using (course_id) where own.access_until > c.access_until;
 
--- Each access that ends by itself and is not continued by another or by a subscription. `kind` is student,
--- entitlement or goods, such as a homework package. A canary's entitlements are trials of a few minutes.
+-- Each access that ends by itself and is not continued by another or by a subscription. `kind` is student or
+-- entitlement. The end of goods, such as a homework package, leaves the course open. A canary's entitlements are trials
+-- of a few minutes.
 create or replace view accounts.personal_access_ends as
     select e.kind, e.cause, e.user_id, e.course_id, e.until
     from (select 'student' as kind, '' as cause, user_id, course_id, null::bigint as lesson_id, access_until as until
@@ -20,12 +21,7 @@ create or replace view accounts.personal_access_ends as
     where coalesce(e.until <= latest.until, true) and not exists (
         select from access.v_entitlements n where n.user_id = e.user_id and n.course_id = e.course_id
             and (e.until <= c.access_until or c.access_until is null or e.until < latest.until)
-            and (n.lesson_id is null or n.lesson_id = e.lesson_id) and n.since <= e.until and coalesce(n.until > e.until, true))
-    union all
-    select 'goods', 'bought', b.user_id, b.course_id, b.until from accounts.v_bought_goods b
-    where not exists (select from accounts.v_renewing_orders where order_id = b.order_id)
-        and not exists (select from accounts.v_bought_goods n where n.user_id = b.user_id
-        and n.item_id = b.item_id and n.since <= b.until and coalesce(n.until > b.until, true));
+            and (n.lesson_id is null or n.lesson_id = e.lesson_id) and n.since <= e.until and coalesce(n.until > e.until, true));
 
 -- Each enrolled student who has not finished, with the lesson that follows the furthest one passed.
 create or replace function accounts.stopped_students(course bigint) returns table (stepik_user_id bigint, lesson_id bigint)

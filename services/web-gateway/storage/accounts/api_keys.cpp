@@ -2,7 +2,6 @@
 
 #include "domain/errors.hpp"
 #include "storage/accounts/authenticated_user_row.hpp"
-#include "storage/accounts/calendar_links.hpp"
 #include "storage/accounts/security_alerts.hpp"
 #include "storage/audit_log.hpp"
 
@@ -116,7 +115,6 @@ bool revoke_api_key(db::transaction& tx, const actor& by, const base::uuid& user
 void delete_user_api_keys(db::transaction& tx, const base::uuid& user_id)
 {
     tx.exec(delete_keys_of, user_id);
-    remove_calendar_link(tx, user_id);
 }
 
 std::optional<api_key_owner> find_api_key(db::transaction& tx, const std::string& key_hash)

@@ -49,7 +49,7 @@ std::vector<listed_api_key> list_api_keys(db::transaction& tx, const base::uuid&
 bool revoke_api_key(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& key_id);
 
-// Deletes all of the user's keys and the calendar's URL, when the access that they gave ends.
+// Deletes all of the user's keys, when the access that they gave ends.
 void delete_user_api_keys(db::transaction& tx, const base::uuid& user_id);
 
 // The owner of a key.

@@ -104,7 +104,6 @@ constexpr db::statement select_all{"accounts.select_all", R"(
           where n.user_id = $1),
           'blocked_senders', (select coalesce(jsonb_agg(jsonb_build_object('course', sender, 'blocked_at', refused_at)), '[]')
           from accounts.blocked_senders where user_id = $1 and sender like 'course/%'),
-          'calendar_link_made_at', (select created_at from accounts.calendar_links where user_id = $1),
           'ends_of_access', (select coalesce(jsonb_agg(to_jsonb(e) - 'user_id'), '[]') from accounts.student_expiries e
           where e.user_id = $1),
           'closed_courses', (select coalesce(jsonb_agg(to_jsonb(k) - 'user_id'), '[]') from accounts.course_closures k

@@ -86,8 +86,7 @@ constexpr db::statement delete_sign_in_links{
     "accounts.delete_sign_in_links", "delete from accounts.sign_in_links where user_id = $1"};
 
 constexpr db::statement update_links_revoked{"accounts.update_links_revoked", R"(
-    with calendar as (delete from accounts.calendar_links where user_id = $1),
-      transfers as (delete from catalog.transfers where author_id = $1),
+    with transfers as (delete from catalog.transfers where author_id = $1),
       invitations as (delete from accounts.team_invitations where invited_by = $1 and not is_approved_by_owner)
     update accounts.users set links_revoked_at = clock_timestamp() where id = $1)"};
 

@@ -13,7 +13,6 @@ namespace coursegate::site {
 struct calendar_event
 {
     std::string uid; // the same in each version of the file, so that a calendar app updates the event
-    std::string day; // "2027-01-31", for an event of a whole day; empty: `starts_at` and `ends_at` count
     base::time_point starts_at{}; // written in UTC, which is right in every zone and at a change of clocks
     base::time_point ends_at{};
     int sequence = 0; // a calendar app replaces its copy of the event when this has grown
@@ -29,7 +28,7 @@ struct calendar_event
 http::response icalendar_response(
     const std::string& name, const std::vector<calendar_event>& events, base::time_point now);
 
-// Google Calendar's form for a new event, filled in. `e` is not an event of a whole day.
+// Google Calendar's form for a new event, filled in.
 std::string google_calendar_url(const calendar_event& e);
 
 } // namespace coursegate::site
