@@ -51,6 +51,10 @@ TEST_CASE("without modules the bot has no shop, and old buttons lead to help", "
         Contains("C++ from the start"));
     CHECK_THAT(render_as_text(s.run_command(handle_start, s.make_update(unlinked_user), "lesson_502")),
         Contains("Loops"));
+    s.sql(
+        "create or replace view access.v_free_lessons as select 5::bigint as course_id, 502::bigint as lesson_id");
+    CHECK_THAT(render_as_text(s.run_command(handle_start, s.make_update(unlinked_user))),
+        Contains("Watch a free lesson") && !Contains("pay twice"));
 }
 
 TEST_CASE("without modules a channel admits students, and offers help to unlinked users", "[modules]")

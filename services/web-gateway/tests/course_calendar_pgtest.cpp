@@ -67,7 +67,9 @@ TEST_CASE("an author dates one module each week, and students read the date in t
     c.g.sql("update fixture.v_lesson_state set passed = true where lesson_id = 504");
     CHECK(c.explain(504).at("/stage") == "scheduled");
     CHECK(c.explain(504).at("/trail/unlock_not_before") == "2037-03-30T07:00:00.000000Z");
-    CHECK(c.b.get("/lessons/504").contains("unlocks on 30 March 2037 at 16:00"));
+    const auto waiting = c.b.get("/lessons/504");
+    CHECK(waiting.contains("unlocks on 30 March 2037 at 16:00"));
+    CHECK_FALSE(waiting.contains("Progress synced from Stepik"));
 
     CHECK(c.submit("look", "module:51", "").contains("1 person would get access"));
     CHECK(c.g.call("GET", "/v1/courses/5/unlock-date-preview?scope=course").at("/people_count") == "1");

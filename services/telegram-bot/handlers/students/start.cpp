@@ -57,9 +57,11 @@ async::task<response> welcome_new_user(bot_context& ctx, const update_context& t
     const auto s = co_await find_visible_courses(ctx, t);
     auto offers = co_await offers_message(ctx, t, s);
     if (!offers.rows.empty()) {
-        offers.html = greeting(t) + offers.html + "\n\n" +
-                      translate_html(
-                          t.tr, say("Already a student or customer? Sign in first so you do not pay twice."));
+        offers.html = greeting(t) + offers.html;
+        if (std::ranges::count(ctx.tabs, std::string_view("catalog"), &site::student_tab::name) > 0)
+            offers.html +=
+                "\n\n" + translate_html(t.tr,
+                             say("Already a student or customer? Sign in first so you do not pay twice."));
         if (offers.rows.size() > 2) // the text still names the others
             offers.rows.resize(1);
         if (offers.rows.size() == 1)

@@ -258,7 +258,11 @@ private:
                     {{"passed", std::to_string(p.t.progress ? p.t.progress->steps_passed : 0)},
                         {"total", std::to_string(p.t.progress ? p.t.progress->steps_total
                                                               : p.t.lesson.gradable_steps)}}));
-        if (p.t.enrollment && p.t.enrollment->last_read_at)
+        // Fresher progress would change nothing for a lesson that waits for a date or is closed.
+        const bool ignores_progress = p.at == stage::scheduled || p.at == stage::waits_for_days ||
+                                      p.at == stage::revoked || p.at == stage::course_closed ||
+                                      p.at == stage::access_ended;
+        if (!ignores_progress && p.t.enrollment && p.t.enrollment->last_read_at)
             fact(say("Progress synced from Stepik"),
                 g_.pages.time_ago(*p.t.enrollment->last_read_at, p.t.now, reader_));
         std::optional<base::time_point> asked;
