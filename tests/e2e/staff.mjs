@@ -69,10 +69,6 @@ await onEachScreen(site, async (page, screen) => {
   await checkPage('dead_letter_count');
   await cause.getByRole('link', { name: 'Show only this group' }).click();
   await page.getByText('1 message will be retried.').waitFor();
-  await page.getByLabel('Reason').fill('   ');
-  await page.getByRole('button', { name: 'Return to queue' }).click();
-  await page.getByText('Reason: this field is required.').waitFor();
-  await page.goBack();
   await page.getByLabel('Reason').fill('try it once more');
   await checkPage('what-would-happen');
   await page.getByRole('button', { name: 'Return to queue' }).click();

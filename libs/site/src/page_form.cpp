@@ -79,8 +79,9 @@ actor actor_with_reason(const visitor& who, const http::request& request, form& 
 {
     auto out = who.as_actor(request);
     out.why = validate_line(f.text("reason"), "reason", 500);
+    // Events require a reason, and a dash reads as none in every language.
     if (out.why->empty())
-        throw request_error(error_kind::invalid, slug::missing_field, "Must not be empty.", "reason");
+        out.why = "–";
     return out;
 }
 

@@ -230,7 +230,7 @@ TEST_CASE("a closed course shows the author's message everywhere and plays nothi
             " values ('billing', '" +
             c.anna + "', 5, '2026-01-01', '17', 'bought')");
     CHECK(clara.get("/admin/students/" + c.anna).contains(page));
-    const auto refused = close("");
+    const auto refused = close(std::string(501, 'x'));
     CHECK((refused.status == 422 && refused.contains("value=\"Write to me.\"")));
     CHECK(close("leaks videos").status == 303);
     CHECK(close("leaks videos").status == 303);

@@ -292,9 +292,9 @@ TEST_CASE("authorized staff retry all grants of a cause, with a reason")
     const auto without = c.b.post("/admin/problems/failures", form);
     CHECK(without.status == 400);
     CHECK(without.contains("Reason: this field is required."));
-    auto of_blanks = form;
-    of_blanks.emplace_back("reason", "  ");
-    CHECK(c.b.post("/admin/problems/failures", of_blanks).contains("Reason: this field is required."));
+    auto too_long = form;
+    too_long.emplace_back("reason", std::string(501, 'x'));
+    CHECK(c.b.post("/admin/problems/failures", too_long).contains("This text is too long."));
     auto of_nobody = with_reason;
     of_nobody[1].second = "77"; // no such course
     c.b.post("/admin/problems/failures", of_nobody);

@@ -309,7 +309,7 @@ TEST_CASE("an admin signs a person out, with a reason")
         return b.post(c.anna_page_path("/sign-out"), {{"csrf", b.csrf()}, {"reason", reason}}).status;
     };
     CHECK(out(c.clara, "x") == 403);
-    CHECK(out(c.emil, "") == 400);
+    CHECK(out(c.emil, std::string(501, 'x')) == 400);
     CHECK(c.b.get("/dashboard").status == 200);
     CHECK(out(c.emil, "the phone was stolen") == 303);
     CHECK(c.b.get("/dashboard").status == 302);
@@ -391,14 +391,13 @@ TEST_CASE("an admin gives roles and takes them away with a reason, but never the
     CHECK(set_role(c.emil, hers, "give", "author", "5").status == 303); // once more, by a double click
     CHECK(set_role(c.emil, hers, "give", "author").contains("Course: this field is required."));
     CHECK(set_role(c.emil, hers, "give", "root").status == 422);
-    CHECK(c.emil
-              .post(hers, {{"csrf", c.emil.csrf()}, {"what", "take"}, {"role", "author"}, {"course_id", "5"},
-                              {"reason", ""}})
-              .status == 422);
     CHECK_FALSE(c.clara.get(c.anna_page_path()).contains("Add a role")); // an author makes nobody one
     CHECK(set_role(c.clara, hers, "give", "author", "5").status == 403);
     CHECK(c.g.database_snapshot() == given);
-    CHECK(set_role(c.emil, hers, "take", "author", "5").status == 303);
+    CHECK(c.emil
+              .post(hers, {{"csrf", c.emil.csrf()}, {"what", "take"}, {"role", "author"}, {"course_id", "5"},
+                              {"reason", ""}})
+              .status == 303); // a page needs no reason
     CHECK(c.g.last_audit().at("/action") == "role.remove");
     CHECK(c.g.count_rows("accounts.user_roles where user_id = '" + c.anna + "'") == 0);
 
