@@ -85,6 +85,7 @@ def walk(school, name, person, *, is_thorough=True, time_zone="Europe/Moscow", t
     if any(matches("/lessons/{id}", url) for url in urls):
         urls.append(f"/lessons/{school.lessons[0]}")  # The crawler may have chosen a lesson without a video.
     app_urls = [url for url in urls if telegram and any(matches(route, f"/app/parts{url}") for route in all_routes)]
+    has_tab = {"/shop": "billing" in school.world.modules, "/library": bool(school.world.modules)}
     output = school.browse(
         "student_pages.mjs",
         name=name,
@@ -94,7 +95,7 @@ def walk(school, name, person, *, is_thorough=True, time_zone="Europe/Moscow", t
         appUrls=app_urls,
         telegram={"bot": BOT_TOKEN, "user": telegram},
         widths=[320, 390, 1280] if is_thorough else [390],
-        tabs=[tab for tab in TABS if tab != "/shop" or "billing" in school.world.modules],
+        tabs=[tab for tab in TABS if has_tab.get(tab, True)],
         isThorough=is_thorough,
     )
     print(output)

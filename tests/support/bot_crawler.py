@@ -13,6 +13,7 @@ UNLINKED_BUTTONS = (
     "buy_{product}_100",
     "cast_show_{broadcast}",
     "cast_stop_{broadcast}",  # a short broadcast may end before its message is read
+    "library",  # a school without modules has no such tab
     "link",
     "renewal",
     "reply_{question}",

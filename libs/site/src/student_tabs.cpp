@@ -33,6 +33,8 @@ std::vector<student_tab> student_tabs()
     student_tab catalog{
         "catalog", say("Catalog"), shop.path, {"/free"}, "M6 9h12l1 11H5zM9 9V7a3 3 0 0 1 6 0v2"};
     add_module_sections(library, catalog, shop.service);
+    if (slices::enabled_modules().empty())
+        library.path.clear(); // it would only repeat the courses and channel invitations of Home
     std::vector<student_tab> out{
         {"home", say("Home"), "/dashboard", {"/dashboard", "/lessons", "/finished"},
             "M4 11l8-7 8 7v9h-5v-6H9v6H4z"},

@@ -38,8 +38,9 @@ TEST_CASE("without modules the bot has no shop, and old buttons lead to help", "
 {
     const slices::scoped_modules core_only({});
     student_fixture s;
-    CHECK_THAT(render_as_text(s.run_command(show_help)),
-        Contains("/library") && !Contains("Catalog") && !Contains("Tickets") && !Contains("/paysupport"));
+    CHECK_THAT(render_as_text(s.run_command(show_help)), Contains("/home") && !Contains("Library") &&
+                                                             !Contains("Catalog") && !Contains("Tickets") &&
+                                                             !Contains("/paysupport"));
     auto t = s.make_update(anna);
     t.update.kind = update_kind::message;
     t.update.text = "/paysupport";

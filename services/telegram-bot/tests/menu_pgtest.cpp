@@ -63,7 +63,7 @@ TEST_CASE("/start shows the student's name, progress and next lesson", "[telegra
     }
 }
 
-TEST_CASE("Home begins with what is next, and Library lists what the person has", "[telegram]")
+TEST_CASE("Home begins with what is next, and Library lists what the person has", "[telegram][with-rewards]")
 {
     student_fixture s;
     s.sql("update access.grants set confirmed_at = now() - interval '2 days' where lesson_id = 501");

@@ -43,5 +43,5 @@ TEST_CASE("every page has the same five tabs, and marks the one that it lies bel
     CHECK(tab_bar_at(all, "/helpless") == "Home Library Catalog Help Profile");
 
     const slices::scoped_modules core_only({});
-    CHECK(tab_bar_at(site::pages(), "/profile/email") == "Home Library Help *Profile");
+    CHECK(tab_bar_at(site::pages(), "/profile/email") == "Home Help *Profile");
 }

@@ -9,6 +9,8 @@
 #include "handlers/students/storefront.hpp"
 #include "handlers/students/tabs.hpp"
 
+#include "coursegate/slices/enabled_modules.hpp"
+
 #include <algorithm>
 
 namespace coursegate::telegram_bot {
@@ -26,6 +28,8 @@ std::string greeting(const update_context& t)
 
 std::string help_introduction(const update_context& t)
 {
+    if (slices::enabled_modules().empty()) // there is no Library
+        return translate_html(t.tr, say("Home shows what is next for you."));
     std::string sections;
     for (const auto& page : site::student_pages(slices::audience::students))
         sections += (sections.empty() ? "" : ", ") + t.tr.text(page.title);
