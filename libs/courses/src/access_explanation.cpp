@@ -278,6 +278,8 @@ access_explanation explain_stage(const texts::localizer& tr, const access_trail&
     if (action == write_to_author || action == ask_for_code) {
         const auto author = contact_of(t.course);
         out.link = author.link;
+        if (author.label.empty() && t.lesson.id != 0) // our own form passes the lesson on to the author
+            *out.link += "&lesson=" + std::to_string(t.lesson.id);
         out.to_author = true;
         if (author.label.empty())
             action = action == ask_for_code ? say("Ask the course author for a code.")

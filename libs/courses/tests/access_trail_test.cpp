@@ -553,7 +553,7 @@ TEST_CASE("the advice to contact the author includes the contact")
         {contact_case{"anna+py@example.org", ": anna+py@example.org", "mailto:anna%2Bpy@example.org"},
             contact_case{"@anna_ivanova", ": @anna_ivanova", "https://t.me/anna_ivanova"},
             contact_case{"https://vk.me/anna", ": vk.me/anna", "https://vk.me/anna"},
-            contact_case{"", ".", "/help/ask?course=247644"}})
+            contact_case{"", ".", "/help/ask?course=247644&lesson=7"}})
     {
         t.course.contact = contact;
         for (const auto s :

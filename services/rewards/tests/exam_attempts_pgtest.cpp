@@ -155,6 +155,7 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     CHECK(h.send_answer(anna, first, 0, "sesame", 8)["error"] == "attempt_over");
     CHECK_FALSE(h.page_contains(anna, "Word"));
     CHECK(h.page_contains(anna, "Ask the author for another attempt"));
+    CHECK(h.page_contains(anna, "/help/ask?course=5"));
 
     const auto move_stepik_id = [&](const site::visitor& from, const site::visitor& to) {
         h.sql("update accounts.users set stepik_user_id = null where id = " + h.sql_quoted(from.user_id) +

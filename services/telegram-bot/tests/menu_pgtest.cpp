@@ -532,6 +532,17 @@ TEST_CASE("/help shows the FAQ and forwards an unlinked user's question", "[tele
     CHECK_THAT(render_as_text(s.press_button("reply_x")), Contains("for course staff only"));
 }
 
+TEST_CASE("a question from a lesson's card names that lesson", "[telegram][help]")
+{
+    student_fixture s;
+    s.sql("insert into catalog.access_rules values (5, 'lesson', 504, 'manual')");
+    CHECK_THAT(render_as_text(s.press_button("lesson_5_504")), Contains("Contact the author](ask_5_504)"));
+    const auto asked = s.make_update(anna);
+    s.commit_response(asked, s.press_button("ask_5_504", asked));
+    CHECK_THAT(
+        s.query_value("select data from telegram.dialogues"), Contains("lesson_id") && Contains("504"));
+}
+
 TEST_CASE("a typed text finds lessons by title", "[telegram]")
 {
     student_fixture s;

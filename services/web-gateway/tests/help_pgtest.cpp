@@ -220,8 +220,8 @@ TEST_CASE("a question shows what the student sees now, and the fix to those who 
     d.g.sql("update fixture.v_lesson_state set passed = true");
     d.set_grant(504, "failed");
     CHECK(offers(assistant, "Fix"));
-    d.g.sql("update accounts.questions set lesson_id = null"); // as from the bot
-    CHECK(offers(assistant, "Fix"));
+    d.g.sql("update accounts.questions set lesson_id = null"); // asked on the help page
+    CHECK_FALSE(assistant.get("/admin/questions").contains("The student now sees"));
 
     d.g.sql("update accounts.questions set lesson_id = 504; delete from fixture.v_grants;"
             "delete from catalog.lesson_media where lesson_id = 504");

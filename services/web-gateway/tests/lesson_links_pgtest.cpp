@@ -71,6 +71,7 @@ TEST_CASE("a lesson's link tells a visitor outside the course how to join, and s
     finish_sync_requests(c, "not_enrolled");
     const auto outside = boris.get("/go/5/502?update=1");
     CHECK(outside.contains("https://stepik.org/course/5"));
+    CHECK(outside.contains("/help/ask?course=5"));
     CHECK_FALSE(outside.contains("Loops"));
     CHECK_FALSE(outside.contains("requires a purchase"));
     c.g.sql(

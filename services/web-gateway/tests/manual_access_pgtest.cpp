@@ -204,7 +204,8 @@ TEST_CASE("students see how to contact the author")
     c.g.sql(
         "insert into catalog.access_rules (course_id, scope, scope_id, rule) values (5, 'lesson', 504, 'manual')");
     c.sign_in();
-    CHECK(has(lesson_html(c.dashboard(), 504), "href=\"/help/ask?course=5\">Contact the author</a>"));
+    CHECK(has(lesson_html(c.dashboard(), 504),
+        "href=\"/help/ask?course=5&amp;lesson=504\">Contact the author</a>"));
     const auto save = [&](const std::string& contact) {
         return c.clara.post("/admin/courses/5/contact", {{"csrf", c.clara.csrf()}, {"contact", contact}});
     };

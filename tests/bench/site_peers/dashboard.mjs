@@ -51,7 +51,7 @@ function lessonOf(courseId, r) {
   const [state, word, reason, action] = labels[r.grant_state ?? (r.boom_media ? 'not_passed' : 'no_video')];
   const places = {lesson: r.lesson_title, passed: r.steps_passed, total: r.steps_total, step: r.next_step};
   const stepik = process.env.STEPIK_URL;
-  const link = r.grant_state === 'failed' ? `/help/ask?course=${courseId}`
+  const link = r.grant_state === 'failed' ? `/help/ask?course=${courseId}&lesson=${r.lesson_id}`
     : r.grant_state === null && r.next_step ? `${stepik}/lesson/${r.lesson_id}/step/${r.next_step}` : null;
   return {course_id: courseId, lesson_id: r.lesson_id, title: r.lesson_title, path: `/lessons/${r.lesson_id}`, state,
     state_label: word(), sentence: reason(places), action: action(places), link, unlock_not_before: null};

@@ -48,7 +48,7 @@ site::page_part render_exam_intro(const context& ctx, const visitor& who, const 
         {"is_preview", t.is_staff}, {"drawn", e.attempt_size()}, {"minutes", e.minutes},
         {"needed", correct_answers_needed(e.pass_percent, e.attempt_size())},
         {"attempts_left", t.attempts_left}, {"retake_wait_minutes", e.retake_wait_minutes},
-        {"shop_path", shop_path}, {"after", ""},
+        {"course_id", e.course_id}, {"shop_path", shop_path}, {"after", ""},
         {"has_pause", e.retake_wait_minutes > 0 && t.attempts_left > 1 && !t.is_staff},
         {"has_rules", obstacle == attempt_blocker::none || obstacle == attempt_blocker::cooldown ||
                           obstacle == attempt_blocker::courses_unfinished}};

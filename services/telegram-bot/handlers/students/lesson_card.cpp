@@ -21,7 +21,7 @@ class lesson_links
 public:
     lesson_links(
         const bot_context& ctx, const update_context& t, const visible_courses& s, const lesson_card& c)
-        : ctx_(ctx), t_(t), site_(s.is_own ? ctx.site : std::string()), v_(t.tr), c_(c),
+        : ctx_(ctx), t_(t), site_(s.is_own ? ctx.site : std::string()), v_(t.tr), c_(c), is_own_(s.is_own),
           is_group_(t.update.is_group), in_app_(ctx.has_mini_app && !is_group_),
           id_(std::to_string(c.lesson.id)),
           which_(s.is_in_several_courses(c.lesson.id) ? "?course=" + std::to_string(c.course_id) : "")
@@ -36,9 +36,10 @@ public:
         // Telegram's buttons can't open a mail program, so an email address is in the text, where it can be tapped.
         if (c_.to_author && !c_.link.starts_with("mailto:")) {
             const auto label = "✉️ " + v_.text(say("Contact the author"));
+            // Only a student of the course may name one of its lessons.
+            const auto ask = make_callback_data("ask", {c_.course_id, is_own_ ? c_.lesson.id : 0});
             rows.push_back(
-                {c_.link.starts_with('/') ? callback_button(label, make_callback_data("ask", {c_.course_id}))
-                                          : url_button(label, c_.link)});
+                {c_.link.starts_with('/') ? callback_button(label, ask) : url_button(label, c_.link)});
         }
         if (c_.link == courses::connect_stepik_path && !site_.empty()) // this button returns to the lesson
             rows.push_back({connect_stepik_button(t_, c_.lesson.id)});
@@ -90,6 +91,7 @@ private:
     std::string site_; // empty: there is no site, or it has nothing for this person
     const texts::localizer& v_;
     const lesson_card& c_;
+    bool is_own_;
     bool is_group_;
     bool in_app_;
     std::string id_;

@@ -128,8 +128,11 @@ async::task<response> prompt_support_question(bot_context& ctx, const update_con
         about["question_id"] = base::to_string(*id);
         co_return prompt_support_message(t, say("Send your message and I will forward it."), about);
     }
-    if (const auto named = pressed.number_at(1); named != 0 && t.bot.serves_course(named))
+    if (const auto named = pressed.number_at(1); named != 0 && t.bot.serves_course(named)) {
         about["course_id"] = named;
+        if (const auto lesson_id = pressed.number_at(2); lesson_id != 0)
+            about["lesson_id"] = lesson_id;
+    }
     else if (pressed.string_at(1) != "school") {
         const auto s = co_await find_visible_courses(ctx, t);
         const auto all = s.courses_of(t.bot);

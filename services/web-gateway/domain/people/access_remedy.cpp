@@ -75,11 +75,4 @@ access_remedy remedy_for(const courses::access_trail& trail, courses::stage at)
     return access_remedy::none;
 }
 
-bool is_repair(access_remedy remedy)
-{
-    using enum access_remedy;
-    return remedy == allow_devices || remedy == replace_video || remedy == add_to_subscription ||
-           remedy == review_failure;
-}
-
 } // namespace coursegate::web_gateway

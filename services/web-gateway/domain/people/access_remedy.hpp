@@ -24,7 +24,4 @@ enum class access_remedy
 
 access_remedy remedy_for(const courses::access_trail& trail, courses::stage at);
 
-// The student has earned the video, and something on the school's side keeps it from playing.
-bool is_repair(access_remedy remedy);
-
 } // namespace coursegate::web_gateway

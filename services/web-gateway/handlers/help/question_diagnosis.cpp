@@ -7,7 +7,6 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/courses/access_explanation.hpp"
-#include "coursegate/courses/next_action.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -91,33 +90,19 @@ nlohmann::json lesson_diagnosis_json(
     return out;
 }
 
-// Without a next lesson, as after access has ended, the first one tells why.
-std::int64_t likely_lesson_of(const student_snapshot& view, const student_course& c)
-{
-    std::optional<std::int64_t> broken, first;
-    for_each_lesson(view, c, [&](const visible_lesson& l) {
-        if (!first && !l.t.media.empty())
-            first = l.t.lesson.id;
-        if (!broken && is_repair(remedy_for(l.t, l.at)))
-            broken = l.t.lesson.id;
-    });
-    const auto next = courses::choose_next_action(view, {&c}).lesson_id;
-    return broken.value_or(next != 0 ? next : first.value_or(0));
-}
-
 } // namespace
 
 nlohmann::json question_diagnosis_json(
     db::transaction& tx, const texts::localizer& tr, const visitor& who, const question_thread& question)
 {
     nlohmann::json out;
-    if (question.homework_number && !question.lesson_id)
+    if (!question.lesson_id) // the state of a guessed lesson would mislead the person who answers
         return out;
     const auto view = load_scoped_student_view(tx, rights_of(who), question.user_id);
     for (const auto& c : view.courses) {
         if (c.course.id != question.course_id)
             continue;
-        const auto lesson_id = question.lesson_id ? *question.lesson_id : likely_lesson_of(view, c);
+        const auto lesson_id = *question.lesson_id;
         const auto diagnose = [&](const visible_lesson& l) {
             if (l.t.lesson.id == lesson_id)
                 out = lesson_diagnosis_json(tr, who, question.user_id, l);
