@@ -104,8 +104,13 @@ TEST_CASE("a copy gets the settings of its original, whose links then lead to th
 
     c.sign_in();
     CHECK(c.b.get("/go/5/504").header("Location") == "/lessons/504?course=5");
+    c.g.sql("insert into fixture.v_enrollments values (7, 900, now(), null, now(), now(), false)");
+    CHECK(c.b.get("/go/5/504").header("Location") == "/lessons/704?course=7"); // the newest of two cohorts
+    CHECK(c.b.get("/go/7/704").header("Location") == "/lessons/704?course=7");
+    for (const std::string passed : {"501", "502"})
+        CHECK(c.b.get("/go/5/" + passed).header("Location") == "/lessons/" + passed + "?course=5");
     c.g.sql(
-        "update fixture.v_enrollments set course_id = 7; delete from fixture.v_grants; delete from fixture.v_lesson_state");
+        "delete from fixture.v_enrollments where course_id = 5; delete from fixture.v_grants; delete from fixture.v_lesson_state");
     CHECK(c.b.get("/go/5/504").header("Location") == "/lessons/704?course=7");
     c.g.sql("update catalog.courses set original_course_id = null"); // now it merely names the same video
     CHECK(c.b.get("/go/5/504").status == 200);

@@ -168,6 +168,12 @@ TEST_CASE("the student list shows progress and who needs attention")
     CHECK(c.emil.get("/admin").contains("2 students have no account yet"));
     CHECK(list("?newcomer=904").contains("value=\"904\""));
     CHECK(list("?show=all").status == 400);
+
+    // Anna joins a second cohort, in which she has passed nothing.
+    c.g.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
+    CHECK(list("?course=5").contains("3 of 3 with tasks"));
+    for (const auto* query : {"?course=6", "?course=6&sort=progress"})
+        CHECK(list(query).contains("0 of 3 with tasks"));
 }
 
 TEST_CASE("a student is created once, with a code that is shown once")

@@ -201,6 +201,11 @@ student_list_data load_student_list(db::transaction& tx, const visitor& who, con
         return out;
     }
     out.choices = site::list_audience_choices(tx, who);
+    // A student of two cohorts is shown with their progress in the one that the filter names.
+    const auto& terms = asked.filter.audience.terms;
+    if (asked.filter.audience.course_id || (!terms.empty() && !terms.front().subject.empty()))
+        std::erase_if(
+            courses, [&](std::int64_t id) { return std::ranges::count(out.audience.courses(), id) == 0; });
     load_audience_page(tx, scope_of(staff_member_of(who)), courses, asked, out);
     if (out.count)
         out.actions = site::audience_actions(tx, who, asked.filter.audience, out.count);

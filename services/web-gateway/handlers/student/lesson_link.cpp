@@ -43,8 +43,22 @@ std::optional<found_lesson> linked_lesson(
     return std::nullopt;
 }
 
+bool is_over(const found_lesson& lesson)
+{
+    return lesson.t.course.archived_at || lesson.at == stage::access_ended ||
+           lesson.at == stage::course_closed;
+}
+
+// A student who repeats the course works in their newest cohort, unless they have passed the lesson in the old one.
+bool is_newer_cohort(const lesson_copy& copy, const found_lesson& there, const found_lesson& own)
+{
+    return copy.is_newer && !is_over(there) && there.at != stage::not_enrolled &&
+           there.at != stage::not_in_course && own.seen == display_state::locked &&
+           !(own.t.progress && own.t.progress->passed);
+}
+
 // A copy on Stepik keeps the links of the original. Returns the copy of the lesson that suits the student better than
-// `own`: one that is unlocked, or else one in a course where it still can be.
+// `own`: one that is unlocked, or else one in their newest course where it still can be.
 std::optional<lesson_copy> better_copy(const student_snapshot& view, const std::optional<found_lesson>& own,
     const std::vector<lesson_copy>& copies)
 {
@@ -56,8 +70,7 @@ std::optional<lesson_copy> better_copy(const student_snapshot& view, const std::
             if (found && found->seen == display_state::open)
                 return copy;
             if (found && !out &&
-                (!own || (copy.is_running && (own->t.course.archived_at || own->at == stage::access_ended ||
-                                                 own->at == stage::course_closed))))
+                (!own || (copy.is_running && (is_over(*own) || is_newer_cohort(copy, *found, *own)))))
                 out = copy;
         }
     return out;
@@ -130,6 +143,9 @@ async::task<http::response> lesson_link_page(gateway& g, http::request& request,
                         tx, by, view.student, newest->course_id); // they may have just joined it
             }
             if (copy) {
+                // The click may come from the original, where they have just passed the lesson.
+                if (is_click && own && !is_over(*own) && !view.student.must_connect_for(course_id))
+                    request_limited_refresh(tx, by, view.student, course_id);
                 course_id = copy->course_id;
                 lesson_id = copy->lesson_id;
                 own = linked_lesson(tx, view, course_id, lesson_id);

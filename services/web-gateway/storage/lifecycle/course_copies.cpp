@@ -22,7 +22,7 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(lesson_copy, (), (course_id, lesson_id, is_running, replaces_archived))
+BOOST_DESCRIBE_STRUCT(lesson_copy, (), (course_id, lesson_id, is_running, replaces_archived, is_newer))
 
 namespace {
 
@@ -56,7 +56,7 @@ constexpr db::statement copy_lesson_settings{"catalog.copy_lesson_settings", R"(
 // A deleted lesson is succeeded by the one to which its video was moved.
 constexpr db::statement select_lesson_copies{"catalog.select_lesson_copies", R"(
     select c.course_id, coalesce(m.lesson_id, s.lesson_id) as lesson_id, is_running,
-      is_running and asked.archived_at is not null as replaces_archived
+      is_running and asked.archived_at is not null as replaces_archived, c.connected_at > asked.connected_at as is_newer
     from catalog.courses asked left join catalog.lesson_origins own on own.course_id = asked.course_id and own.lesson_id = $2
     join catalog.courses c on c.course_id <> asked.course_id
       and coalesce(c.original_course_id, c.course_id) = coalesce(asked.original_course_id, asked.course_id)

@@ -33,6 +33,7 @@ struct lesson_copy
     std::int64_t lesson_id = 0;
     bool is_running = false;        // the course is not paused, and its access has not ended
     bool replaces_archived = false; // it is running, and the course that was asked about is archived
+    bool is_newer = false;          // it was connected after the course that was asked about
 };
 
 // The lessons of the same origin as this one, in the copies and originals of its course; the newest course first.
