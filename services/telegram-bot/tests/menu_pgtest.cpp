@@ -249,6 +249,9 @@ TEST_CASE("a button from last year works, or says why not and where to go on", "
     CHECK(render_as_text(s.press_button("lesson_5_504")) ==
           "This lesson is no longer in the course. The author may have moved or removed it.\n"
           "[← C++ from the start](back_5)");
+    s.sql("delete from catalog.lesson_media where lesson_id = 504;"
+          "update catalog.lesson_media set former_lesson_ids = '{504}' where lesson_id = 502");
+    CHECK(render_as_text(s.press_button("lesson_5_504")) == render_as_text(s.press_button("lesson_5_502")));
     CHECK_THAT(render_as_text(s.press_button("video_5")), Contains("This button is from an old menu"));
 }
 

@@ -82,6 +82,20 @@ TEST_CASE("a lesson's link tells a visitor outside the course how to join, and s
     CHECK(boris.get(boris.get("/go/5/502?update=1").header("Location")).contains("Buy to unlock"));
 }
 
+TEST_CASE("the link of a deleted lesson follows its moved video", "[links]")
+{
+    classroom c;
+    c.sign_in();
+    c.g.sql("delete from catalog.lesson_media where lesson_id = 504;"
+            "update catalog.lesson_media set former_lesson_ids = '{504}' where lesson_id = 501");
+    CHECK(c.b.get("/go/5/504").header("Location") == "/lessons/504?course=5");
+    c.g.sql(
+        "update fixture.v_structure set is_removed = true where lesson_id = 504;"
+        "update catalog.lesson_media set title = 'Moved' where lesson_id = 501"); // renews the cached syllabus
+    CHECK(c.b.get("/go/5/504").header("Location") == "/lessons/501?course=5");
+    CHECK(c.b.get("/lessons/504").contains("/lessons/501/watch"));
+}
+
 TEST_CASE("the page of a passed lesson asks for its queued grant to go first", "[links]")
 {
     classroom c;

@@ -1,6 +1,7 @@
 #include "handlers/students/course_outline.hpp"
 
 #include "coursegate/courses/access_explanation.hpp"
+#include "coursegate/courses/lesson_successor.hpp"
 #include "coursegate/courses/video_view.hpp"
 
 #include <algorithm>
@@ -107,12 +108,13 @@ std::optional<lesson_card> build_lesson_card(const texts::localizer& v, const co
     std::optional<lesson_card> out;
     if (!c.syllabus->index_by_lesson.contains(lesson_id))
         return out;
+    const auto shown_id = courses::lesson_or_successor(*c.syllabus, lesson_id);
     std::int64_t module_id = 0;
     std::size_t position = 0;
     courses::for_each_lesson(all, c, [&](const courses::visible_lesson& l) {
         position = l.t.lesson.module_id == module_id ? position + 1 : 0;
         module_id = l.t.lesson.module_id;
-        if (l.t.lesson.id != lesson_id)
+        if (l.t.lesson.id != shown_id)
             return;
         out = build_lesson_card(v, l);
         out->position = position;

@@ -371,13 +371,14 @@ async::task<requested_lesson> load_requested_lesson(gateway& g, http::request& r
         out.in_courses = require_lesson_matches(out.view, lesson_id, course_id);
         if (out.in_courses.size() == 1) {
             const auto& found = out.in_courses.front();
-            out.unused_link = find_unused_play_link(tx, who.session_id, found.t.course.id, lesson_id);
+            const auto shown_id = found.t.lesson.id;
+            out.unused_link = find_unused_play_link(tx, who.session_id, found.t.course.id, shown_id);
             out.codes = load_boomstream_codes(tx, g.keys, who.user_id, found.t);
-            out.is_free = found.seen != display_state::open &&
-                          !free_videos_of(tx, found.t.course.id, lesson_id).empty();
-            out.description = out.is_free ? load_lesson_description(tx, found.t.course.id, lesson_id)
+            out.is_free =
+                found.seen != display_state::open && !free_videos_of(tx, found.t.course.id, shown_id).empty();
+            out.description = out.is_free ? load_lesson_description(tx, found.t.course.id, shown_id)
                                           : visible_description(tx, found);
-            out.homework = homework_of(tx, who.user_id, found.t.course.id, lesson_id);
+            out.homework = homework_of(tx, who.user_id, found.t.course.id, shown_id);
         }
         return out;
     });
@@ -385,7 +386,7 @@ async::task<requested_lesson> load_requested_lesson(gateway& g, http::request& r
     if (may_be_queued(here)) {
         const auto by = who.as_actor(request);
         co_await g.db.transact([&](db::transaction& tx) {
-            prioritize_lesson(tx, by, who.user_id, here.t.course.id, lesson_id);
+            prioritize_lesson(tx, by, who.user_id, here.t.course.id, here.t.lesson.id);
         });
     }
     co_return seen;
@@ -520,7 +521,7 @@ async::task<http::response> own_lesson_route(gateway& g, http::request& request,
         auto out = require_lesson_matches(read_student_snapshot(tx, who.user_id), lesson_id, course_id);
         auto& t = out.front().t;
         if (out.size() == 1 && t.enrollment && t.student.stepik_user_id) // with every step that is missing
-            t.progress = progress_of(tx, t.course.id, *t.student.stepik_user_id, lesson_id);
+            t.progress = progress_of(tx, t.course.id, *t.student.stepik_user_id, t.lesson.id);
         description = visible_description(tx, out.front());
         return out;
     });

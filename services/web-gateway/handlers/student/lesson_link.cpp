@@ -156,8 +156,10 @@ async::task<http::response> lesson_link_page(gateway& g, http::request& request,
             request_limited_refresh(tx, by, view.student, course_id);
         if (is_click && own && !is_staff)
             record_lesson_link_use(tx, course_id);
-        if (own || is_staff)
-            return {path_of_lesson(lesson_id, course_id) + (own ? anchor_of_next_part(*own) : "")};
+        if (own)
+            return {path_of_lesson(own->t.lesson.id, course_id) + anchor_of_next_part(*own)};
+        if (is_staff)
+            return {path_of_lesson(lesson_id, course_id)};
         if (must_connect)
             return {with_return_to_lesson(std::string(courses::connect_stepik_path), course_id, lesson_id)};
         return {"", join_course_data(tx, g, view, course_id, lesson_id)};

@@ -2,6 +2,8 @@
 
 #include "domain/errors.hpp"
 
+#include "coursegate/courses/lesson_successor.hpp"
+
 #include <algorithm>
 #include <charconv>
 
@@ -63,7 +65,7 @@ std::vector<found_lesson> require_lesson_matches(
     std::vector<found_lesson> out;
     for (const auto& c : v.courses)
         if (!course_id || c.course.id == *course_id)
-            if (auto found = find_lesson(v, c, lesson_id))
+            if (auto found = find_lesson(v, c, courses::lesson_or_successor(*c.syllabus, lesson_id)))
                 out.push_back(std::move(*found));
     if (out.empty())
         throw lesson_not_found_error();

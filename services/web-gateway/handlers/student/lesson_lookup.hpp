@@ -36,8 +36,8 @@ std::optional<found_lesson> find_lesson(
 std::optional<found_lesson> find_lesson(
     const student_snapshot& v, std::int64_t course_id, std::int64_t lesson_id);
 
-// Finds the lesson in all of the student's courses, or only in `course_id`. Throws `request_error` (lesson_not_found)
-// if no course has it.
+// Finds the lesson in all of the student's courses, or only in `course_id`. A deleted lesson whose video was moved
+// yields its successor. Throws `request_error` (lesson_not_found) if no course has it.
 std::vector<found_lesson> require_lesson_matches(
     const student_snapshot& v, std::int64_t lesson_id, std::optional<std::int64_t> course_id);
 

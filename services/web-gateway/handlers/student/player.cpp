@@ -142,6 +142,7 @@ async::task<requested_playback> request_playback(gateway& g, http::request& requ
         const auto found =
             require_lesson_matches(read_student_snapshot(tx, who.user_id), link.lesson_id, link.course_id);
         const auto& trail = found.front().t;
+        link.lesson_id = trail.lesson.id; // an old button may name the lesson from which the video has moved
         const auto* part = watchable_part(trail, link.part);
         playback_result result{.was_ready = true, .known = link};
         if (part != nullptr) {
