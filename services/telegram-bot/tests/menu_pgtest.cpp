@@ -316,7 +316,7 @@ TEST_CASE("a link to a lesson opens its card, whichever course it is in", "[tele
     CHECK_THAT(
         render_as_text(s.run_command(handle_start, "lesson_504")), Contains("🔒 <b>Tasks &amp; more</b>"));
     CHECK_THAT(render_as_text(s.run_command(handle_start, "lesson_999")),
-        Contains("This lesson is no longer in the course."));
+        Contains("This lesson is not in any of your courses."));
 
     s.add_course(6, "Python");
     s.add_module(6, 60, "Basics", 501, {"Hello"});

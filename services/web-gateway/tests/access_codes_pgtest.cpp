@@ -255,7 +255,9 @@ TEST_CASE(
     auto thief = s.new_browser();
     REQUIRE(thief.sign_in("vera@example.org", code).status == 303);
     CHECK_FALSE(thief.get("/dashboard").contains("Hello"));
-    CHECK(thief.get("/lessons/501?course=5").status == 404);
+    CHECK(thief.get("/lessons/501?course=5").header("Location") == "/go/5/501");
+    CHECK_FALSE(thief.get("/go/5/501").contains("Hello"));
+    CHECK(thief.get("/go/5/501").status == 200);
     CHECK_FALSE(thief.get("/profile/export").contains("\"lesson_id\": 501"));
     auto clara = s.new_browser();
     REQUIRE(clara.sign_in_by_link("clara@example.net").status == 303);

@@ -295,14 +295,14 @@ TEST_CASE("a locked video never plays")
     CHECK(closed.contains("no longer have access to this video"));
     CHECK_FALSE(closed.headers.has("Location"));
 
-    // Somebody else's lesson is not there.
+    // Somebody else's lesson leads to the page that says how to join its course.
     REQUIRE(
         c.g.call("POST", "/v1/users", R"({"email": "boris@example.org", "boom_code": "223456789"})").status ==
         201);
     browser boris(c.g);
     REQUIRE(boris.sign_in("boris@example.org", "223456789").status == 303);
     c.g.sql("insert into fixture.v_email_lookups select id, 5, now(), 'not_found' from accounts.users");
-    CHECK(boris.get("/lessons/501").status == 404);
+    CHECK(boris.get("/lessons/501").header("Location") == "/go/5/501");
     CHECK(boris.get("/lessons/x").status == 404);
 }
 

@@ -503,7 +503,7 @@ TEST_CASE("the Mini App does not expose or change another user's data")
     {
         const auto page = c.get(token, path);
         CHECK(page.status == 404);
-        CHECK(page.contains("Page not found"));
+        CHECK(page.contains("This lesson is not in any of your courses."));
         CHECK_FALSE(page.contains("<html"));
     }
     CHECK(c.post(token, "/app/lessons/501/watch", {{"csrf", ""}, {"course", "5"}, {"part", "1"}}).status ==

@@ -7,6 +7,7 @@
 #include "handlers/students/screens.hpp"
 #include "storage/public_courses.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace coursegate::telegram_bot {
@@ -192,6 +193,8 @@ async::task<response> show_lesson_by_id(bot_context& ctx, const update_context& 
         return out;
     };
     auto found = here();
+    const bool was_in_course = std::ranges::any_of(s.courses_of(t.bot),
+        [&](const auto* course) { return course->syllabus->index_by_lesson.contains(lesson_id); });
     if (found.empty() && s.is_own) { // not in the student's courses: try the public courses
         s.view = co_await load_public_courses(ctx.db);
         s.is_own = false;
@@ -204,9 +207,15 @@ async::task<response> show_lesson_by_id(bot_context& ctx, const update_context& 
     }
     if (found.empty() && s.why_none)
         co_return response(main_menu(ctx, t, s));
-    if (found.empty())
+    if (found.empty() && was_in_course)
         co_return response(lesson_removed_message(t, home_button(t)));
     message out;
+    if (found.empty()) {
+        out.html = translate_html(t.tr,
+            say("This lesson is not in any of your courses. Enroll in its course on Stepik, and make sure that the same Stepik account is linked here."));
+        out.rows.push_back({home_button(t)});
+        co_return response(std::move(out));
+    }
     if (found.size() == 1) {
         out = lesson_card_message(ctx, t, s, found.front());
         for (const auto add_buttons : ctx.hooks.on_lesson_card)

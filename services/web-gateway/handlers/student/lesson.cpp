@@ -433,15 +433,18 @@ async::task<http::response> own_lesson_page(gateway& g, http::request& request, 
     co_return out;
 }
 
-// While Stepik has not said whether the student is in the lesson's course, its link's page waits for that.
+// The page of the lesson's link says how to join its course, or waits until Stepik says whether the student is in it.
 async::task<http::response> unknown_lesson_page(gateway& g, const http::request& request, const visitor& who)
 {
     const auto lesson_id = lesson_id_of(request);
     const auto named = course_id_of(request);
     co_return http::response::redirect(co_await g.db.snapshot([&](db::transaction& tx) -> std::string {
         const auto view = read_student_snapshot(tx, who.user_id);
-        for (const auto course_id : courses_with_lesson(tx, lesson_id))
-            if (named.value_or(course_id) == course_id && view.student.is_unchecked(course_id) &&
+        auto candidates = courses_with_lesson(tx, lesson_id);
+        std::ranges::stable_partition(
+            candidates, [&](std::int64_t id) { return view.student.is_unchecked(id); });
+        for (const auto course_id : candidates)
+            if (named.value_or(course_id) == course_id &&
                 std::ranges::none_of(
                     view.courses, [&](const auto& own) { return own.course.id == course_id; }))
                 return lesson_link_path(course_id, lesson_id);

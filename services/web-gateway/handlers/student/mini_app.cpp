@@ -247,8 +247,11 @@ async::task<http::response> unknown_lesson_response(gateway& g, const visitor& w
         message.sentence = say("Connect Stepik once so we can see which lessons you have passed.");
         message.links = {{say("Connect Stepik"), g.urls.link_stepik_url()}};
     }
-    else if (student.unchecked_courses.empty())
-        co_return app_error_response(g, 404, reader_of(who));
+    else if (student.unchecked_courses.empty()) {
+        message.sentence = say(
+            "This lesson is not in any of your courses. Enroll in its course on Stepik, and make sure that the same Stepik account is linked here.");
+        co_return render_app_message(g, 404, message, reader_of(who));
+    }
     co_return render_app_message(g, 200, message, reader_of(who));
 }
 
