@@ -118,7 +118,7 @@ TEST_CASE("wildcards and other hostile searches are only text", "[with-all]")
     CHECK(search_as(s.author, "anna", "&kind=nonsense").contains("Nothing found"));
 }
 
-TEST_CASE("a search finds the pages and courses that its reader may open")
+TEST_CASE("a search finds the pages, courses and lessons that its reader may open")
 {
     search_fixture s;
     s.g.add_course(6);
@@ -126,6 +126,9 @@ TEST_CASE("a search finds the pages and courses that its reader may open")
             "update accounts.users set locale = 'ru' where id = '" +
             s.clara + "'");
     CHECK(result_titles(search_as(s.author, "python")) == title_list{"Python 5"});
+    const auto lessons = search_as(s.author, "loops"); // course 6 has such a lesson too
+    CHECK(result_titles(lessons) == title_list{"Loops"});
+    CHECK(lessons.contains("/admin/courses/5?lesson=502#lesson-502"));
     for (const auto* words : {"команда", "team"})
         CHECK(result_titles(search_as(s.author, words)) == title_list{"Команда"});
     CHECK(result_titles(search_as(s.author, "audit log")).size() == 1);
