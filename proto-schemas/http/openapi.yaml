@@ -882,6 +882,7 @@ paths:
                   stepik_url: {type: string, description: 'The same by way of Stepik, if sign-in with Stepik is enabled.'}
                   can_link_by_email: {type: boolean, description: Email verification is available.}
                   can_link_by_phone: {type: boolean, description: At least one user can be identified by phone number.}
+                  has_return_link: {type: boolean, description: 'The user has signed in at an earlier URL, and has not used its return link yet.'}
               example:
                 path: /connect/telegram?state=424242.1798900000.school_bot.5f0c
                 url: https://watch.example.org/connect/telegram?state=424242.1798900000.school_bot.5f0c

@@ -69,6 +69,7 @@ async::task<link_options> fetch_link_options(gateway_client& gateway, const tele
     out.stepik_page = a.body.value("stepik_url", "");
     out.can_link_by_email = a.body.value("can_link_by_email", false);
     out.can_link_by_phone = a.body.value("can_link_by_phone", false);
+    out.has_return_link = a.body.value("has_return_link", false);
     co_return out;
 }
 

@@ -18,6 +18,7 @@ struct link_options
     std::string stepik_page{}; // the same with Stepik; empty: that is not enabled
     bool can_link_by_email = false;
     bool can_link_by_phone = false;
+    bool has_return_link = false; // they have signed in, and have come back without the page's button
 };
 async::task<link_options> fetch_link_options(gateway_client& gateway, const telegram_user& who,
     const std::string& bot_username, std::int64_t lesson_id, std::string key);

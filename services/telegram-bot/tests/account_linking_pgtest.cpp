@@ -157,6 +157,12 @@ TEST_CASE("an unlinked user is offered the available linking methods")
     known.account.emplace();
     CHECK(mentions(c.run_handler(show_link_options, known).html, "already linked"));
     CHECK(c.requests.size() == 2);
+
+    c.responses["/v1/telegram-links/pages"] =
+        http::response::json(201, {{"url", "https://watch.example.org/x"}, {"has_return_link", true}});
+    const auto returned = c.run_handler(handle_start, c.make_update());
+    CHECK(returned.html.starts_with("One step is left."));
+    CHECK(button_values(returned).front() == "https://watch.example.org/x");
 }
 
 TEST_CASE("the bot asks for an email address and then its verification code, in the user's language")
@@ -233,7 +239,8 @@ TEST_CASE("a link or a phone number verifies an account, and every rejection say
     c.stub_error("/v1/telegram-links", 404, "proof_not_found");
     CHECK(mentions(c.run_handler(link_by_token, by_link).html, "already used"));
     CHECK(nlohmann::json::parse(c.requests.back().body).at("token") == "5f0c");
-    CHECK(button_values(c.run_handler(link_by_token, known)) == list{"courses"});
+    CHECK(button_values(c.run_handler(link_by_token, known)) == list{"link_other"});
+    CHECK(mentions(c.run_handler(link_by_token, by_link).html, "sign in again"));
     CHECK(mentions(c.run_handler(link_by_phone, by_phone).html, "No new student has this phone number"));
     CHECK(nlohmann::json::parse(c.requests.back().body).at("phone") == "380501234567");
     c.stub_error("/v1/telegram-links", 409, "duplicate");

@@ -382,7 +382,13 @@ TEST_CASE("a sign-in from the bot links only the Telegram account that began it,
     CHECK(w.post_telegram_link(43, "token", forwarded).error_summary() == "404 proof_not_found token");
     CHECK(w.post_telegram_link(42, "token", forwarded).status == 404); // it was used up
     const auto late = return_token(w.b, 42);
+    const auto awaits_return = [&](const std::string& telegram_id) {
+        return w.call_as_bot("POST", "/v1/telegram-links/pages", R"({"telegram_id": )" + telegram_id + "}")
+                   .at("/has_return_link") == "true";
+    };
+    CHECK((awaits_return("42") && !awaits_return("43")));
     w.g.sql("update accounts.telegram_links set expires_at = now()");
+    CHECK_FALSE(awaits_return("42"));
     CHECK(w.post_telegram_link(42, "token", late).status == 404);
     CHECK(w.telegram_id_of(w.anna) == "(none)");
     CHECK(w.post_telegram_link(42, "token", return_token(w.b, 42)).at("/lesson_id") == "501");

@@ -1,5 +1,7 @@
 // Links a Telegram account to an account here. Telegram identifies the sender. The proof of the account is a
 // link from the site, a mailed code, the phone number, or a sign-in page. The gateway checks the proof.
+#include "handlers/students/account_linking.hpp"
+
 #include "clients/account_linking_api.hpp"
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/conversation/input_prompts.hpp"
@@ -124,7 +126,11 @@ message link_options_message(const update_context& t, const link_options& there)
 {
     message m;
     const bool any = !there.page.empty() || there.can_link_by_email || there.can_link_by_phone;
-    m.html = t.tr.text(say("Link your account to see your lessons and videos here."));
+    // The bot cannot finish by itself: somebody else may have signed in with this person's link.
+    m.html = t.tr.text(
+        there.has_return_link
+            ? say("One step is left. Go back to the page where you signed in, and tap “Return to Telegram”. If you have closed it, sign in again below.")
+            : say("Link your account to see your lessons and videos here."));
     add_sign_in_buttons(m, t, there);
     if (there.can_link_by_email)
         m.rows.push_back({callback_button(t.tr.text(say("Get a code by email")), "link_email")});
@@ -230,9 +236,13 @@ response link_result_reply(
             m.html = t.tr.text(say("This verification code is no longer valid. Request a new one."));
             return ask_for_code(t, std::move(m), code_address(t));
         }
-        else
-            m.html = t.tr.text(
-                say("This link has expired or was already used. Request a new one from the same source."));
+        else {
+            m.html = t.tr.text(say(
+                "This link has expired or was already used. To finish, sign in again with the button below."));
+            m.rows.push_back(
+                {callback_button(t.tr.text(say("Sign in again")), t.account ? "link_other" : "link")});
+            break;
+        }
         m.rows.push_back(t.account ? home_row(t) : std::vector<button>{other_methods_button(t)});
         break;
     case link_status::email_unusable:
@@ -330,6 +340,11 @@ response private_chat_only_reply(const update_context& t)
     return response(std::move(m));
 }
 
+response link_options_reply(const update_context& t, const link_options& there)
+{
+    return reply_and_clear_prompt(t, link_options_message(t, there));
+}
+
 async::task<response> show_link_options(bot_context& ctx, const update_context& t)
 {
     if (t.update.is_group)
@@ -350,8 +365,9 @@ async::task<response> show_link_options(bot_context& ctx, const update_context& 
         co_return ask_for_phone(t);
     const auto there = co_await fetch_link_options(
         ctx.gateway, t.update.from, t.bot.username, pressed.number_at(2), t.idempotency_key());
-    co_return reply_and_clear_prompt(
-        t, t.account ? second_sign_in_message(t, there, wants_stepik) : link_options_message(t, there));
+    if (t.account)
+        co_return reply_and_clear_prompt(t, second_sign_in_message(t, there, wants_stepik));
+    co_return link_options_reply(t, there);
 }
 
 async::task<response> link_by_token(bot_context& ctx, const update_context& t)

@@ -3,6 +3,7 @@
 #include "domain/callback_data.hpp"
 #include "handlers/conversation/formatting.hpp"
 #include "handlers/conversation/site_links.hpp"
+#include "handlers/students/account_linking.hpp"
 #include "handlers/students/command_list.hpp"
 #include "handlers/students/menu.hpp"
 #include "handlers/students/screens.hpp"
@@ -58,6 +59,12 @@ void shorten_menu(message& menu, const update_context& t, std::size_t max_button
 // there the bot explains itself and offers to link the account.
 async::task<response> welcome_new_user(bot_context& ctx, const update_context& t)
 {
+    link_options options;
+    if (!t.update.is_group)
+        options =
+            co_await fetch_link_options(ctx.gateway, t.update.from, t.bot.username, 0, t.idempotency_key());
+    if (options.has_return_link)
+        co_return link_options_reply(t, options);
     const auto s = co_await find_visible_courses(ctx, t);
     auto offers = co_await offers_message(ctx, t, s);
     if (!offers.rows.empty()) {
@@ -70,17 +77,13 @@ async::task<response> welcome_new_user(bot_context& ctx, const update_context& t
             offers.rows.resize(1);
         if (offers.rows.size() == 1)
             offers.rows.push_back({browse_button(ctx, t)});
-        if (!t.update.is_group) {
-            const auto options = co_await fetch_link_options(
-                ctx.gateway, t.update.from, t.bot.username, 0, t.idempotency_key());
-            if (!options.stepik_page.empty())
-                offers.rows.insert(offers.rows.begin(),
-                    std::vector{url_button(t.tr.text(say("Sign in with Stepik")), options.stepik_page)});
-        }
+        if (!options.stepik_page.empty())
+            offers.rows.insert(offers.rows.begin(),
+                std::vector{url_button(t.tr.text(say("Sign in with Stepik")), options.stepik_page)});
         offers.rows.push_back({callback_button(t.tr.text(say("I already have an account")), "link")});
         co_return response(std::move(offers));
     }
-    auto out = co_await show_link_options(ctx, t);
+    auto out = t.update.is_group ? private_chat_only_reply(t) : link_options_reply(t, options);
     auto& first = out.replies.front().content;
     first.html =
         greeting(t) +

@@ -409,6 +409,7 @@ async::task<http::response> create_telegram_page_route(gateway& g, api_call& c)
             out["stepik_url"] = by_stepik;
         out["can_link_by_email"] = g.passwords.can_send_email();
         out["can_link_by_phone"] = any_user_has_phone(tx);
+        out["has_return_link"] = has_return_link(tx, telegram_id);
         return json_response(201, out);
     });
 }

@@ -33,6 +33,9 @@ constexpr db::statement insert_return_link{"accounts.insert_return_link", R"(
     insert into accounts.telegram_links (token_hash, user_id, telegram_id, session_id, allows_merge, lesson_id, expires_at)
     values ($1, $2, $3, $4, $5, $6, $7) on conflict (token_hash) do update set lesson_id = excluded.lesson_id, expires_at = excluded.expires_at)"};
 
+constexpr db::statement select_return_link{"accounts.select_return_link",
+    "select from accounts.telegram_links where telegram_id = $1 and expires_at > now() limit 1"};
+
 constexpr db::statement upsert_code{"accounts.upsert_code", R"(
     insert into accounts.telegram_codes (telegram_id, user_id, email, code_hmac, expires_at)
     values ($1, $2, $5, $3, now() + make_interval(mins => $4)) on conflict (telegram_id) do update set
@@ -101,6 +104,11 @@ void save_return_link(db::transaction& tx, const std::string& token_hash, const 
 {
     tx.exec(insert_return_link, db::bytea_param(token_hash), link.user_id, link.telegram_id, link.session_id,
         link.allows_merge, link.lesson_id, expires_at);
+}
+
+bool has_return_link(db::transaction& tx, std::int64_t telegram_id)
+{
+    return !tx.exec(select_return_link, telegram_id).empty();
 }
 
 base::time_point save_telegram_code(db::transaction& tx, std::int64_t telegram_id,

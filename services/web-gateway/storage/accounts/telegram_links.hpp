@@ -58,6 +58,8 @@ std::optional<opened_invitation> consume_telegram_invitation(
 // Replaces the session's previous return link.
 void save_return_link(db::transaction& tx, const std::string& token_hash, const opened_invitation& link,
     base::time_point expires_at);
+// Whether a browser has signed in for this Telegram account, and still shows a valid link back to the bot.
+bool has_return_link(db::transaction& tx, std::int64_t telegram_id);
 
 // ---- A code that is emailed, and typed in Telegram ----
 
