@@ -68,7 +68,9 @@ TEST_CASE("linking Stepik needs both accounts, enables sign-in with it, and publ
 
     b.sign_in("anna@example.org", "123456789");
     const auto events = w.g.count_events("account_linked");
+    w.g.sql("update accounts.users set first_name = '', last_name = ''");
     const auto linked = w.link("stepik", b, "777");
+    CHECK(w.g.query_value("select first_name || '/' || last_name from accounts.users") == "Vera/Petrova");
     CHECK(linked.status == 303);
     CHECK(linked.header("Location") == "/profile/identities");
     CHECK(b.get("/profile/identities").contains("777"));

@@ -159,14 +159,13 @@ TEST_CASE("the student list shows progress and who needs attention")
         " values (5, 904, now(), now(), false), (6, 901, now(), now(), false)");
     const auto strangers = list("?show=no-account");
     CHECK(strangers.contains("Stepik student 904"));
-    CHECK(strangers.contains("/admin/students?newcomer=901#new"));
+    CHECK(strangers.contains("https://stepik.org/users/901\">Stepik student 901"));
     CHECK(c.clara.get("/admin/students?show=no-account").contains("Stepik student 904"));
     CHECK_FALSE(c.clara.get("/admin/students?show=no-account").contains("Stepik student 901"));
     const auto today = c.clara.get("/admin");
     CHECK(today.contains("1 student has no account yet"));
     CHECK(today.contains("href=\"/admin/students?show=no-account\">Invite students"));
     CHECK(c.emil.get("/admin").contains("2 students have no account yet"));
-    CHECK(list("?newcomer=904").contains("value=\"904\""));
     CHECK(list("?show=all").status == 400);
 
     // Anna joins a second cohort, in which she has passed nothing.

@@ -16,6 +16,7 @@
 #include "storage/people/student_order.hpp"
 #include "storage/people/student_search_and_timeline.hpp"
 
+#include "coursegate/courses/access_trail.hpp"
 #include "coursegate/site/choice.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -46,7 +47,7 @@ nlohmann::json student_row_json(
     if (p.user_id)
         out["path"] = p.is_contact ? student_page_path(*p.user_id) : std::string();
     else
-        out["stranger"] = number;
+        out["path"] = courses::stepik_site() + "/users/" + number; // has the name, which the gradebook lacks
     if (!p.progress)
         return out;
     const auto& pace = *p.progress;
@@ -86,7 +87,6 @@ struct student_list_params
     contact_filter filter{};
     std::optional<base::uuid> before{};   // the cursor: newest accounts come first
     std::optional<std::int64_t> after{};  // the cursor of people without an account: a Stepik ID
-    std::string new_stepik_id{};          // the Stepik ID of the person who is to get an account
     std::string error{};                  // what was wrong with a form; empty: nothing
     std::optional<contact_order> order{}; // nullopt: newest accounts first
     int skipped = 0;                      // the cursor of a sorted list
@@ -250,8 +250,7 @@ async::task<http::response> render_student_list(
     if (are_strangers && !found.people.empty() && g.urls.has_stepik_sign_in && !g.urls.site.empty())
         data["invitation"]["letter"] = stepik_invitation_text(g, tr);
     data["may_create"] = staff_member_of(who).may_create_people();
-    data["is_creating"] = !asked.error.empty() || !asked.new_stepik_id.empty();
-    data["newcomer"] = asked.new_stepik_id;
+    data["is_creating"] = !asked.error.empty();
     data["once"] = base::to_string(base::new_uuid());
     co_return render_admin_page(
         g, who, students_path, "students", std::move(data), asked.error.empty() ? 200 : 422);
@@ -272,8 +271,6 @@ async::task<http::response> students_page(gateway& g, http::request& request, co
     else
         asked.before = query.cursor();
     asked.after = query.id("after");
-    if (const auto number = query.id("newcomer"))
-        asked.new_stepik_id = std::to_string(*number);
     query.reject_unread_fields();
     if (has_new_filter)
         co_return http::response::redirect(std::string(students_path) + contact_filter_query(asked.filter));

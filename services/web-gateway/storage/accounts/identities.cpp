@@ -4,6 +4,7 @@
 #include "domain/errors.hpp"
 #include "storage/accounts/email_verification.hpp"
 #include "storage/accounts/inherited_restrictions.hpp"
+#include "storage/accounts/missing_names.hpp"
 #include "storage/accounts/provisional_accounts.hpp"
 #include "storage/accounts/security_alerts.hpp"
 #include "storage/accounts/sessions.hpp"
@@ -238,6 +239,9 @@ link_result link_identity(db::transaction& tx, const actor& by, const base::uuid
         {{"method", std::string(title_of(who.provider))}, {"account", who.display_name}});
     apply_ownership_proof(tx, by, user_id, shown);
     store_identity(tx, user_id, who.provider, who.subject, who.display_name);
+    if (who.provider == identity_provider::stepik) // else staff would know the student only by their address
+        set_missing_name(
+            tx, by, user_id, who.first_name + (who.first_name.empty() ? "" : " ") + who.last_name);
     write_audit(tx, by, "identity.link", audit_user_name(user_id),
         has_other ? identity_audit_json(who.provider, other->second) : nlohmann::json(),
         identity_audit_json(who.provider, who.subject));

@@ -184,6 +184,8 @@ identity identity_of(const stepik_account& who)
     out.subject = std::to_string(who.id);
     out.display_name = out.subject;
     out.verified_emails = who.emails;
+    out.first_name = who.first_name;
+    out.last_name = who.last_name;
     out.stepik_courses = who.courses.empty() ? who.unchecked_courses : who.courses;
     return out;
 }
