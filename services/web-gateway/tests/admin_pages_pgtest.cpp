@@ -164,6 +164,10 @@ TEST_CASE("the grant list has all timestamps, filters and pagination, and author
     CHECK(before(boriss, failed) == (boriss > failed)); // the newest first: ids are ordered by time
     CHECK(before(failed, annas) == (failed > annas));
     CHECK(all.contains("data-new=\"Show new rows: {n}\""));
+    const auto of_anna = "' where grant_id = '" + annas + "'";
+    s.g.sql("update fixture.v_grants set priority = 'backfill" + of_anna);
+    CHECK(has(grant_row_html(s.support.get("/admin/grants"), annas), "<td>lesson passed</td>"));
+    s.g.sql("update fixture.v_grants set priority = 'fresh" + of_anna);
     CHECK(all.contains("aria-current=\"page\">Video unlocks</a>"));
 
     const auto shows = [&](browser& b, const std::string& query) {

@@ -206,9 +206,6 @@ private:
             out.update({{"state", "bad"}, {"state_label", text(say("Cannot watch"))}});
         const auto* cause = find_label(grant_cause_labels, g.cause);
         out["cause"] = cause != nullptr ? text(cause->text) : g.cause;
-        out["caught_up"] = g.priority == "backfill" && g.cause != "backfill"
-                               ? text(say("for earlier progress"))
-                               : std::string();
         out["in_detail"] = shows_stages_;
         // Stepik gives no time for a pass. We only know that the previous read did not have it.
         out["to_seen"] = elapsed_text(g.earliest_passed_at, g.seen_at);
