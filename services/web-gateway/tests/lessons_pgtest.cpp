@@ -93,7 +93,7 @@ TEST_CASE("the main action is the next lesson, unless the lesson itself is locke
         "insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at) values ('" +
         c.anna + "', 5, 503, 1, now())");
     const auto page = c.b.get("/lessons/503");
-    CHECK(page.contains("Lesson 3 of 4"));
+    CHECK((page.contains("<small>Lesson 3") && !page.contains("Lesson 3 of")));
     REQUIRE(page.contains(solve_next));
     CHECK(page.text.find("<a class=\"button\"") == page.text.rfind("<a class=\"button\""));
     c.g.sql("delete from catalog.lesson_media where lesson_id in (502, 503)"); // nothing is to be done there

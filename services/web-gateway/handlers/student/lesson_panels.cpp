@@ -57,7 +57,6 @@ nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapsh
     out["finished_path"] = view.progress.is_complete() && student == nullptr
                                ? "/finished/" + std::to_string(view.course_id)
                                : std::string();
-    out["lesson_count"] = view.progress.lessons;
     out["modules"] = nlohmann::json::array();
     for (const auto& m : view.modules) {
         nlohmann::json one{{"module_id", m.module_id}, {"title", m.title}, {"count", m.progress.count},
