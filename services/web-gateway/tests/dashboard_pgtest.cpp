@@ -394,7 +394,7 @@ TEST_CASE("the dashboard speaks the student's language, whatever the browser pre
         CHECK(page.contains("<title>Главная · Coursegate</title>"));
         CHECK(page.contains("Пройдено 2 из 3 уроков с заданиями · 1 видео открыто"));
         CHECK(page.contains("<small>0 из 1 с заданиями</small>"));
-        CHECK(page.contains("Обновлено 3 минуты назад."));
+        CHECK(page.contains("Результаты обновлены 3 минуты назад."));
         CHECK(has(lesson_html(page, 504), "Пока решено 1 из 2."));
         CHECK(has(lesson_html(page, 501), "aria-label=\"открыто\""));
     }
@@ -402,7 +402,7 @@ TEST_CASE("the dashboard speaks the student's language, whatever the browser pre
         CHECK(page.contains("<html lang=\"uk\">"));
         CHECK(page.contains("<title>Головна · Coursegate</title>"));
         CHECK(page.contains("Пройдено 2 з 3 уроків із завданнями · 1 відео відкрито"));
-        CHECK(page.contains("Оновлено 3 хвилини тому."));
+        CHECK(page.contains("Результати оновлено 3 хвилини тому."));
         CHECK(has(lesson_html(page, 502), "aria-label=\"відкривається\""));
     }
     // While "Loops" is not passed, that is what "Theory" waits for.
@@ -640,7 +640,7 @@ TEST_CASE("the dashboard in JSON says what the page says")
                 "data-state=\"" + std::string(style_of(state.value())) + "\""));
         }
     if (language == "uk")
-        CHECK(course["last_synced_label"] == "Оновлено 3 хвилини тому.");
+        CHECK(course["last_synced_label"] == "Результати оновлено 3 хвилини тому.");
     const auto wrong = c.b.get("/v1/me/dashboard?course=5");
     CHECK(wrong.status == 400);
     CHECK(wrong.contains("\"field\":\"course\""));
