@@ -214,6 +214,7 @@ TEST_CASE("the student page shows everything, and unlocks and locks lessons with
     CHECK(page.status == 200);
     CHECK(page.contains("href=\"mailto:anna@example.org\""));
     CHECK(page.contains("name=\"lesson-504\""));
+    CHECK(page.contains("name=\"lesson-501\"> <span>Hello <small>unlocked</small>"));
     CHECK(page.contains("Account created"));
     CHECK(page.contains("Signed in"));
     c.g.sql("update accounts.audit_log set reason = 'import of ' where action = 'user.create'");
