@@ -99,13 +99,10 @@ async::task<payment_response> stars::fetch_payment(const provider_account& a, co
 async::task<refund_response> stars::refund(const provider_account&, const refund_request& r)
 {
     refund_response out;
-    if (r.amount != r.payment.amount) { // Telegram refunds a payment in full or not at all
-        out.transition = refund_trigger::refused;
-        out.detail = "manual";
-        co_return out;
-    }
     const auto charge = co_await db_.transact([&](db::transaction& tx) {
-        auto result = find_star_charge(tx, r.payment);
+        // Telegram refunds a payment in full or not at all.
+        auto result =
+            is_owed_in_full(tx, r.payment.payment_id) ? find_star_charge(tx, r.payment) : std::nullopt;
         const bool is_answered =
             result && (result->returned_at || result->refused_request == r.provider_idempotency_key);
         if (result && !is_answered)

@@ -68,6 +68,18 @@ constexpr db::statement update_for_retry{"billing.update_for_retry",
     "update billing.refunds set state = $3, provider_idempotency_key = $2, requested_at = null, provider_object_id = null,"
     " detail = '', poll_count = 0, next_check_at = now() where refund_id = $1"};
 
+// Parts of a payment in Stars can only leave together, as the whole payment.
+constexpr db::statement retry_star_refunds{"billing.retry_star_refunds", R"(
+    update billing.refunds r set state = $3, provider_idempotency_key = gen_random_uuid(), requested_at = null,
+      provider_object_id = null, detail = '', poll_count = 0, next_check_at = now()
+    from billing.payments p where p.payment_id = r.payment_id and p.payment_id = $1 and p.currency = 'XTR' and r.state = any ($2))"};
+
+void retry_other_parts_in_stars(db::transaction& tx, const base::uuid& payment_id)
+{
+    const auto [from, to] = transition_for(refund_trigger::retry);
+    tx.exec(retry_star_refunds, payment_id, from, to);
+}
+
 refund read_refund(const pqxx::row& r)
 {
     auto out = db::read<refund>(r);
@@ -120,6 +132,8 @@ std::vector<created_refund> create_refunds(db::transaction& tx, const std::vecto
             break;
         const auto id = base::new_uuid();
         tx.exec(insert_refund, id, p.payment_id, part, by, reason, base::new_uuid());
+        if (amount.currency == currency::stars)
+            retry_other_parts_in_stars(tx, p.payment_id);
         amount.parts -= part;
         out.push_back({id, p.provider, {part, amount.currency}});
     }
@@ -166,6 +180,8 @@ std::vector<refund> issue_refund(db::transaction& tx, const site::actor& by, con
         throw validation_error(
             "amount", say("You can refund up to {amount}."), {{"amount", format_money_neutral(left)}});
     }
+    if (d.amount.currency == currency::stars && d.amount.parts != 0 && d.amount.parts != limit)
+        throw validation_error("amount", say("Telegram refunds a payment in Stars only in full."));
     const bool was_earned = o.state == order_state::paid || o.state == order_state::refunded;
     for (const auto& r : create_refunds(tx, there, d.amount, by.name(), d.reason))
         if (was_earned)
@@ -243,6 +259,7 @@ void retry_refund(db::transaction& tx, const site::actor& by, const base::uuid& 
 {
     const auto held = lock_stuck_refund(tx, refund_id);
     tx.exec(update_for_retry, refund_id, base::new_uuid(), transition_for(refund_trigger::retry).to);
+    retry_other_parts_in_stars(tx, held.refund.payment_id);
     tx.wake_after_commit(std::string(payments_topic));
     site::write_audit(tx, service, by, "refund.retry",
         order_audit_target(tx, held.of.seller_id, held.order_number), nullptr, nullptr);

@@ -43,7 +43,8 @@ struct refund_decision
     std::string reason;
 };
 // Creates one refund for each payment that the amount draws on, the newest payment first. Returns all of the order's
-// refunds. Throws `request_error` naming "amount" if that exceeds what was paid and is not yet being refunded.
+// refunds. Throws `request_error` naming "amount" if that exceeds what was paid and is not yet being refunded, or
+// is a part of a payment in Stars.
 std::vector<refund> issue_refund(db::transaction& tx, const site::actor& by, const refund_decision& d);
 
 // Refunds the share of `quantity`, among the items that the locked, paid order still has, in the money that is neither

@@ -61,6 +61,16 @@ void refund_items(db::transaction& tx, const site::actor& by, const base::uuid& 
             {"currency", to_string(amount.currency)}, {"reason", reason}});
 }
 
+void refund_items_as_staff(db::transaction& tx, const site::actor& by, const base::uuid& order_id,
+    int quantity, const std::string& reason)
+{
+    const auto locked = load_order_for_update(tx, order_id);
+    if (locked.total.currency == currency::stars && locked.total.parts > 0 &&
+        quantity < locked.quantity - locked.returned)
+        throw validation_error("unit_count", texts::say("Telegram refunds a payment in Stars only in full."));
+    refund_items(tx, by, order_id, quantity, reason);
+}
+
 std::vector<base::uuid> orders_with_due_returns(db::transaction& tx)
 {
     return read_order_ids(tx.exec(select_due_orders));

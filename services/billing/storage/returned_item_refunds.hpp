@@ -15,6 +15,9 @@ namespace coursegate::billing {
 // left.
 void refund_items(db::transaction& tx, const site::actor& by, const base::uuid& order_id, int quantity,
     const std::string& reason, int percent = 100);
+// The same, but also throws for a part of an order in Stars, whose money Telegram would not send.
+void refund_items_as_staff(db::transaction& tx, const site::actor& by, const base::uuid& order_id,
+    int quantity, const std::string& reason);
 
 // The orders of which a slice's `v_returned_goods` names more items than billing has taken back.
 std::vector<base::uuid> orders_with_due_returns(db::transaction& tx);

@@ -36,6 +36,10 @@ constexpr db::statement select_star_charge{"billing.select_star_charge", R"(
     from telegram.v_star_payments s join billing.payments p on p.payment_id = $1
     where case when $2 = '' then s.payment_id = $1 else s.charge_id = $2 end order by s.paid_at, s.charge_id limit 1)"};
 
+constexpr db::statement select_owed_in_full{"billing.select_owed_in_full", R"(
+    select from billing.payments p where payment_id = $1 and amount = (select sum(r.amount) from billing.refunds r
+      where r.payment_id = p.payment_id and (r.state <> 'returned' or r.provider_object_id is not null)))"};
+
 constexpr db::statement select_star_charges{"billing.select_star_charges", R"(
     select s.*, p.order_id || '/' || p.payment_id as reference
     from telegram.v_star_payments s join billing.payments p on p.payment_id = s.payment_id
@@ -121,6 +125,11 @@ std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_r
 {
     const auto rows = tx.exec(select_star_charge, p.payment_id, p.provider_object_id);
     return rows.empty() ? std::nullopt : std::optional(read_star_charge(rows[0]));
+}
+
+bool is_owed_in_full(db::transaction& tx, const base::uuid& payment_id)
+{
+    return !tx.exec(select_owed_in_full, payment_id).empty();
 }
 
 void request_star_refund(

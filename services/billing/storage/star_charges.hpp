@@ -43,6 +43,8 @@ struct star_charge
 };
 // The charge that paid this payment. If an invoice was paid twice, the second charge gets its own payment.
 std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& p);
+// Whether the payment's refunds add up to all of it, without those that staff have sent by other means.
+bool is_owed_in_full(db::transaction& tx, const base::uuid& payment_id);
 void request_star_refund(
     db::transaction& tx, const std::string& charge_id, const base::uuid& provider_idempotency_key);
 // Asks the bot to cancel the subscription that began with this charge. True: the bot has done so already.

@@ -1,4 +1,5 @@
 #include "storage/discrepancies.hpp"
+#include "storage/refunds.hpp"
 #include "storage/star_charges.hpp"
 #include "tests/payments_fixture.hpp"
 #include "tests/shop_fixture.hpp"
@@ -97,6 +98,39 @@ TEST_CASE("a Stars invoice that is paid twice grants access, and the second paym
     t.run_worker_until([&] { return t.query_value("select state from billing.refunds") == "returned"; });
     CHECK(t.query_order_state(p.order_id) == "paid");
     CHECK(t.ledger_balance("provider", "XTR") == "250");
+}
+
+TEST_CASE("Stars are refunded only in full, and parts that are stuck leave together")
+{
+    stars_fixture shop;
+    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    const auto paid = shop.create_invoice();
+    shop.pay_invoice(paid, "first");
+    shop.run_worker_until([&] { return shop.query_order_state(paid.order_id) == "paid"; });
+    const auto refund_stars = [&](std::int64_t amount) {
+        return shop.transact([&](db::transaction& tx) {
+            return issue_refund(tx, shop.clara, {paid.order_id, {amount, currency::stars}, false, "asked"});
+        });
+    };
+    CHECK_THROWS_WITH(refund_stars(100), Catch::Contains("only in full"));
+
+    const auto whole = refund_stars(250).at(0);
+    shop.sql(
+        "update billing.refunds set amount = 100, state = 'stuck', next_check_at = null;"
+        "insert into billing.refunds (refund_id, payment_id, amount, state, decided_by, reason, provider_idempotency_key)"
+        " select gen_random_uuid(), payment_id, 150, state, decided_by, reason, gen_random_uuid() from billing.refunds");
+    shop.transact([&](db::transaction& tx) { retry_refund(tx, shop.clara, whole.refund_id); });
+    shop.run_worker_until([&] {
+        return shop.query_number(
+                   "select count(*) from billing.outbox where type = 'stars_refund_requested'") > 0;
+    });
+    shop.sql("update telegram.star_payments set returned_at = now()");
+    shop.transact([&](db::transaction& tx) { schedule_stars_poll(tx, paid.payment_id); });
+    shop.run_worker_until([&] {
+        return shop.query_number("select count(*) from billing.refunds where state = 'returned'") == 2;
+    });
+    CHECK(shop.ledger_balance("provider", "XTR") == "0");
+    CHECK(shop.ledger_balance("buyer", "XTR") == "0");
 }
 
 TEST_CASE("an external refund of Stars closes the order")

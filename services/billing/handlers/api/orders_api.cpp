@@ -132,7 +132,7 @@ async::task<http::response> refund_order_route(const context& ctx, http::request
         const auto o = load_visible_order(tx, who, id);
         load_authorized_shop(tx, who, o.seller_id);
         if (quantity)
-            refund_items(tx, by, id, *quantity, reason);
+            refund_items_as_staff(tx, by, id, *quantity, reason);
         else if (const auto m = parse_money(amount, o.total.currency))
             authorize_and_refund(tx, by, who, {id, *m, closes.value_or(m->parts == 0), reason});
         else

@@ -91,7 +91,7 @@ async::task<http::response> handle_refund_order(
         if (*returned != std::to_string(load_order_for_update(tx, o.order_id).returned))
             throw validation_error("returned",
                 say("Part of this order was refunded after you opened this page. Review the order again."));
-        refund_items(tx, by, o.order_id, 1, decision.reason);
+        refund_items_as_staff(tx, by, o.order_id, 1, decision.reason);
     };
     const refund_fields entered{amount, reason, returned ? "piece" : "refund"};
     co_return co_await apply_order_action(ctx, request, who, call, change, entered);

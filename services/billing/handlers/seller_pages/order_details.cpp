@@ -276,10 +276,11 @@ struct order_presenter : shop_translator
         if (all.parts > 0)
             data["left"] = amount_for("refund", all);
         all.parts -= w.order.withheld_amount;
-        if (const int quantity = w.order.quantity - w.order.returned; quantity > 1)
+        const bool is_in_stars = all.currency == currency::stars && w.order.total.parts > 0;
+        data["is_in_stars"] = is_in_stars;
+        if (const int quantity = w.order.quantity - w.order.returned; quantity > 1 && !is_in_stars)
             data["piece"] = {{"seen", w.order.returned}, {"of", quantity},
                 {"share", all.parts > 0 ? money_text(prorate_amount(all, 1, quantity)) : std::string()},
-                {"is_in_stars", all.parts > 0 && all.currency == currency::stars},
                 {"was_sent", sent.form == "piece"},
                 {"why", sent.form == "piece" ? sent.reason : std::string()}};
         if (all.parts > 0 && !w.duplicates.empty())
