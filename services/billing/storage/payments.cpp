@@ -99,6 +99,12 @@ constexpr db::statement update_arrived{"billing.update_arrived",
     "update billing.payments set state = $4, amount = $2, succeeded_at = now(), next_check_at = null"
     " where payment_id = $1 and state = any ($3) and payment_instructions <> '' returning payment_id"};
 
+constexpr db::statement insert_further_transfer{"billing.insert_further_transfer", R"(
+    insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key,
+      payment_instructions)
+    select $1, order_id, account_id, currency, $3, 'open', gen_random_uuid(), payment_instructions from billing.payments
+    where order_id = $2 and state = 'succeeded' and payment_instructions <> '' limit 1)"};
+
 payment read_payment(const pqxx::row& r)
 {
     auto out = db::read<payment>(r);
@@ -187,6 +193,18 @@ std::vector<pending_transfer> list_pending_transfers(db::transaction& tx, const 
         out.push_back({read_payment(r), db::get<std::int64_t>(r, "number"), db::get<std::string>(r, "email"),
             db::get<std::string>(r, "title")});
     return out;
+}
+
+base::uuid add_transfer_for_rest(db::transaction& tx, const base::uuid& order_id)
+{
+    const auto locked = load_order_for_update(tx, order_id);
+    const auto rest = amount_due(tx, locked).parts;
+    const auto id = base::new_uuid();
+    if (locked.state != order_state::open || rest <= 0 ||
+        tx.exec(insert_further_transfer, id, order_id, rest).affected_rows() == 0)
+        throw site::request_error(site::error_kind::conflict, site::slug::outdated,
+            "This payment is not awaiting confirmation.", "id");
+    return id;
 }
 
 void confirm_bank_transfer(

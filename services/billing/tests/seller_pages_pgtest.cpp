@@ -382,6 +382,26 @@ TEST_CASE(
     CHECK(page_has(table, ",,500.00,RUB"));
 }
 
+TEST_CASE("the seller records the rest of a short transfer, once", "[seller]")
+{
+    seller_fixture shop;
+    const auto order = shop.add_order();
+    const auto payment = shop.add_payment(order, "transfer");
+    shop.poll_payment_once(payment);
+    const auto path = "/orders/" + base::to_string(order);
+    const auto receive = [&](const std::string& payment_id, const std::string& amount) {
+        return shop.post_sales_form(shop.author, path + "/mark-paid",
+            {{"once", seller_fixture::new_id()}, {"payment", payment_id}, {"amount", amount}});
+    };
+    CHECK(receive("", "1500") != 303);
+    CHECK(receive(base::to_string(payment.payment_id), "1400") == 303);
+    CHECK_THAT(shop.get_page(shop.author, path), Catch::Contains("name=\"payment\" value=\"\""));
+    CHECK(receive("", "100") == 303);
+    CHECK(shop.query_order_state(order) == "paid");
+    CHECK(receive("", "100") != 303);
+    CHECK(shop.ledger_balance("provider") == "150000");
+}
+
 TEST_CASE("a seller must choose each tax setting, and enables Crypto Pay below its warning", "[seller]")
 {
     seller_fixture o;

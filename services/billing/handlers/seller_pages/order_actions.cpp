@@ -135,17 +135,19 @@ async::task<http::response> handle_cancel_order(
     co_return co_await apply_order_action(ctx, request, who, call, change, empty_refund_fields);
 }
 
-// A bank transfer has arrived.
+// A bank transfer has arrived. With an empty "payment", it is the rest of a short one.
 async::task<http::response> handle_confirm_bank_transfer(
     const context& ctx, http::request& request, const visitor& who)
 {
     auto f = site::submitted_form(request);
     const auto call = site::form_idempotency_key(who, request, f);
-    const auto payment_id = site::validate_uuid(f.text("payment"), "payment");
+    const auto awaited = f.text_or("payment", "");
     const auto amount = f.text("amount");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     const order_change change = [&](db::transaction& tx, const order& o) {
+        const auto payment_id =
+            awaited.empty() ? add_transfer_for_rest(tx, o.order_id) : site::validate_uuid(awaited, "payment");
         require_belongs_to_order(
             contains_id(list_order_payments(tx, o.order_id), &payment::payment_id, payment_id));
         require_gift_permission(

@@ -160,15 +160,22 @@ struct order_presenter : shop_translator
             {"sum", money_text(amount)}, {"parts", std::to_string(amount.parts)}};
     }
 
-    // Open bank transfers: only the seller can see their money arrive.
+    // Open bank transfers, or else the rest of a short one: only the seller can see their money arrive.
     nlohmann::json pending_transfers_json(const order_details& w) const
     {
         auto out = nlohmann::json::array();
-        for (const auto& p : w.payments)
+        const auto add = [&](std::string payment_id, const money& amount) {
+            out.push_back({{"payment_id", std::move(payment_id)}, {"amount", format_plain_amount(amount)},
+                {"in", currency_name(amount.currency)}, {"total", money_text(amount)}});
+        };
+        bool has_arrived = false;
+        for (const auto& p : w.payments) {
             if (p.provider == "transfer" && p.state == payment_state::open)
-                out.push_back(
-                    {{"payment_id", base::to_string(p.payment_id)}, {"amount", format_plain_amount(p.amount)},
-                        {"in", currency_name(p.amount.currency)}, {"total", money_text(p.amount)}});
+                add(base::to_string(p.payment_id), p.amount);
+            has_arrived = has_arrived || (p.provider == "transfer" && p.state == payment_state::succeeded);
+        }
+        if (out.empty() && has_arrived && w.order.state == order_state::open && w.missing.parts > 0)
+            add("", w.missing);
         return out;
     }
 
