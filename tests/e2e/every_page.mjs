@@ -95,6 +95,7 @@ async function sellSomething(page) {
   await page.waitForURL(`${site}/admin/sales`);
   await page.goto(`${site}/admin/sales/payment-methods/transfer`);
   await page.getByLabel('Bank details').fill('Anna Ivanova, account 40802 810 9 0000 0012345');
+  for (const currency of ['UAH', 'USD', 'EUR']) await page.locator(`[name=in-${currency}]`).uncheck();
   await page.getByLabel('Who issues receipts').selectOption('nobody');
   await page.getByRole('button', { name: 'Verify and save' }).click();
   await page.getByText('This payment method is active and available to buyers.').waitFor();

@@ -31,6 +31,10 @@ constexpr db::statement select_sums{"billing.select_sums", R"(
       and ($5 = '' or l.provider = $5) and ($6 = '' or l.currency = $6)
       and ($7::uuid is null or o.product_id = $7) and ($8::uuid is null or l.order_id = $8) group by 1 order by 1)"};
 
+constexpr db::statement select_usual_currency{"billing.select_usual_currency", R"(
+    select currency from billing.v_usual_currencies join billing.v_seller_courses using (course_id)
+    where seller_id = $1 and language = $2 limit 1)"};
+
 constexpr db::statement select_currencies{"billing.select_currencies", R"(
     select currency from (
       select currency, count(*) filter (where at > now() - interval '90 days') as times from billing.ledger
@@ -79,6 +83,12 @@ std::vector<money> ledger_totals(db::transaction& tx, const entry_filter& f)
              currency_code_or_empty(f.currency), f.product_id, f.order_id, f.is_by_payment_date))
         out.push_back({db::get<std::int64_t>(r, "amount"), read_currency(r)});
     return out;
+}
+
+currency find_usual_currency(db::transaction& tx, const base::uuid& seller_id, const std::string& language)
+{
+    const auto found = tx.exec(select_usual_currency, seller_id, language);
+    return found.empty() ? currency::rub : read_currency(found[0]); // a shop without a course sells nothing
 }
 
 std::vector<currency> list_seller_currencies(db::transaction& tx, const base::uuid& seller_id)

@@ -52,6 +52,8 @@ std::vector<money> ledger_totals(db::transaction& tx, const entry_filter& f);
 // The currencies in which a seller earns, the most frequent first. Before the first sale, the currencies of
 // the seller's prices.
 std::vector<currency> list_seller_currencies(db::transaction& tx, const base::uuid& seller_id);
+// As v_usual_currencies has it.
+currency find_usual_currency(db::transaction& tx, const base::uuid& seller_id, const std::string& language);
 
 // Orders in which check_ledger_balances() has found an imbalance.
 struct ledger_imbalance

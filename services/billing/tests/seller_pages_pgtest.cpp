@@ -402,6 +402,18 @@ TEST_CASE("the seller records the rest of a short transfer, once", "[seller]")
     CHECK(shop.ledger_balance("provider") == "150000");
 }
 
+TEST_CASE("a new product's form begins with the shop's usual currency, in every language", "[seller]")
+{
+    seller_fixture shop;
+    shop.sql("update billing.provider_accounts set currencies = '{RUB,USD}' where provider = 'transfer';"
+             "update billing.prices set currency = 'USD' where currency = 'RUB'");
+    for (const auto* language : {"en", "ru"}) {
+        shop.author.language = language;
+        const auto page = shop.get_page(shop.author, "/new-product");
+        CHECK(page.find("price-USD") < page.find("price-RUB"));
+    }
+}
+
 TEST_CASE("a seller must choose each tax setting, and enables Crypto Pay below its warning", "[seller]")
 {
     seller_fixture o;

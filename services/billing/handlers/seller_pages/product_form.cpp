@@ -5,6 +5,7 @@
 #include "handlers/seller_pages/price_limit_warnings.hpp"
 #include "handlers/seller_pages/shop_setup.hpp"
 #include "storage/products.hpp"
+#include "storage/sales_reports.hpp"
 #include "storage/seat_inventory.hpp"
 #include "storage/sellable_content.hpp"
 #include "storage/seller_terms.hpp"
@@ -211,6 +212,7 @@ struct product_form
     std::optional<product> saved;
     std::vector<content_view> parts; // of the saved product
     std::vector<seller_account> accounts;
+    currency usual_currency = currency::rub;
     std::optional<stock_level> stock;   // of the saved product
     std::vector<product> with_capacity; // the seller's other products whose seats can be shared
 };
@@ -262,11 +264,11 @@ bool has_only_per_unit_items(const product_form& f, const product_fields& entere
     return quantity > 0 && quantity == std::ssize(entered.opens);
 }
 
-// Shows the currencies that have a price or, if none has, the usual currency of the reader's language.
+// Shows the currencies that have a price or, if none has, the shop's usual currency.
 // The other currencies are collapsed.
-void add_price_fields(nlohmann::json& data, const shop_translator& tr, const product_fields& entered)
+void add_price_fields(
+    nlohmann::json& data, const shop_translator& tr, const product_fields& entered, currency usual)
 {
-    const auto usual = tr.language() == "uk" ? currency::uah : currency::rub;
     for (const auto c : all_currencies) {
         const auto price = entered.prices.find(c);
         const bool is_there = price != entered.prices.end();
@@ -323,6 +325,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
         }
         out.goods = list_sellable_items(tx, courses);
         out.accounts = list_provider_accounts(tx, out.shops.current().seller_id);
+        out.usual_currency = find_usual_currency(tx, out.shops.current().seller_id, who.language);
         load_capacity(tx, out, product_id);
         return out;
     });
@@ -369,7 +372,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
     for (const auto& [t, name] : term_labels)
         data["terms"].push_back({{"value", base::name_of(t)}, {"text", tr.text(name)},
             {"chosen", entered.term == base::name_of(t)}});
-    add_price_fields(data, tr, entered);
+    add_price_fields(data, tr, entered, f.usual_currency);
     add_capacity_fields(data, tr, f, entered);
     data["courses"] = content_checkboxes_json(f, entered);
     const bool is_sold_per_unit = has_only_per_unit_items(f, entered);

@@ -28,6 +28,21 @@ create or replace view v_star_offers as
         and (r.amount = 0 or r.currency = 'XTR' and r.amount <= 100000 and exists (select from public_accounts a
             where a.seller_id = p.seller_id and a.provider = 'stars' and 'XTR' = any (a.currencies)));
 
+-- The currency that every form for a new price begins with: one that the course's shop accepts, money before
+-- cryptocurrencies and Stars, and then the one with the most prices. The reader's language only breaks a tie.
+create or replace view v_usual_currencies as
+    select t.course_id, l.language, (
+        select k.currency from unnest(array['USD', 'EUR', 'RUB', 'UAH', 'USDT', 'TON', 'XTR']) with ordinality k (currency, place)
+        order by exists (select from provider_accounts a
+                where a.seller_id = c.seller_id and a.is_enabled and k.currency = any (a.currencies)) desc,
+            k.currency in ('USDT', 'TON', 'XTR'),
+            (select count(*) from products p join prices r using (product_id)
+                where p.seller_id = c.seller_id and r.currency = k.currency and r.amount > 0) desc,
+            k.currency = l.currency desc, k.place
+        limit 1) as currency
+    from catalog.v_course_titles t left join v_seller_courses c using (course_id),
+        (values ('en', 'EUR'), ('ru', 'RUB'), ('uk', 'UAH')) l (language, currency);
+
 -- Problem: a provider rejects a seller's key (libs/faults).
 create or replace view v_problems as
     select 'payments' as kind, null as course_id, null as user_id, null as since, null as n, null as people,

@@ -1,5 +1,7 @@
 #include "handlers/season_passes/routes.hpp"
 
+#include "storage/shows/sales_and_setup_status.hpp"
+
 #include "coursegate/site/choice.hpp"
 #include "coursegate/site/course_titles.hpp"
 #include "coursegate/site/form_fields.hpp"
@@ -65,8 +67,13 @@ async::task<http::response> render_seasons(
 {
     const auto rights = site::rights_of(who);
     std::vector<site::course_title> courses;
+    std::string usual_currency;
     const auto all = co_await ctx.db.snapshot([&](db::transaction& tx) {
         courses = site::course_titles(tx, rights.viewable_courses());
+        const auto first = std::ranges::find_if(
+            courses, [&](const site::course_title& course) { return rights.can_edit(course.course_id); });
+        if (first != courses.end())
+            usual_currency = find_usual_currency(tx, first->course_id, who.language);
         return list_season_passes(tx, rights.viewable_courses());
     });
     nlohmann::json data{{"none", all.empty()}};
@@ -84,11 +91,7 @@ async::task<http::response> render_seasons(
                 {"may_change", rights.can_edit(s.course_id)}, {"lacks_" + s.missing, s.is_enabled}});
     }
     season_form_values fresh{is_sent_new ? sent.season_id : base::to_string(base::new_uuid()), "", "",
-        "month", "course",
-        who.language == "ru"   ? "RUB"
-        : who.language == "uk" ? "UAH"
-                               : "EUR",
-        "", "on"};
+        "month", "course", usual_currency, "", "on"};
     std::erase_if(courses, [&](const site::course_title& c) { return !rights.can_edit(c.course_id); });
     if (!courses.empty())
         data["fresh"] = season_form_data(fresh, sent, error);

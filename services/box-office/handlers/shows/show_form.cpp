@@ -37,10 +37,11 @@ struct show_form
     std::int64_t recipient_count = 0;
     bool was_submitted = false; // `values` holds the submitted form
     std::string poster_path{};
+    std::string usual_currency{};
 };
 
 show_form_values default_form_values(
-    db::transaction& tx, const site::page_translator& tr, const visitor& who, std::int64_t course_id)
+    const site::page_translator& tr, const visitor& who, std::int64_t course_id)
 {
     show_form_values out;
     out.version = "0";
@@ -51,7 +52,6 @@ show_form_values default_form_values(
     out.audience = "tickets";
     out.ticket_types.push_back({{}, tr.text(say("Ticket")), {}, {}, {}, {}, {}});
     out.recording_days = std::to_string(show().recording_days);
-    out.currency = last_used_currency(tx, course_id);
     return out;
 }
 
@@ -93,7 +93,7 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& f)
             !(k.ticket_type_id + k.title + k.amount + k.capacity).empty())
             filled = row + 1;
     if (entered.currency.empty())
-        entered.currency = tr.language() == "ru" ? "RUB" : tr.language() == "uk" ? "UAH" : "EUR";
+        entered.currency = f.usual_currency;
     nlohmann::json data{{"show_id", base::to_string(f.show_id)}, {"typed", site::json_of(entered)},
         {"is_new", !f.stored}, {"is_draft", !f.stored || f.stored->is_draft()},
         {"where", {{entered.where, true}}}, {"is_for_course", entered.audience == "course"},
@@ -142,7 +142,7 @@ async::task<http::response> render_show_form(const context& ctx, const visitor& 
         }
         else {
             f.courses = site::active_course_titles(tx, site::rights_of(who).editable_courses());
-            f.values = default_form_values(tx, tr, who, f.courses.empty() ? 0 : f.courses.front().course_id);
+            f.values = default_form_values(tr, who, f.courses.empty() ? 0 : f.courses.front().course_id);
             if (request.query.get("where") == "stream" && slices::is_enabled("stage"))
                 apply_webinar_defaults(f.values);
             if (const auto id = sent ? sent->copy_of : request.query.get("copy_of").value_or(""); !id.empty())
@@ -152,6 +152,9 @@ async::task<http::response> render_show_form(const context& ctx, const visitor& 
                 f.poster_path = original.poster_path();
             }
         }
+        if (f.stored || !f.courses.empty())
+            f.usual_currency = find_usual_currency(
+                tx, f.stored ? f.stored->course_id : f.courses.front().course_id, who.language);
         return f;
     });
     if (form.stored ? form.stored->is_cancelled() : form.courses.empty())

@@ -38,9 +38,8 @@ constexpr db::statement select_refund_progress{"tickets.select_refund_progress",
     from tickets.ticket_types k join billing.v_goods_sales o on o.item_id = k.ticket_type_id
     where k.show_id = $1 and o.total > 0 and not o.is_complimentary)"};
 
-constexpr db::statement select_last_currency{"tickets.select_last_currency", R"(
-    select k.currency from tickets.shows s join tickets.ticket_types k using (show_id)
-    where s.course_id = $1 and k.amount > 0 order by s.created_at desc limit 1)"};
+constexpr db::statement select_usual_currency{"tickets.select_usual_currency",
+    "select currency from billing.v_usual_currencies where course_id = $1 and language = $2"};
 
 } // namespace
 
@@ -70,9 +69,9 @@ refund_progress load_refund_progress(db::transaction& tx, const base::uuid& show
     return db::read<refund_progress>(tx.exec(select_refund_progress, show_id)[0]);
 }
 
-std::string last_used_currency(db::transaction& tx, std::int64_t course_id)
+std::string find_usual_currency(db::transaction& tx, std::int64_t course_id, const std::string& language)
 {
-    const auto rows = tx.exec(select_last_currency, course_id);
+    const auto rows = tx.exec(select_usual_currency, course_id, language);
     return rows.empty() ? std::string() : db::get<std::string>(rows[0], "currency");
 }
 

@@ -44,7 +44,7 @@ BOOST_DESCRIBE_STRUCT(refund_progress, (), (returned, in_progress, not_started, 
 
 refund_progress load_refund_progress(db::transaction& tx, const base::uuid& show_id);
 
-// The currency of the course's latest show; empty if there is none.
-std::string last_used_currency(db::transaction& tx, std::int64_t course_id);
+// As billing.v_usual_currencies has it; empty for an unknown course.
+std::string find_usual_currency(db::transaction& tx, std::int64_t course_id, const std::string& language);
 
 } // namespace coursegate::box_office
