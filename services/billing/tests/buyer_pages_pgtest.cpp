@@ -274,7 +274,8 @@ TEST_CASE("promo codes can't be guessed: after ten invalid ones even a valid one
     site::visitor outsider; // anonymous, so attempts can't be counted
     outsider.language = "en";
     const auto page = s.gateway.get(outsider, path + "?code=SPRING").text;
-    CHECK(page_contains(page, "Buy for 1,500"));
+    CHECK_THAT(page, Catch::Contains("Continue with promo code") && !Catch::Contains("1,500") &&
+                         !Catch::Contains("1,200"));
     CHECK(page_contains(page, "Your promo code will be applied after you sign in."));
     s.sql("update billing.promo_code_attempts set since = now() - interval '1 hour'");
     CHECK(try_code("SPRING").status == 200);

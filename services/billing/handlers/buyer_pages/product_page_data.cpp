@@ -228,6 +228,9 @@ void add_order_form(nlohmann::json& data, const site::page_translator& tr, const
     data["email_first"] = (email.empty() && std::ranges::any_of(v.payment_options, mails_receipt)) ||
                           (!entered.error.empty() && who.refused_field != "full_name");
     data["code"] = v.has_code ? normalize_promo_code(entered.code) : entered.code;
+    // A code is checked only after sign-in, so until then we do not know the price.
+    data["is_price_unknown"] = who.user_id.is_nil() && !normalize_promo_code(entered.code).empty() &&
+                               !v.what.is_free() && !v.payment_options.empty();
     data["error"] = entered.error;
     // The organizer finds attendees by name, and an account that signed in by email has none.
     data["asks_name"] = v.what.event_starts_at && who.first_name.empty() && who.last_name.empty();
