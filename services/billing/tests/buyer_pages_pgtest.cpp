@@ -281,6 +281,17 @@ TEST_CASE("promo codes can't be guessed: after ten invalid ones even a valid one
     CHECK(try_code("SPRING").status == 200);
 }
 
+TEST_CASE("the page of a withdrawn product says so, and a draft has none", "[buyer]")
+{
+    storefront_fixture shop;
+    const auto path = "/shop/" + base::to_string(shop.product);
+    shop.sql("update billing.products set state = 'withdrawn'");
+    CHECK_THAT(shop.get_page(path),
+        Catch::Contains("no longer on sale") && !Catch::Contains("1,500") && !Catch::Contains("Only you"));
+    shop.sql("update billing.products set state = 'draft'");
+    CHECK(shop.gateway.get(shop.anna, path).status == 404);
+}
+
 TEST_CASE("no URL places an order, and a buyer's choice survives sign-in and a second tab", "[buyer]")
 {
     storefront_fixture s;

@@ -291,7 +291,9 @@ product_view load_product_view(
     db::transaction& tx, const base::uuid& product_id, const checkout_fields& entered, const visitor& who)
 {
     auto found = find_product(tx, product_id);
-    if (!found || (!found->is_purchasable() && found->listing_path.empty() && !can_view_drafts(who, *found)))
+    // Links to a withdrawn product are out there, so its page stays and says so.
+    if (!found || (!found->is_purchasable() && found->state != product_state::withdrawn &&
+                      found->listing_path.empty() && !can_view_drafts(who, *found)))
         throw site::not_found("Product not found.");
     product_view out;
     out.what = std::move(*found);
@@ -342,6 +344,8 @@ product_view load_product_view(
         if (!out.payment_options.empty())
             out.refusal = order_error::code_leaves_too_little;
     }
+    if (out.is_off_sale && (out.what.is_purchasable() || !can_view_drafts(who, out.what)))
+        out.payment_options.clear(); // staff keep the preview of a product that they may put on sale
     return out;
 }
 

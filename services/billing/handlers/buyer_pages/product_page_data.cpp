@@ -241,7 +241,9 @@ void add_order_form(nlohmann::json& data, const site::page_translator& tr, const
         data["subscription"] = subscription_json(tr, *v.subscribed);
         data["is_owned"] = v.is_owned || !v.subscribed->unpaid_order_id;
     }
-    if (v.refusal && !v.is_owned) // else the page says so anyway
+    if (v.refusal && !v.is_owned &&
+        !(v.refusal == order_error::not_on_sale &&
+            data["has_sale_ended"] == true)) // else the page says so anyway
         data[is_promo_code_error(*v.refusal) ? "code_error" : "error"] = order_error_text(tr, *v.refusal);
     data["path"] = path_of_product(v.what.product_id);
     data["lesson"] = entered.lesson_id == 0 ? std::string() : std::to_string(entered.lesson_id);
@@ -289,7 +291,10 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
     nlohmann::json data{{"title", v.what.title},
         {"description", site::markdown_to_html(v.what.description, 2)},
         {"size", format_content_summary(tr, v.parts, v.what.title)}, {"term", format_access_term(tr, v.what)},
-        {"is_owned", v.is_owned}, {"is_draft", !v.what.is_purchasable()},
+        {"is_owned", v.is_owned},
+        {"is_draft", !v.what.is_purchasable() && v.what.state != product_state::withdrawn},
+        {"has_sale_ended",
+            v.what.state == product_state::withdrawn || (v.is_off_sale && v.what.is_purchasable())},
         {"action", path_of_product(v.what.product_id) + "/order"},
         {"once", base::to_string(base::new_uuid())}, {"in_app", is_in_mini_app(who)}};
     if (v.what.unlocks_lessons())
@@ -325,7 +330,8 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
 
     add_quantity_links(data, v, entered);
     add_payment_options(data, tr, v, entered);
-    if (v.payment_options.empty()) { // in the Mini App: the site may take what Telegram doesn't allow
+    if (v.payment_options.empty() && !v.is_off_sale)
+    { // in the Mini App: the site may take what Telegram doesn't allow
         const auto* price = preferred_price(v.what.prices, who);
         data["price"] = price ? format_money(*price, tr.language()) : std::string();
         data["on_site"] =
