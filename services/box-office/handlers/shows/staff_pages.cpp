@@ -173,7 +173,8 @@ nlohmann::json show_status_data(
         {"has_studio", s.has_studio()}, {"is_cancelled", s.is_cancelled()}, {"link", ctx.site_url + s.path()},
         {"is_open", s.state == show_state::announced && !s.is_over(tr.now())},
         {"sold", tr.number(status.sold)},
-        {"is_running", s.state == show_state::announced && s.starts_at <= tr.now() && !s.is_over(tr.now())},
+        {"is_running", s.state == show_state::announced && s.starts_at <= tr.now() && !s.is_over(tr.now()) &&
+                           !status.has_stream_ended},
         {"is_for_course", s.is_for_course()}, {"is_free", status.is_free},
         {"may_edit", site::rights_of(who).can_edit(s.course_id)},
         {"sold_label", tr.text(status.is_free ? say("Registrations") : say("Tickets sold"))},

@@ -27,7 +27,8 @@ constexpr db::statement select_show_status{"tickets.select_show_status", R"(
                 and not exists (select from tickets.entrances d where d.show_id = s.show_id and d.ended_at is null
                     and d.secret_hash is not null) then 'entrance' end,
             case when s.poster_id is null then 'poster' end], null) end as missing,
-        not exists (select from tickets.ticket_types k where k.show_id = s.show_id and k.amount > 0) as is_free
+        not exists (select from tickets.ticket_types k where k.show_id = s.show_id and k.amount > 0) as is_free,
+        s.is_online and exists (select from tickets.v_streams v where v.show_id = s.show_id and v.ended_at is not null) as has_stream_ended
     from tickets.shows s cross join tickets.show_totals(s.show_id) t where s.show_id = $1)"};
 
 constexpr db::statement select_refund_progress{"tickets.select_refund_progress", R"(
@@ -61,6 +62,7 @@ show_status load_show_status(db::transaction& tx, const show& s)
         out.income.push_back({incomes[i], base::parse_currency(currencies.at(i)).value()});
     out.missing = db::get<std::vector<std::string>>(row, "missing");
     out.is_free = db::get<bool>(row, "is_free");
+    out.has_stream_ended = db::get<bool>(row, "has_stream_ended");
     return out;
 }
 
