@@ -190,7 +190,7 @@ async::task<refund_response> crypto_pay::refund(const provider_account& a, const
     }
     nlohmann::json payload{{"user_id", *r.payment.telegram_id}, {"asset", to_string(r.amount.currency)},
         {"amount", to_decimal_string(r.amount)}, {"spend_id", base::to_string(r.provider_idempotency_key)},
-        {"comment", "№ " + std::to_string(r.payment.order_number)}};
+        {"comment", "#" + std::to_string(r.payment.order_number)}};
     const auto got = co_await call_api(a, "transfer", std::move(payload));
     if (got.is_ok())
         co_return completed_refund(got.body);

@@ -60,7 +60,7 @@ std::optional<money> parse_fee(const nlohmann::json& intent, const std::optional
 std::string payment_description(const payment_request& p)
 {
     return fields::truncate_utf8(
-        "№ " + std::to_string(p.order_number) + " · " + p.title, max_item_name_length);
+        "#" + std::to_string(p.order_number) + " · " + p.title, max_item_name_length);
 }
 
 // Statuses that begin with "warning_" are the bank's inquiries, which may become disputes.

@@ -177,11 +177,15 @@ TEST_CASE("a buyer is redirected to the provider, pays, and returns to unlocked 
     CHECK(page_contains(s.get_page("/shop"), "Purchased"));
     CHECK(s.gateway.get(s.add_visitor("eve@example.org"), purchase).status == 404);
 
+    s.sql(
+        "insert into billing.seller_terms select seller_id, now() - interval '1 day', 'company', 'School Ltd', '7707083893',"
+        " '-', 'None', '-', '{}', '{}' from billing.sellers");
     auto reads_russian = s.anna;
     reads_russian.language = "ru";
     const auto receipt = testkit::text_of_pdf(s.gateway.get(reads_russian, purchase + "/receipt").text);
     CHECK(page_contains(receipt, "Одна тысяча пятьсот рублей 00 коп."));
     CHECK(page_contains(receipt, "anna@example.org"));
+    CHECK_THAT(receipt, Catch::Contains("School Ltd") && Catch::Contains("7707083893"));
     CHECK(std::count(receipt.begin(), receipt.end(), '\f') == 1); // pages
 }
 

@@ -126,6 +126,7 @@ TEST_CASE("the Stars total shows what the seller's bot has spent on gifts", "[se
           payment + "', 250, now())");
     o.run_worker_until([&] { return o.query_order_state(order) == "paid"; });
     const auto page = o.get_page(o.author, "?currency=XTR");
+    CHECK_THAT(page, !Catch::Contains(">XTR<"));
     CHECK(page_has(page, "Gifts sent by the bot</dt><dd><strong>74"));
 }
 

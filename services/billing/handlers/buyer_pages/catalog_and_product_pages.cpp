@@ -445,7 +445,8 @@ async::task<http::response> render_product_page(
     const site::page_translator tr(ctx.pages, who);
     auto data = product_page_data(ctx, tr, view, entered, who);
     data.update({{"allows_custom_amount", view.what.allows_custom_amount}, {"amount", entered.amount},
-        {"currency", entered.currency}});
+        {"currency", entered.currency},
+        {"currency_name", entered.currency == "XTR" ? tr.text(say("Telegram Stars")) : entered.currency}});
     if (view.amount_error)
         data["amount_error"] = site::record_form_error(ctx.pages, who, *view.amount_error).sentence;
     auto part = ctx.pages.render_content(view.what.allows_custom_amount ? "custom_amount"

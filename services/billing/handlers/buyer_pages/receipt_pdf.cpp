@@ -4,6 +4,7 @@
 #include "handlers/buyer_pages/product_display.hpp"
 #include "storage/payments.hpp"
 #include "storage/refunds.hpp"
+#include "storage/seller_terms.hpp"
 #include "storage/sellers.hpp"
 
 #include "coursegate/pdf/sheet.hpp"
@@ -71,6 +72,7 @@ struct receipt_view
 {
     billing::order order;
     std::optional<seller> sold_by;
+    std::optional<seller_terms> terms; // as the checkout showed them
     std::optional<payment> paid_by;
     std::vector<refund> refunds;
 };
@@ -83,6 +85,7 @@ receipt_view load_receipt_view(db::transaction& tx, const visitor& who, const ba
         throw site::request_error(
             site::error_kind::not_found, site::slug::not_found, "This order has no payments.");
     out.sold_by = find_seller(tx, out.order.seller_id);
+    out.terms = find_seller_terms(tx, out.order.seller_id, out.order.created_at);
     for (auto& p : list_order_payments(tx, order_id))
         if (p.state == payment_state::succeeded)
             out.paid_by = std::move(p);
@@ -102,7 +105,8 @@ pdf::sheet render_receipt_pdf(const site::page_translator& tr, const receipt_vie
             out.rows.emplace_back(tr.text(name), std::move(value));
     };
     const auto name = reader_of(who).name.value_or("");
-    add(say("Seller"), f.sold_by ? f.sold_by->name : std::string());
+    add(say("Seller"), f.terms ? f.terms->legal_name : f.sold_by ? f.sold_by->name : std::string());
+    add(say("Tax ID"), f.terms ? f.terms->tax_number : std::string());
     add(say("Contact"), f.sold_by ? f.sold_by->contact : std::string());
     add(say("Buyer"),
         name.empty() || name == o.email ? o.email : name + (o.email.empty() ? "" : ", " + o.email));

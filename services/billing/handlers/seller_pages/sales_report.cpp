@@ -128,8 +128,10 @@ nlohmann::json sales_report_json(
         {"unpaid", tr.number(now.unpaid_orders)}, {"refunded", tr.number(now.totals.refunded_orders)},
         {"orders_path", std::string(sales_path) + "/orders?seller=" + base::to_string(r.seller_id)}};
     for (const auto c : r.currencies)
-        out["currencies"].push_back({{"name", std::string(to_string(c))}, {"chosen", c == r.in},
-            {"path", presenter.page_path("", c) + "&days=" + std::to_string(period.days)}});
+        out["currencies"].push_back(
+            {{"name", c == currency::stars ? tr.currency_name(c) : std::string(to_string(c))},
+                {"chosen", c == r.in},
+                {"path", presenter.page_path("", c) + "&days=" + std::to_string(period.days)}});
     if (now.totals.revenue + r.previous.totals.revenue > 0)
         out["chart"] = presenter.revenue_chart_json();
     if (now.views + r.previous.views > 0)
