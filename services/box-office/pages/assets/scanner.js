@@ -8,6 +8,7 @@ const DISPLAY_TIME = { green: 1500, red: 4000 };
 
 const byId = id => document.getElementById(id);
 const files = byId('scanner').dataset;
+const formatNumber = (number) => (document.documentElement.lang === 'en' ? `#${number}` : `№ ${number}`);
 const isGreen = verdict => verdict === 'in' || verdict === 'new';
 const countTemplate = byId('count').textContent;
 let scanStore, search, audio, track, hideTimer, lastManualScan;
@@ -69,7 +70,7 @@ function showMatches(checkIn) {
   byId('matches').replaceChildren(...found.map(([number, { name }]) => {
     const row = byId('match').content.cloneNode(true);
     row.querySelector('strong').textContent = name;
-    row.querySelector('p').textContent = `№ ${number}`;
+    row.querySelector('p').textContent = formatNumber(number);
     row.querySelector('button').addEventListener('click', () => checkIn(number));
     row.querySelector(scanStore.firstEntryToday(number) ? '[data-for=in]' : '[data-for=duplicate]').remove();
     return row;
@@ -178,10 +179,10 @@ async function start() {
     if (!scanStore.isOpen() || !ticket) return void scanStore.refresh();
     const first = scanStore.firstEntryToday(number);
     const scan = first ? undefined : await scanStore.add({ number }, true);
-    showVerdict({ verdict: first ? 'duplicate' : 'in', name: ticket.name, kind: `№ ${number}`, first }, '', scan);
+    showVerdict({ verdict: first ? 'duplicate' : 'in', name: ticket.name, kind: formatNumber(number), first }, '', scan);
     if (scan) {
       lastManualScan = scan;
-      byId('undo-name').textContent = ticket.name || `№ ${number}`;
+      byId('undo-name').textContent = ticket.name || formatNumber(number);
     }
     byId('code').value = '';
     showMatches(checkIn);

@@ -58,7 +58,9 @@ nlohmann::json task_row_json(const site::page_translator& tr, const task& t)
 {
     const auto sent = submission_summary(t);
     const auto path = path_of_task(t.task_id);
-    std::string facts = t.title + " · №" + std::to_string(t.number) + " · " + tr.time_ago(t.created_at);
+    std::string facts = t.title + " · " +
+                        tr.text(texts::say("#{number}"), {{"number", std::to_string(t.number)}}) + " · " +
+                        tr.time_ago(t.created_at);
     if (t.state != task_state::waiting && !t.worker.empty())
         facts += " · " + t.worker;
     nlohmann::json out{{"path", path}, {"sent", sent.empty() ? t.title : sent}, {"facts", std::move(facts)},
