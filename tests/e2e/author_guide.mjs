@@ -142,7 +142,7 @@ const plans = {
     },
     'Track sales and attendance': {
       0: openEvent('Open evening'), 'Clicked the link': see, Registered: see, Attended: [see, undefined], 'Attended and bought': see,
-      'Attended and did not buy': see, Message: [see, see], Revenue: see, 'Registrations by source': see,
+      'Attended, no other purchases': see, Message: [see, see], Revenue: see, 'Registrations by source': see,
       'No-shows': see, Waitlist: otherCase, 'Bought other products': see, Export: see,
     },
   },

@@ -79,7 +79,7 @@ nlohmann::json filter_chips(const site::page_translator& tr, const show& s,
     if (with_purchases)
         out["purchases"] = {
             {"chips", {chip(say("Bought other products"), {chosen.status, "yes"}, chosen.bought == "yes"),
-                          chip(say("Did not buy"), {chosen.status, "no"}, chosen.bought == "no")}}};
+                          chip(say("No other purchases"), {chosen.status, "no"}, chosen.bought == "no")}}};
     return out;
 }
 

@@ -115,8 +115,8 @@ nlohmann::json event_funnel_data(const site::page_translator& tr, const site::vi
                         may.can_edit(s.course_id) ? "/admin/new-message?audience=" + audience : ""}});
     };
     if (funnel.has_purchases)
-        add_follow_up(
-            say("Attended and did not buy: {n}"), people.attended - people.bought, attended + ",-" + buyers);
+        add_follow_up(say("Attended, no other purchases: {n}"), people.attended - people.bought,
+            attended + ",-" + buyers);
     if (people.attended > 0 || (!s.is_cancelled() && s.starts_at <= tr.now())) {
         add_follow_up(say("Registered and did not attend: {n}"), people.registered - people.attended,
             registered + ",-" + attended);
