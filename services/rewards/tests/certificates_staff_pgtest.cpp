@@ -152,6 +152,7 @@ TEST_CASE("the staff find, correct and revoke the certificates of their own cour
     rival.roles = {"author"};
     rival.authors_of = {6};
     s.sql("delete from learning.enrollments where course_id = 6");
+    CHECK_THAT(s.gateway.get(rival, "/admin/rewards/csv").text, Catch::StartsWith("\xef\xbb\xbfName,Email,"));
     for (const auto& path : {std::string("/admin/rewards"), std::string("/admin/rewards/csv"), page, s.page,
              std::string("/v1/certificates"), api})
         CHECK_THAT(s.gateway.get(rival, path).text, !Contains("Geheim"));

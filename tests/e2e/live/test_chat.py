@@ -150,6 +150,7 @@ def test_moderation_and_rate_limits(school, show, anna, troll, host):
     world.gateway("POST", f"{api}/bans", {"number": 5})
 
     rows = list(csv.reader(io.StringIO(host.get(f"/admin/events/{show['show_id']}/live/chat/csv")), delimiter=";"))
+    assert rows[0][:2] == ["\ufeffНомер сообщения", "Время"], rows[0]
     assert rows[3][2:] == ["Зритель 3", "false", "спам", "", "true"] and len(rows) == 12, rows
     assert world.gateway("GET", f"{api}/chat?limit=2&cursor=2")["next_cursor"] == "4"
 

@@ -139,6 +139,7 @@ def test_revenue_counts_only_own_orders_less_refunds(school, post, codes, produc
     assert (found["orders"], found["money"]) == (2, [{"currency": "RUB", "amount": "1600.00"}]), found
     assert {link["code"]: link["orders"] for link in found["links"] if link["orders"]} == {code: 2}, found
     table = seller(school).get("/admin/posts/results/csv").replace('"', "")
+    assert table.startswith("\ufeffID поста;Название;"), table
     assert re.search(r"Новости;1;\d+;3;RUB;2600,00", table), table
 
 

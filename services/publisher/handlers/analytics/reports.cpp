@@ -193,9 +193,11 @@ async::task<http::response> analytics_csv(const context& ctx, http::request& req
     site::require_can_export(who, site::right::sales, courses);
     const site::page_translator tr(ctx.pages, who);
     const site::csv_writer csv(who.language);
-    auto out = site::csv_writer::byte_order_mark() +
-               csv.format_row({"post_id", "title", "send_at", "channel", "text", "clicks", "orders",
-                   "currency", "amount", "registrations"});
+    std::vector<std::string> headings;
+    for (const auto heading : {say("Post ID"), say("Title"), say("Time"), say("Channel"), say("Text variant"),
+             say("Clicks"), say("Orders"), say("Currency"), say("Amount"), say("Free registrations")})
+        headings.push_back(tr.text(heading));
+    auto out = csv.format_row(headings);
     for (const auto& r : all) {
         for (const auto& l : r.links) {
             std::vector<std::string> cells{base::to_string(r.post_id), r.title, base::to_iso8601(r.send_at),

@@ -217,9 +217,12 @@ async::task<http::response> export_holders_csv(const context& ctx, http::request
                 nullptr, {{"table", "certificates"}});
     }); // before the first byte, so that no download goes unrecorded
     const site::csv_writer csv(who.language);
-    const auto head = csv.format_row({"name", "email", "title", "state", "missing", "earned_at", "issued_at",
-        "revoked_at", "revocation_reason", "url"});
-    co_return site::csv_stream("certificates.csv", site::csv_writer::byte_order_mark() + head,
+    std::vector<std::string> headings;
+    for (const auto heading : {say("Name"), say("Email"), say("Certificate"), say("Status"),
+             say("Still required"), say("Date earned"), say("Date issued"), say("Date revoked"),
+             say("Reason"), say("Certificate link")})
+        headings.push_back(ctx.pages.text(who.language, heading));
+    co_return site::csv_stream("certificates.csv", csv.format_row(headings),
         [&ctx, rights, csv, only] { return next_holders_csv_chunk(ctx, rights, csv, only); });
 }
 

@@ -171,10 +171,12 @@ async::task<http::response> download_chat(const context& ctx, http::request& req
             nullptr, nlohmann::json::object());
         return out;
     });
-    const auto head = site::csv_writer(who.language)
-                          .format_row({"number", "sent_at", "name", "is_staff", "text", "tip", "is_hidden"});
+    std::vector<std::string> headings;
+    for (const auto heading : {texts::say("Message number"), texts::say("Time"), texts::say("Name"),
+             texts::say("Course team"), texts::say("Chat message"), texts::say("Tips"), texts::say("Hidden")})
+        headings.push_back(ctx.pages.text(who.language, heading));
     co_return site::csv_stream("chat-" + std::to_string(s.number) + ".csv",
-        site::csv_writer::byte_order_mark() + head,
+        site::csv_writer(who.language).format_row(headings),
         std::bind_front(next_chat_export_chunk, std::cref(ctx), s.show_id, who.language,
             std::make_shared<std::int64_t>(0)));
 }
