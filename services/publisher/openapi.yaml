@@ -64,7 +64,7 @@ paths:
                 late_policy: {type: string, enum: [send, skip, ask]}
                 ad_label: {type: string, maxLength: 200, description: 'Ad disclosure, added as the last line.'}
                 has_poster: {type: boolean}
-                skips_reapproval: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
+                skips_reapproval: {type: boolean, description: 'True for a new post: it is published with the current facts. If false, it is held as soon as its price, time or venue changes.'}
                 approve: {type: boolean, description: Approves in the same transaction; a rejected approval saves nothing.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
                 confirms_warnings: {type: boolean, description: Required to approve a text with `warnings`.}
@@ -126,7 +126,7 @@ paths:
                 late_policy: {type: string, enum: [send, skip, ask]}
                 ad_label: {type: string, maxLength: 200, description: 'Ad disclosure, added as the last line.'}
                 has_poster: {type: boolean}
-                skips_reapproval: {type: boolean, description: Publish an unedited template without reapproval if its facts change.}
+                skips_reapproval: {type: boolean, description: 'True for a new post: it is published with the current facts. If false, it is held as soon as its price, time or venue changes.'}
                 approve: {type: boolean, description: Approves in the same transaction; a rejected approval saves nothing.}
                 facts_digest: {type: string, description: The value last read. Approval is rejected if the facts have changed since.}
                 confirms_warnings: {type: boolean, description: Required to approve a text with `warnings`.}

@@ -155,18 +155,9 @@ def test_draft_is_requested_corrected_and_taken_without_javascript(school, post,
     author.send(page, f"{page}/{draft['draft_id']}/apply")
     taken = read_draft(world, post)
     assert taken["texts"][0].startswith("Давно собирались") and taken["state"] == "draft", f"taking gives {taken}"
-    trusted = world.gateway(
-        "PATCH",
-        f"/v1/posts/{post['post_id']}",
-        {"revision": taken["revision"], "skips_reapproval": True},
-        expect=(200, 400),
-    )
-    assert (
-        not trusted.get("skips_reapproval")
-        and world.sql("select ai_generated_texts[1] = texts[1] from posts.posts where post_id = %s", post["post_id"])[
-            0
-        ][0]
-    ), "a model's text is not marked, or may go out by itself"
+    assert world.sql(
+        "select ai_generated_texts[1] = texts[1] from posts.posts where post_id = %s", post["post_id"]
+    ) == [(True,)], "a model's text is not marked"
 
     image, _ = generate_draft(world, post, kind="picture")
     author.get(f"{page}/{image['draft_id']}/picture")

@@ -49,7 +49,6 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
         ({"text1": PLAIN + "\n" + "слово " * 600}, "Сократите"),
         ({"text1": PLAIN + " {{prise}}"}, "prise"),
         ({"text1": PLAIN + "\nВсего 400 рублей"}, "Проверьте отмеченное"),
-        ({"text1": PLAIN, "skips_reapproval": "on"}, "шаблон без правок"),
         ({"send_at": "2020-01-01T10:00"}, "уже прошло"),
         ({"facts_digest": "0"}, "Только что изменились"),
     ):
@@ -57,7 +56,7 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     world.gateway("GET", api, expect=(404,))  # a rejected approval saves nothing
 
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
-        list(pool.map(lambda _: author.get(url, {**fields, "skips_reapproval": "on"}), range(3)))
+        list(pool.map(lambda _: author.get(url, fields), range(3)))
     post = world.gateway("GET", api)
     assert (post["state"], post["revision"], post["skips_reapproval"]) == ("approved", 1, True)
     assert world.sql("select approved_facts->'prices' from posts.posts where post_id = %s", post["post_id"]) == [
@@ -66,7 +65,8 @@ def test_approval_validates_the_post_and_an_edit_revokes_it(school, show, channe
     assert "В пределах суток" in author.get(new_form(author, show)[0], {**fields, "do": "preview"})
 
     assert world.gateway("PATCH", api, {"revision": 1})["state"] == "approved"  # nothing has changed
-    page = author.send(url, url, do="save", skips_reapproval=None, text1=PLAIN + "\nБыло 700 ₽")
+    page = author.send(url, url, do="save", asks_reapproval="on", text1=PLAIN + "\nБыло 700 ₽")
+    assert not world.gateway("GET", api)["skips_reapproval"]
     assert world.gateway("GET", api)["state"] == "draft" and "ждёт утверждения" in author.get("/admin").replace(
         "ждут", "ждёт"
     )
@@ -162,7 +162,7 @@ def test_held_post_is_approved_edited_and_unpublished(school):
     chat, channel = connect_channel(school)
     world, author = school.world, seller(school)
     show = add_show(school, title="Перенос")
-    post = add_post(school, [channel], show, texts=[PLAIN], send_at=in_hours(5))
+    post = add_post(school, [channel], show, texts=[PLAIN], send_at=in_hours(5), skips_reapproval=False)
     api, page = f"/v1/posts/{post['post_id']}", post["path"]
     update_show(school, show, starts_at=in_hours(96), ends_at=in_hours(98))
     world.sql("update posts.posts set send_at = now() where post_id = %s", post["post_id"])

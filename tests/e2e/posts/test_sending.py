@@ -318,22 +318,32 @@ def price_differs_from_the_approval(c):
     product = put_product(c.school)
     c.plan(product, in_seconds=3600)
     put_product(c.school, product, "900")
-    c.make_due()
     yield
-    c.assert_held("facts_changed")
+    c.assert_held("facts_changed")  # an hour before its time
+    c.make_due()
     yield
     c.act("approve", revision=1)
     yield
     assert "900" in c.shows("Малая группа")["text"]
 
 
-def trusted_template_goes_with_the_new_price(c):
+def post_goes_with_the_new_price(c):
     product = put_product(c.school)
     c.plan(product, in_seconds=3600, skips_reapproval=True)
     put_product(c.school, product, "900")
     c.make_due()
     yield
     assert "900" in c.shows("Малая группа")["text"]
+
+
+def typed_price_is_outdated(c):
+    product = put_product(c.school)
+    put_product(c.school, product, "700")
+    c.plan(product, in_seconds=3600, skips_reapproval=True, text="{{title}}: всего 700 ₽\n{{link}}")
+    put_product(c.school, product, "900")
+    c.make_due()
+    yield
+    c.assert_held("facts_changed")
 
 
 def product_is_gone(c):
@@ -529,7 +539,8 @@ CASES = (
     is_deleted_manually,
     events_come_twice_and_out_of_order,
     price_differs_from_the_approval,
-    trusted_template_goes_with_the_new_price,
+    post_goes_with_the_new_price,
+    typed_price_is_outdated,
     product_is_gone,
     scheduled_time_is_missed,
     bot_was_offline,

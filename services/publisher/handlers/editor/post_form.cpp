@@ -15,7 +15,7 @@ post_form to_post_form(site::form& f)
 {
     auto out =
         site::read_fields<post_form>(f, {"text2", "has_poster", "when", "send_at", "time_zone", "repeat",
-                                            "late_policy", "skips_reapproval", "confirms_warnings"});
+                                            "late_policy", "asks_reapproval", "confirms_warnings"});
     std::erase(out.text1, '\r');
     std::erase(out.text2, '\r');
     for (const auto& id : f.checked_boxes("channel."))
@@ -33,7 +33,7 @@ post_form to_post_form(const post_input& stored)
     return {std::to_string(p.revision), std::to_string(p.course_id), p.subject_kind, p.subject_id, p.locale,
         p.texts.at(0), p.texts.size() > 1 ? p.texts[1] : "", p.ad_label, p.has_poster ? "on" : "",
         is_timed ? "at" : "now", time.local, p.time_zone, time.repeat, p.late_policy,
-        p.skips_reapproval ? "on" : "", {}, {}, stored.channel_ids};
+        p.skips_reapproval ? "" : "on", {}, {}, stored.channel_ids};
 }
 
 post_input apply_form_values(post_input onto, const post_form& submitted)
@@ -55,7 +55,7 @@ post_input apply_form_values(post_input onto, const post_form& submitted)
         p.time_zone = submitted.time_zone;
         p.late_policy =
             submitted.when == "at" ? submitted.late_policy : "send"; // the form hides both for "now"
-        p.skips_reapproval = submitted.when == "at" && !submitted.skips_reapproval.empty();
+        p.skips_reapproval = submitted.when != "at" || submitted.asks_reapproval.empty();
         onto.channel_ids = submitted.channel_ids;
     }
     return onto;

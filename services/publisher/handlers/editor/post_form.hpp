@@ -18,7 +18,7 @@ struct post_form
 {
     std::string revision, course_id, subject_kind, subject_id, locale, text1, text2, ad_label, has_poster;
     std::string when; // "now" or "at"; empty in the form of a post that is published, which has no schedule
-    std::string send_at, time_zone, repeat, late_policy, skips_reapproval;
+    std::string send_at, time_zone, repeat, late_policy, asks_reapproval;
     std::string facts_digest, confirms_warnings; // as in post_review
     std::vector<base::uuid> channel_ids{};       // the inputs "channel.<id>"
 
@@ -26,7 +26,7 @@ struct post_form
 };
 BOOST_DESCRIBE_STRUCT(post_form, (),
     (revision, course_id, subject_kind, subject_id, locale, text1, text2, ad_label, has_poster, when, send_at,
-        time_zone, repeat, late_policy, skips_reapproval, facts_digest, confirms_warnings))
+        time_zone, repeat, late_policy, asks_reapproval, facts_digest, confirms_warnings))
 
 post_form to_post_form(site::form& f);
 post_form to_post_form(const post_input& stored);

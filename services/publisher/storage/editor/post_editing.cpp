@@ -1,7 +1,6 @@
 #include "storage/editor/post_editing.hpp"
 
 #include "domain/facts/placeholder_rendering.hpp"
-#include "domain/facts/templates.hpp"
 #include "storage/editor/post_list_queries.hpp"
 #include "storage/editor/pre_approval_checks.hpp"
 #include "storage/facts/post_facts.hpp"
@@ -129,13 +128,6 @@ std::optional<base::uuid> user_id_of(const site::visitor& who)
     return who.user_id.is_nil() ? std::nullopt : std::optional(who.user_id);
 }
 
-bool uses_only_template_texts(const post& p)
-{
-    const auto all = templates_for(p.subject_kind, p.locale);
-    return std::ranges::all_of(
-        p.texts, [&](const auto& text) { return std::ranges::count(all, text, &post_template::text) > 0; });
-}
-
 // Cleans the request, and checks what needs no database. A text may be saved while it is too long to be approved.
 void validate_post_input(post_input& params)
 {
@@ -237,7 +229,6 @@ post update_published_post(db::transaction& tx, const site::visitor& who, const 
     auto p = before;
     std::tie(p.texts, p.ad_label, p.has_poster) =
         std::tie(params.fields.texts, params.fields.ad_label, params.fields.has_poster);
-    p.skips_reapproval = p.skips_reapproval && uses_only_template_texts(p);
     p = store_post(tx, p);
     audit_post(tx, by, "post.correct", &before, p);
     return p;
@@ -292,10 +283,6 @@ post save_post(db::transaction& tx, const site::visitor& who, const site::actor&
                      "date.")),
                 {{"max", std::to_string(max_posts_per_course)}}});
     p.subject_title = title_in_lists(p, require_current_facts(check_post_facts_and_texts(tx, p)));
-    if (p.skips_reapproval && !uses_only_template_texts(p))
-        throw site::validation_error("skips_reapproval",
-            say("Only an unedited template can be published without reapproval when a price or date "
-                "changes. Clear this checkbox."));
     check_post_channels(tx, who, p.post_id, params.channel_ids, channel_use::draft);
     p.send_at = params.send_at.value_or(base::now());
     auto saved = store_post(tx, p, user_id_of(who));
@@ -317,7 +304,6 @@ post apply_generated_text(db::transaction& tx, const site::actor& by, const post
     next.texts.resize(std::max(next.texts.size(), index + 1));
     next.ai_generated_texts.resize(2);
     next.texts[index] = next.ai_generated_texts[index] = text;
-    next.skips_reapproval = false;
     validate_post_input(params);
     if (next.texts == p.texts)
         return p;

@@ -64,7 +64,7 @@ struct post
     std::vector<std::string> ai_generated_texts{};
     std::string ad_label{};
     bool has_poster = true;
-    bool skips_reapproval = false;
+    bool skips_reapproval = true;
     base::time_point send_at{};
     std::string late_policy = "send";
     post_state state = post_state::draft;

@@ -1,6 +1,7 @@
 #include "storage/sending/post_dispatch.hpp"
 
 #include "domain/facts/placeholder_rendering.hpp"
+#include "domain/facts/text_validation.hpp"
 #include "domain/sending/post_labels.hpp"
 #include "storage/analytics/approval_notifications.hpp"
 #include "storage/facts/post_facts.hpp"
@@ -43,7 +44,8 @@ constexpr db::statement select_sending_work{"posts.select_sending_work", R"(
     select (select extract(epoch from min(send_at) - now())::float8 from posts where state = 'approved') as seconds_to_next,
       exists (select from placements where is_pending) as has_awaited,
       exists (select from placements where is_stale) as has_stale,
-      exists (select from placements where auto_update_until > now()) as has_followed)"};
+      exists (select from placements where auto_update_until > now())
+        or exists (select from posts where state = 'approved' and not skips_reapproval) as has_followed)"};
 
 constexpr db::statement select_due_posts{"posts.select_due_posts", R"(
     select post_id from posts where state = 'approved' and send_at <= now()
@@ -87,12 +89,23 @@ constexpr db::statement select_outdated_posts{"posts.select_outdated_posts", R"(
       select l as placement, p.post_id, p.subject_kind, p.subject_id, p.course_id
       from placements l join posts p using (post_id)
       where $1::boolean and l.auto_update_until > now() and l.state in ('requested', 'sent', 'unconfirmed')),
+    scheduled as (
+      select post_id, subject_kind, subject_id, course_id, approved_facts from posts
+      where $1::boolean and state = 'approved' and not skips_reapproval and send_at > now()),
     subjects as materialized (
       select *, facts_of(subject_kind, subject_id, course_id) as facts
-      from (select distinct subject_kind, subject_id, course_id from followed) s)
+      from (select subject_kind, subject_id, course_id from followed
+        union select subject_kind, subject_id, course_id from scheduled) s)
     select post_id from placements where is_stale
     union select post_id from followed join subjects using (subject_kind, subject_id, course_id)
-      where needs_edit(placement, facts))"};
+      where needs_edit(placement, facts)
+    union select post_id from scheduled join subjects using (subject_kind, subject_id, course_id)
+      where material_facts(facts) <> material_facts(approved_facts) and facts ->> 'is_cancelled' = 'false')"};
+
+constexpr db::statement select_scheduled_post{"posts.select_scheduled_post", R"(
+    select now(), approved_facts::text from posts
+    where post_id = $1 and state = 'approved' and send_at > now() and approved_facts is not null
+      and exists (select from placements where post_id = $1 and state = 'waiting'))"};
 
 constexpr db::statement select_outdated_placements{"posts.select_outdated_placements", R"(
     select l.*, now(), l.state = 'sent' and not may_post_in(p, l.channel_id) as is_channel_gone
@@ -181,6 +194,20 @@ bool is_meant_after_start(const post& p, const post_facts& approved)
     return approved.starts_at && *approved.starts_at <= p.send_at;
 }
 
+// Placeholders follow the facts. A price or date that the author has typed does not, nor does "We are live".
+bool is_made_untrue(const post& p, const post_facts& approved, const post_facts& current)
+{
+    if (is_meant_after_start(p, approved) && approved.starts_at != current.starts_at)
+        return true;
+    return std::ranges::any_of(p.texts, [&](const std::string& text) {
+        const auto confirmed = validate_author_text(text, approved, p.send_at).warnings;
+        return std::ranges::any_of(
+            validate_author_text(text, current, p.send_at).warnings, [&](const text_finding& warning) {
+                return std::ranges::count(confirmed, warning.found, &text_finding::found) == 0;
+            });
+    });
+}
+
 // Why a due post is not published now: "late_skipped", "show_began" and "show_cancelled" end it, a `hold_reason`
 // holds it. Empty: nothing blocks it.
 std::string_view find_blocking_reason(const post& p, const post_facts& approved,
@@ -198,7 +225,7 @@ std::string_view find_blocking_reason(const post& p, const post_facts& approved,
     auto changes = changed_material_facts(approved, *current);
     if (is_meant_after_start(p, approved) && current->prices.empty()) // the sale has ended by itself
         std::erase(changes, "price");
-    if (!p.skips_reapproval && !changes.empty())
+    if (!changes.empty() && (!p.skips_reapproval || is_made_untrue(p, approved, *current)))
         return "facts_changed";
     return is_late && p.late_policy == "ask" ? "late" : "";
 }
@@ -227,7 +254,9 @@ void hold_or_skip_post(db::transaction& tx, post p, std::string_view obstacle, b
     notify_approvers(tx, p,
         events::notification_requested(events::sender::school(), {},
             "stopped/" + base::to_string(p.post_id) + "/" + base::to_iso8601(now),
-            say("A post was not published"), text, {{"title", p.subject_title}}));
+            obstacle == "facts_changed" ? say("A post is awaiting approval")
+                                        : say("A post was not published"),
+            text, {{"title", p.subject_title}}));
 }
 
 } // namespace
@@ -288,6 +317,13 @@ void sync_outdated_placements(db::transaction& tx, const publish_context& ctx, c
     if (!p)
         return;
     const auto current = load_post_facts(tx, p->subject_kind, p->subject_id, p->course_id);
+    for (const auto& row : tx.exec(select_scheduled_post, post_id)) { // asked now, there is time to answer
+        const auto now = db::get<base::time_point>(row, "now");
+        const auto approved = parse_stored_facts(db::get<std::string>(row, "approved_facts"));
+        if (const auto obstacle = find_blocking_reason(*p, approved, current, now, false);
+            obstacle == "facts_changed")
+            hold_or_skip_post(tx, *p, obstacle, now);
+    }
     const auto json = current ? std::optional(facts_to_json(*current).dump()) : std::nullopt;
     for (const auto& row : tx.exec(select_outdated_placements, post_id, json)) {
         const auto l = db::read<requested_placement>(row);
