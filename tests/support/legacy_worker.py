@@ -106,7 +106,7 @@ def run_legacy_worker(world, author, product):
         expect(body, (status, list(json.loads(text).items())[0]), (200, ("success", True)))
     expect(
         "what the buyer reads",
-        re.findall(r'<p class="typed">(reviewed: 1|note: well done)</p>', vera.get(f"/homework?task={task}")),
+        re.findall(r">\s*(reviewed: 1|note: well done)<", vera.get(f"/homework?task={task}")),
         ["reviewed: 1", "note: well done"],
     )
     expect("the worker's id on the staff's page", "their_task_77" in author.get(f"/admin/homework/tasks/{task}"), True)

@@ -10,6 +10,7 @@
 #include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
+#include "coursegate/site/markdown.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
@@ -44,6 +45,9 @@ constexpr db::statement write_end{"fulfilment.write_end", R"(
     select token, $1, case when $7 then worker_id end, case when $7 then leased_at else now() end, now(), $5, $6
     from changed)"};
 
+constexpr db::statement update_result{"fulfilment.update_result",
+    "update fulfilment.lease_results set result = $2 where task_id = $1 and outcome = 'done' and result <> $2"};
+
 constexpr db::statement delete_cancelled_file{
     "fulfilment.delete_cancelled_file", "delete from fulfilment.files where task_id = $1"};
 
@@ -54,7 +58,7 @@ events::notification_requested task_notification(const locked_task& t, const lea
         "task/" + base::to_string(t.task_id) + "/" + what, heading, text, {{"title", t.title}});
     out.topic = "homework";
     if (!e.message.empty())
-        out.values.emplace(place, truncate_text(e.message, max_quote_length));
+        out.values.emplace(place, truncate_text(site::markdown_to_text(e.message), max_quote_length));
     out.set_link(path_of_own_task(t.task_id), say("View"));
     out.course_id = t.course_id;
     return out;
@@ -153,6 +157,24 @@ bool cancel_queued_task(db::transaction& tx, const site::actor& by, const base::
 {
     const auto t = lock_task(tx, task_id);
     return t && t->state == task_state::waiting && try_cancel_task(tx, by, task_id, "");
+}
+
+bool try_correct_result(
+    db::transaction& tx, const site::actor& by, const base::uuid& task_id, const std::string& result)
+{
+    const auto locked = lock_task(tx, task_id);
+    if (!locked || locked->state != task_state::done)
+        return false;
+    if (tx.exec(update_result, task_id, result).affected_rows() == 0)
+        return true;
+    outbox::add(tx, service,
+        task_notification(*locked, {task_trigger::done, "done", result, by},
+            "corrected/" + base::to_string(base::new_uuid()), say("“{title}”: feedback updated"),
+            say("Feedback: {answer}"), "answer"),
+        site::cause_of(by));
+    site::write_audit(tx, service, by, "task.correct", task_audit_target(locked->course_id, locked->number),
+        nullptr, nullptr);
+    return true;
 }
 
 void wake_workers(db::transaction& tx)

@@ -65,6 +65,11 @@ bool try_cancel_task(
     db::transaction& tx, const site::actor& by, const base::uuid& task_id, const std::string& reason);
 bool cancel_queued_task(db::transaction& tx, const site::actor& by, const base::uuid& task_id);
 
+// Replaces the feedback of a task that is done, and notifies the buyer. The same text again changes nothing. Returns
+// false for a task in any other state.
+bool try_correct_result(
+    db::transaction& tx, const site::actor& by, const base::uuid& task_id, const std::string& result);
+
 // Wakes the workers that wait for a task when this transaction commits.
 void wake_workers(db::transaction& tx);
 inline constexpr std::string_view work_channel =

@@ -108,8 +108,16 @@ TEST_CASE("a buyer submits a link, staff review it on the site, and the buyer re
         {{"token", token}, {"word", "done"}, {"result", "It is.\r\nhttps://example.org/why"}}));
 
     CHECK_THAT(o.get_page(o.anna, sent),
-        Contains(">Done</h1>") && Contains(">It is.</p>") && Contains("href=\"https://example.org/why\""));
+        Contains(">Done</h1>") && Contains(">It is.<") && Contains("href=\"https://example.org/why\""));
     CHECK_THAT(o.get_page(o.anna, "/homework"), Contains("Submissions left today: 1") && Contains("It is."));
+    CHECK_THAT(o.get_page(o.clara, task), Contains("Edit feedback"));
+    for (int click = 0; click < 2; ++click)
+        o.redirect_target(o.gateway.post(o.clara, task + "/result",
+            {{"token", token}, {"word", "correct"}, {"result", "It is **not**."}}));
+    CHECK_THAT(o.get_page(o.anna, sent), Contains("It is <strong>not</strong>."));
+    CHECK(
+        o.query_value(
+            "select count(*) from fulfilment.outbox where body like '%feedback updated%It is not.%'") == "1");
     o.redirect_target(o.submit_link("github.com/anna/tables"));
     CHECK_THAT(o.get_page(o.anna, "/homework"),
         Contains("You have reached your daily limit.") && !Contains("name=\"address\""));

@@ -67,9 +67,9 @@ async_response render_submission(const context& ctx, const visitor& who, base::u
     const nlohmann::json data{{"from", path}, {"title", t->title}, {"number", std::to_string(t->number)},
         {"heading", std::move(heading)}, {"sentence", std::move(sentence)},
         {"is_done", t->state == task_state::done}, {"is_open", !has_ended(t->state)},
-        {"lines", text_lines_json(t->result)}, {"has_answer", has_ended(t->state) && !t->result.empty()},
-        {"sent", submission_json(tr, *t)}, {"package_path", path_of_package(t->package_id)},
-        {"can_cancel", t->state == task_state::waiting},
+        {"feedback", site::markdown_to_html(t->result, 3)},
+        {"has_answer", has_ended(t->state) && !t->result.empty()}, {"sent", submission_json(tr, *t)},
+        {"package_path", path_of_package(t->package_id)}, {"can_cancel", t->state == task_state::waiting},
         {"reply_path",
             t->state == task_state::done ? path_of_reply(t->package_id, t->task_id) : std::string()},
         {"course_id", t->course_id}, {"lesson_id", t->lesson_id.value_or(0)},
@@ -173,7 +173,7 @@ nlohmann::json lesson_or_reply_form_json(const homework_view& view, const submis
             {"is_chosen", l.lesson_id == entered.content.lesson_id}});
     if (view.earlier)
         out["reply"] = {{"task_id", base::to_string(view.earlier->task_id)},
-            {"lines", text_lines_json(view.earlier->result)}};
+            {"feedback", site::markdown_to_html(view.earlier->result, 3)}};
     return out;
 }
 
@@ -202,7 +202,7 @@ nlohmann::json submission_row_json(const site::page_translator& tr, const task& 
         {"lesson", t.lesson_title.value_or("")}, {"state", submission_status_label(tr, t)},
         {"is_done", t.state == task_state::done}, {"is_open", !has_ended(t.state)},
         {"when", tr.time_ago(t.ended_at.value_or(t.created_at))},
-        {"lines", has_ended(t.state) ? text_lines_json(t.result) : nlohmann::json::array()}};
+        {"feedback", has_ended(t.state) ? site::markdown_to_html(t.result, 3) : ""}};
 }
 
 async_response render_homework_page(

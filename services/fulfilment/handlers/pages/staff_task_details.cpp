@@ -4,12 +4,14 @@
 #include "handlers/api/serialization.hpp"
 #include "handlers/pages/formatting.hpp"
 #include "handlers/pages/staff.hpp"
+#include "storage/lease_completion.hpp"
 #include "storage/legacy_worker_api_queries.hpp"
 #include "storage/tasks.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/site/contact_links.hpp"
 #include "coursegate/site/course_titles.hpp"
+#include "coursegate/site/markdown.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
@@ -98,9 +100,12 @@ page_response render_task_page(
         {"can_take", t.state == task_state::waiting && can_change},
         {"can_send_back", t.state == task_state::failed && can_change},
         {"can_cancel", next_state(t.state, task_trigger::cancelled).has_value() && can_change},
-        {"has_answer", has_ended(t.state) && !t.result.empty()}, {"lines", text_lines_json(t.result)},
-        {"has_past", !view.past.empty()}, {"past", nlohmann::json::array()}};
+        {"has_answer", has_ended(t.state) && !t.result.empty()},
+        {"feedback", site::markdown_to_html(t.result, 3)}, {"has_past", !view.past.empty()},
+        {"past", nlohmann::json::array()}};
     view.links.add_to(data, t.user_id);
+    if (t.state == task_state::done && can_change)
+        data["correction"] = {{"text", t.result}};
     data["course_title"] = view.course_title;
     data["external_id"] = view.external_id;
     if (t.due_at && !has_ended(t.state))
@@ -109,10 +114,10 @@ page_response render_task_page(
                           : tr.text(say("due {when}"), {{"when", tr.format_time(*t.due_at)}});
     if (const auto& e = view.earlier)
         data["earlier"] = {{"number", std::to_string(e->number)}, {"path", path_of_task(e->task_id)},
-            {"lines", text_lines_json(e->result)}};
+            {"feedback", site::markdown_to_html(e->result, 3)}};
     for (const auto& l : view.past)
         data["past"].push_back({{"when", tr.format_time(l.ended_at)}, {"worker", l.worker},
-            {"outcome", lease_outcome_text(tr, l)}, {"lines", text_lines_json(l.result)}});
+            {"outcome", lease_outcome_text(tr, l)}, {"feedback", site::markdown_to_html(l.result, 3)}});
     co_return render_staff_page(ctx, who, "task_review", "", std::move(data), error);
 }
 
@@ -190,19 +195,30 @@ page_response handle_claim_task(const context& ctx, http::request& request, cons
     co_return http::response::redirect(path_of_task(id));
 }
 
-// Idempotent: a resent form repeats the same result.
+// Reports a result, or corrects that of a task that is done. Idempotent: a resent form repeats the same result.
 page_response handle_task_result(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request, site::form::signed_in_limits);
     auto r = make_lease_report(who, request, id);
     r.token = site::validate_number(f.text("token"), "token", 0, std::numeric_limits<std::int64_t>::max());
-    r.kind = f.text("word") == "done" ? report_kind::done : report_kind::failed;
+    const auto word = f.text("word");
+    const bool corrects = word == "correct";
+    r.kind = word == "done" || corrects ? report_kind::done : report_kind::failed;
     const auto entered = f.text("result");
     f.reject_unread_fields();
     auto work = [&]() -> async::task<void> {
         r.message = validate_multiline_text(
             entered, "result", r.kind == report_kind::done ? max_result_length : max_reason_length, 1);
+        if (corrects) {
+            const auto by = who.as_actor(request);
+            co_await ctx.db.transact([&](db::transaction& tx) {
+                site::require_can_edit(who, load_visible_task(tx, site::rights_of(who), id).course_id);
+                if (!try_correct_result(tx, by, id, r.message))
+                    throw site::not_found("This submission has no feedback.");
+            });
+            co_return;
+        }
         const auto result = co_await report_with_lease_retry(ctx, who, r);
         if (result.outcome == report_outcome::lost || result.outcome == report_outcome::ended)
             throw site::invalid("result",
@@ -215,7 +231,7 @@ page_response handle_task_result(const context& ctx, http::request& request, con
     const auto error = co_await site::catch_form_error_text(ctx.pages, who, work());
     if (!error.empty())
         co_return co_await render_task_page(ctx, who, id, entered, error);
-    co_return http::response::redirect(r.kind == report_kind::done ? path_of_tasks() : path_of_task(id));
+    co_return http::response::redirect(word == "done" ? path_of_tasks() : path_of_task(id));
 }
 
 // Idempotent: a resent form changes nothing, and the page shows the task's current state.

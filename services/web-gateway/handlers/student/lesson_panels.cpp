@@ -5,7 +5,7 @@
 
 #include "coursegate/courses/dashboard_view.hpp"
 #include "coursegate/input/text_cleanup.hpp"
-#include "coursegate/site/plain_text.hpp"
+#include "coursegate/site/markdown.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -86,7 +86,7 @@ nlohmann::json homework_json(const texts::localizer& tr, const lesson_homework& 
         out["tasks"].push_back({{"number", t.number}, {"sent", input::shorten(t.sent, 120)}, {"path", t.path},
             {"look", t.state == task_state::done ? "open" : "moving"},
             {"state_label", tr.text(submission_state_label(t.state))}, {"when", tr.time_ago(t.updated_at)},
-            {"answer_html", site::plain_text_to_html(t.answer)},
+            {"answer_html", site::markdown_to_html(t.answer, 3)},
             {"reply_path", t.state == task_state::done && is_of_package ? t.reply_path : std::string()}});
     }
     return out;
