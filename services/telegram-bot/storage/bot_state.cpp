@@ -8,6 +8,10 @@ namespace {
 constexpr db::statement select_bots{
     "telegram.select_bots", "select name, bot_id, username, profile_digest from bots"};
 
+constexpr db::statement select_school_language{"telegram.select_school_language", R"(
+    select coalesce(mode() within group (order by locale), 'ru') as language from accounts.v_notification_settings
+    where user_id in (select user_id from accounts.v_staff_permissions))"};
+
 constexpr db::statement upsert_bot{"telegram.upsert_bot", R"(
     insert into bots (name, bot_id, username, profile_digest) values ($1, $2, $3, $4)
     on conflict (name) do update set bot_id = excluded.bot_id, username = excluded.username,
@@ -44,6 +48,11 @@ constexpr db::statement update_offset{
     "telegram.update_offset", "update bots set next_offset = $2, last_polled_at = now() where name = $1"};
 
 } // namespace
+
+std::string find_school_language(db::transaction& tx)
+{
+    return db::get<std::string>(tx.exec(select_school_language)[0], "language");
+}
 
 std::vector<known_bot> list_known_bots(db::transaction& tx)
 {

@@ -27,6 +27,8 @@ void purge_removed_bots(db::transaction& tx, const std::vector<bot>& bots);
 void save_bot_courses(db::transaction& tx, const std::vector<bot>& bots);
 
 std::vector<known_bot> list_known_bots(db::transaction& tx);
+// The language that most of the staff read; Russian while there are none.
+std::string find_school_language(db::transaction& tx);
 void save_bot(db::transaction& tx, const known_bot& b);
 
 // The offset for getUpdates; 0 for a bot that was never polled.

@@ -52,9 +52,12 @@ TEST_CASE("a bot profile is set in three languages, and an invalid token is repo
     });
 }
 
-TEST_CASE("the menu button is named in the language of each chat")
+TEST_CASE("the menu button is named in the language of each chat, or else of the school")
 {
     sandbox_fixture p;
+    p.sql(
+        "insert into accounts.users (id, email, locale) values (gen_random_uuid(), 'admin@example.org', 'en');"
+        "insert into accounts.user_roles (user_id, role) select id, 'admin' from accounts.users where locale = 'en'");
     auto& one = p.add_instance();
     one.ctx.has_mini_app = true;
     bot_profile profile(p.loop.get_executor(), one.ctx, one.telegram, sample_profile());
@@ -69,15 +72,15 @@ TEST_CASE("the menu button is named in the language of each chat")
             p.send_text_as_user(who, "/start");
         co_await p.wait_until(
             [&] { return p.received_texts(ann).size() + p.received_texts(bob).size() == 2; });
-        CHECK(shown(ann) == "Курс");
+        CHECK(shown(ann) == "Course");
 
         update u;
         u.chat_id = ann;
         const update_context t{
             one.ctx.bots[0], u, {}, {}, texts::localizer(one.catalogue, texts::user_locale{}), {}};
-        one.ctx.localize_menu_button(t, "en");
-        co_await p.wait_until([&] { return shown(ann) == "Course"; });
-        CHECK(shown(bob) == "Курс");
+        one.ctx.localize_menu_button(t, "ru");
+        co_await p.wait_until([&] { return shown(ann) == "Курс"; });
+        CHECK(shown(bob) == "Course");
         co_await profile.stop();
     });
 }

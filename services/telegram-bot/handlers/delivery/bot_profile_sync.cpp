@@ -21,9 +21,6 @@ namespace {
 // Telegram shows the command list without a language code to users whose language has no list.
 constexpr std::string_view fallback_language = "en";
 
-// The default label, for chats without their own. Telegram allows only one default.
-constexpr std::string_view default_menu_language = "ru";
-
 // Above this many calls, a menu button keeps its label until next time: under load, replies need the connections.
 constexpr std::size_t max_menu_button_calls = 16;
 
@@ -175,7 +172,10 @@ async::task<void> bot_profile::upload_profile(const bot& b)
     }
     const json others{{"commands", commands_in(fallback_language)}};
     calls.emplace_back("setMyCommands", others.dump());
-    calls.emplace_back("setChatMenuButton", menu_button_json(default_menu_language));
+    // Telegram allows only one default label, for the chats without their own.
+    const auto school_language =
+        co_await ctx_.db.read_once([](db::transaction& tx) { return find_school_language(tx); });
+    calls.emplace_back("setChatMenuButton", menu_button_json(school_language));
     const auto hook = settings_.webhooks.find(b.name);
     if (hook != settings_.webhooks.end() && !hook->second.url.empty())
         calls.emplace_back("setWebhook", webhook_parameters(hook->second).dump());
