@@ -2392,7 +2392,9 @@ paths:
                   type: string
                   pattern: '^[A-Za-z0-9_-]{1,64}$'
                   nullable: true
-                  description: The default Boomstream subscription.
+                  description: >-
+                    An existing Boomstream subscription for the videos that name none. Without one, Coursegate creates it
+                    when such a video is attached.
                 access_until:
                   type: string
                   format: date-time
@@ -3143,7 +3145,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count]
+                required: [subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count, is_pending]
                 properties:
                   subscriptions_of_unknown_kind:
                     type: array
@@ -3151,7 +3153,12 @@ paths:
                     description: Subscriptions whose type Boomstream has not reported. Their videos do not unlock.
                   videos_without_subscription_count: {type: integer, description: Videos without a subscription.}
                   exposed_video_count: {type: integer, description: The largest number of videos across lessons that a new student's code unlocks.}
-              example: {subscriptions_of_unknown_kind: [], videos_without_subscription_count: 0, exposed_video_count: 0}
+                  is_pending:
+                    type: boolean
+                    description: >-
+                      Coursegate is creating the default subscription. If it turns false while videos have none, that has
+                      failed: name an existing one.
+              example: {subscriptions_of_unknown_kind: [], videos_without_subscription_count: 0, exposed_video_count: 0, is_pending: false}
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -3308,8 +3315,8 @@ paths:
                   type: string
                   pattern: '^[A-Za-z0-9_-]{1,64}$'
                   description: >-
-                    A subscription of type single without a device ban, which students do not use. No free lesson plays
-                    without one. Unchanged if omitted.
+                    An existing subscription of type single without a device ban, which students do not use. If omitted,
+                    the course keeps the one that it has, or Coursegate creates one.
                 reason: {$ref: '#/components/schemas/Reason'}
             example: {lessons: [{lesson_id: 1140055}], subscription_code: SBXVISIT}
       responses:
@@ -3402,7 +3409,9 @@ paths:
       summary: Set the videos of a lesson
       description: >-
         Replaces all parts of the lesson; an empty list removes its videos. A video can appear only once in a course.
-        A code that Boomstream does not know is refused with 404. The API adds no video to a subscription.
+        A code that Boomstream does not know is refused with 404. A new video is added to its subscription only if
+        Coursegate has created that. If it has none, Coursegate creates the course's default. The video then needs an access
+        code wherever it is embedded.
         Emits `lesson_media_changed` if anything changed.
       parameters:
         - $ref: '#/components/parameters/Actor'

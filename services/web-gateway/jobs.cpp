@@ -1,6 +1,7 @@
 #include "jobs.hpp"
 
 #include "handlers/catalog/course_title_sync.hpp"
+#include "handlers/catalog/subscription_creation.hpp"
 #include "handlers/catalog/subscription_type_sync.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/operations/backup_age.hpp"
@@ -15,6 +16,7 @@
 #include "storage/accounts/security_alerts.hpp"
 #include "storage/catalog/course_titles.hpp"
 #include "storage/catalog/courses.hpp"
+#include "storage/catalog/subscription_requests.hpp"
 #include "storage/catalog/subscriptions.hpp"
 #include "storage/lifecycle/course_copies.hpp"
 #include "storage/operations/database_size.hpp"
@@ -70,6 +72,8 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
     daemon.run_when(course_copy_is_due, "course-copies", [&db]() -> async::task<void> {
         co_await db.transact([](db::transaction& tx) { finish_course_copy(tx); });
     });
+    daemon.run_when(
+        subscription_request_is_due, "subscriptions", [&g] { return create_requested_subscription(g); });
     daemon.run_when(type_check_is_due, "subscription types", [&g] { return sync_subscription_types(g); });
     daemon.run_when(course_is_untitled, "course-titles",
         [&g, next = std::make_shared<next_title_lookups>()] { return sync_course_title(g, *next); });

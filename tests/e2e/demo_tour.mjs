@@ -19,7 +19,7 @@ async function signIn(page, name) {
 async function connectCourse(page) {
   await signIn(page, 'author');
   await page.click('a', 'Connect this course');
-  const keys = { client_id: 'sandbox-client', client_secret: 'sandbox-secret', api_key: 'my-boomstream-key', subscription: 'SBXVID01' };
+  const keys = { client_id: 'sandbox-client', client_secret: 'sandbox-secret', api_key: 'my-boomstream-key' };
   for (const [field, value] of Object.entries(keys)) await page.type(`#${field}`, value);
   await page.click('button', 'Verify and save');
   await page.click('a', 'Select videos');

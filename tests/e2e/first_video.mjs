@@ -18,7 +18,6 @@ async function connectCourse(page) {
   await page.getByLabel('Client ID').fill('sandbox-client');
   await page.getByLabel('Client secret').fill('sandbox-secret');
   await page.getByLabel('Project API key').fill('sandbox-key');
-  await page.getByLabel('Default subscription code').fill('SBXVIDEO');
   await page.getByRole('button', { name: 'Verify and save' }).click();
   await page.getByRole('link', { name: 'Select videos' }).first().click();
   await page.getByRole('button', { name: 'Preview changes' }).first().click();

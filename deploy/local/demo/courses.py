@@ -101,7 +101,7 @@ UNCONNECTED = Course(
         }
     ),
     "my-boomstream-key",
-    "SBXVID01",
+    None,
 )
 
 CONNECTED = (PYTHON, SQL)

@@ -43,7 +43,13 @@ def write_sandbox_school(path):
         "last_names": LAST_NAMES,
         "people": [AUTHOR, ANN],
         "courses": [
-            {"outline": outline(c), "boomstream_api_key": c.boomstream_key, "free": c not in CONNECTED} for c in courses
+            {
+                "outline": outline(c),
+                "boomstream_api_key": c.boomstream_key,
+                "free": c not in CONNECTED,
+                "has_subscriptions": c in CONNECTED,
+            }
+            for c in courses
         ],
         "images": [{"id": number, "path": str(ART / f"{name}.png")} for number, name in images.items()],
         "videos": [{"id": lesson.id, "name": sample_video(c, lesson)} for c in courses for lesson in c.lessons],

@@ -167,15 +167,15 @@ async::task<call_result<std::vector<listed_subscription>>> boomstream_client::li
 }
 
 async::task<call_result<std::string>> boomstream_client::create_subscription(
-    base::secret api_key, new_subscription s)
+    base::secret api_key, std::string name)
 {
     const std::string method = "create";
     auto body = common_parameters(settings_);
-    body["name"] = s.name;
+    body["name"] = name;
     body["subscription_type"] = "password";
     body["type"] = "single";
     body["access_expire"] = format_moscow_time(no_expiry_date()); // each buyer has their own expiry date
-    body["activation"] = s.activations;
+    body["activation"] = activations_of_new_subscription;
     body["device_ban"] = 0;
     body["ip_recovery"] = 0; // else a neighbour behind the same address would watch, too
     co_return co_await call_api(
@@ -250,13 +250,17 @@ async::task<call_result<void>> boomstream_client::check_buyer_permissions(base::
     co_return call_result<void>();
 }
 
-async::task<call_result<std::vector<video_info>>> boomstream_client::list_newest_files(base::secret api_key)
+async::task<call_result<folder_page>> boomstream_client::list_folder(
+    base::secret api_key, std::string folder, std::size_t offset)
 {
     const std::string method = "folder";
     auto body = common_parameters(settings_);
-    body.update({{"limit", 100}, {"sortfield", "added"}, {"sortdirection", "desc"}});
+    body.update(
+        {{"limit", folder_page_size}, {"offset", offset}, {"sortfield", "added"}, {"sortdirection", "desc"}});
+    if (!folder.empty())
+        body["code"] = folder;
     co_return co_await call_api(
-        {method, max_catalog_size, "media"}, body, api_key, no_hash, answers::parse_video_details);
+        {method, max_catalog_size, "media"}, body, api_key, no_hash, answers::parse_folder_page);
 }
 
 async::task<call_result<std::string>> boomstream_client::create_upload_url(

@@ -445,5 +445,19 @@ call_result<std::vector<video_info>> parse_video_details(
     return out;
 }
 
+call_result<folder_page> parse_folder_page(const raw_response& r, const redacted_secrets& secrets)
+{
+    const auto files = parse_video_details(r, secrets);
+    if (!files.has_value())
+        return files.error();
+    folder_page out{*files};
+    const auto response = parse_checked_response(r, secrets);
+    if (const auto folders = items_of(*response, "Folders", "code"); folders.has_value())
+        for (const auto* folder : *folders)
+            if (auto code = text_of(find_member(*folder, "code")); !code.empty())
+                out.folders.push_back(std::move(code));
+    return out;
+}
+
 } // namespace answers
 } // namespace coursegate::boomstream

@@ -60,8 +60,8 @@ constexpr assumption all_assumptions[] = {
     {"B1", required, say("Boomstream accepts the key in a POST request, without a redirect."),
         say("Videos will not unlock. Check the API key and the Boomstream URL in the settings.")},
     {"B2", has_fallback, say("One code works in several subscriptions."),
-        say("If you have several “group” subscriptions, only one will work. Use a “single” "
-            "subscription.")},
+        say("This matters only if you use several existing subscriptions in which one code unlocks all videos. "
+            "Only one of them will work.")},
     {"B3", required, say("Boomstream adds a buyer with our code, expiry date and placeholder email address."),
         say("Videos will not unlock. Ask Boomstream support whether your plan allows adding buyers "
             "through the API.")},
@@ -86,11 +86,11 @@ constexpr assumption all_assumptions[] = {
             "subscription in Boomstream.")},
     {"B10", has_fallback, say("One email address can have several codes in a subscription."),
         say("Buyers will get placeholder email addresses instead. No action is needed.")},
-    {"B11", required, say("In a “single” subscription, a code unlocks only its own video."),
+    {"B11", required, say("A code unlocks only its own video."),
         say("Students and visitors may see the wrong videos. Do not offer free lessons. Send the "
             "report to the developers.")},
     {"B12", has_fallback, say("Boomstream reports the type of each subscription."),
-        say("Videos will unlock only after you select the type on the Subscription tab of the course.")},
+        say("We cannot create subscriptions for you. Enter an existing one and its type in the course settings.")},
     {"B13", has_fallback, say("The device limit of a buyer can be increased."),
         say("Free lessons may not unlock, and staff will not be able to allow more devices. Increase "
             "the activation limit of the subscription in Boomstream.")},

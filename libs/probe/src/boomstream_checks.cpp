@@ -101,7 +101,7 @@ async::task<bool> boomstream_checks::create_subscriptions()
     needs_clean_up_ = true;
     for (const char letter : {'A', 'B'}) {
         const auto name = test_subscription_name(s_.given.course_id, base::now(), letter);
-        const auto code = co_await client_.create_subscription(key_, {.name = name, .activations = 20});
+        const auto code = co_await client_.create_subscription(key_, name);
         if (!s_.succeeded("B14", code))
             co_return false;
         const auto all = co_await client_.list_subscriptions(key_);

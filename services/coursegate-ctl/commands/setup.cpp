@@ -264,7 +264,6 @@ void ask_for_course(json_api& gateway)
         keys["STEPIK_CLIENT_ID"] = ask("  Stepik client ID", "");
         keys["STEPIK_CLIENT_SECRET"] = ask("  Stepik client secret", "");
         keys["BOOMSTREAM_API_KEY"] = ask("  Boomstream API key", "");
-        keys["BOOMSTREAM_SUBSCRIPTION"] = ask("  Boomstream subscription (type single is recommended)", "");
         try {
             connect_course(gateway, course, keys);
         }

@@ -125,7 +125,7 @@ TEST_CASE("links that lead to Stepik and Telegram elsewhere lead to pages here")
     CHECK(bot.headers.get("Location") == "/phone#bot=sandbox_bot&start=link_0a");
     CHECK(p.send("GET", "/another_bot").status == 404);
     const auto mine = p.send("GET", "/oauth2/applications/");
-    for (const auto* word : {"247644", "sandbox-client", "sandbox-secret", "sandbox-key", "SBXVIDEO"})
+    for (const auto* word : {"247644", "sandbox-client", "sandbox-secret", "sandbox-key"})
         CHECK(mine.body.find(word) != std::string::npos);
 }
 

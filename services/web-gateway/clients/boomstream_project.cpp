@@ -1,6 +1,7 @@
 #include "clients/boomstream_project.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace coursegate::web_gateway {
 
@@ -17,13 +18,66 @@ async::task<probe::boomstream_key_check> boomstream_project::check_key(
 async::task<subscription_list> boomstream_project::list_subscriptions(base::secret api_key)
 {
     const auto all = co_await client_.list_subscriptions(std::move(api_key));
-    if (!all.has_value())
-        co_return subscription_list{probe::problem_of(all.error())};
     subscription_list out;
-    for (const auto& one : *all) {
-        out.codes.push_back(one.code);
-        if (!one.type.empty())
-            out.kinds.emplace(one.code, one.type);
+    if (all.has_value())
+        out.subscriptions = *all;
+    else if (!all.error().needs_person) // a project without subscriptions may respond with "not found"
+        out.error = probe::problem_of(all.error());
+    co_return out;
+}
+
+async::task<std::optional<boomstream::outcome>> boomstream_project::create_subscription(
+    base::secret api_key, std::string name)
+{
+    const auto created = co_await client_.create_subscription(std::move(api_key), std::move(name));
+    co_return created.has_value() ? std::nullopt : std::optional(created.error().code);
+}
+
+async::task<file_list> boomstream_project::list_files(
+    base::secret api_key, std::chrono::steady_clock::time_point deadline)
+{
+    file_list out;
+    std::set<std::string>
+        seen; // files and folders; a page without a new one is the last, even if `offset` is ignored
+    std::vector<std::string> folders{""};
+    std::size_t offset = 0;
+    while (!folders.empty() && std::chrono::steady_clock::now() < deadline) {
+        const auto page = co_await client_.list_folder(api_key, folders.front(), offset);
+        if (!page.has_value()) {
+            out.error = probe::problem_of(page.error());
+            break;
+        }
+        const auto seen_before = seen.size();
+        for (const auto& file : page->files)
+            if (seen.insert(file.media).second && (file.has_file || file.is_processed.value_or(false)))
+                out.videos.push_back({file.media, file.title});
+        for (const auto& folder : page->folders)
+            if (seen.insert(folder).second)
+                folders.push_back(folder);
+        offset += boomstream::folder_page_size;
+        if (seen.size() == seen_before ||
+            page->files.size() + page->folders.size() < boomstream::folder_page_size)
+        {
+            folders.erase(folders.begin());
+            offset = 0;
+        }
+    }
+    co_return out;
+}
+
+async::task<std::map<std::string, std::string>> boomstream_project::fetch_titles(
+    base::secret api_key, std::vector<std::string> codes, std::chrono::steady_clock::time_point deadline)
+{
+    std::map<std::string, std::string> out;
+    while (!codes.empty() && std::chrono::steady_clock::now() < deadline) {
+        const auto kept = codes.size() - std::min(codes.size(), boomstream::max_videos_per_lookup);
+        std::vector<std::string> batch(codes.begin() + static_cast<std::ptrdiff_t>(kept), codes.end());
+        codes.resize(kept);
+        const auto videos = co_await client_.video_details(api_key, std::move(batch));
+        if (!videos.has_value())
+            break;
+        for (const auto& video : *videos)
+            out.emplace(video.media, video.title);
     }
     co_return out;
 }
@@ -44,19 +98,21 @@ async::task<subscription_view> boomstream_project::describe_subscription(
 {
     auto out = co_await list_videos(api_key, subscription);
     if (!out.error) {
-        auto all = co_await list_subscriptions(std::move(api_key));
-        out.kind = all.kinds[subscription];
+        const auto all = co_await list_subscriptions(std::move(api_key));
+        for (const auto& listed : all.subscriptions)
+            if (listed.code == subscription)
+                out.kind = listed.type;
     }
     co_return out;
 }
 
 async::task<boomstream_file> boomstream_project::find_file_by_title(base::secret api_key, std::string title)
 {
-    const auto files = co_await client_.list_newest_files(std::move(api_key));
-    if (!files.has_value())
-        co_return boomstream_file{probe::problem_of(files.error())};
+    const auto newest = co_await client_.list_folder(std::move(api_key), std::string(), 0);
+    if (!newest.has_value())
+        co_return boomstream_file{probe::problem_of(newest.error())};
     boomstream_file out;
-    for (const auto& file : *files) {
+    for (const auto& file : newest->files) {
         const bool is_processed = file.is_processed.value_or(false);
         if (file.title == title && (is_processed || file.has_file) && !out.is_processed)
             out = {.code = file.media, .is_processed = is_processed};

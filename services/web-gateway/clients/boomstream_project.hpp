@@ -4,6 +4,7 @@
 
 #include "coursegate/probe/key_check.hpp"
 
+#include <chrono>
 #include <map>
 #include <optional>
 #include <string>
@@ -30,8 +31,13 @@ struct subscription_view
 struct subscription_list
 {
     std::optional<credential_problem> error{};
-    std::vector<std::string> codes{};
-    std::map<std::string, std::string> kinds{}; // by code, where Boomstream says "group" or "single"
+    std::vector<boomstream::listed_subscription> subscriptions{};
+};
+
+struct file_list
+{
+    std::optional<credential_problem> error{}; // of the call that ended the list
+    std::vector<boomstream_video> videos{};
 };
 
 struct boomstream_file
@@ -56,6 +62,15 @@ public:
     // As list_videos(), and also sets `kind`.
     async::task<subscription_view> describe_subscription(base::secret api_key, std::string subscription);
 
+    // Returns nothing if Boomstream reports success, which only list_subscriptions() proves.
+    async::task<std::optional<boomstream::outcome>> create_subscription(
+        base::secret api_key, std::string name);
+
+    // The files in all folders of the project, as far as they can be listed until `deadline`.
+    async::task<file_list> list_files(base::secret api_key, std::chrono::steady_clock::time_point deadline);
+    // The titles of those of these videos that Boomstream describes until `deadline`, by code.
+    async::task<std::map<std::string, std::string>> fetch_titles(
+        base::secret api_key, std::vector<std::string> codes, std::chrono::steady_clock::time_point deadline);
     // True only if Boomstream says that the project has no such video.
     async::task<bool> lacks_video(base::secret api_key, std::string code);
     // The file with this title among the hundred newest of the project's top folder.

@@ -235,7 +235,7 @@ TEST_CASE("visitors get codes only in a separate subscription of type single")
     };
     const auto page = [&] { return c.author.get("/admin/courses/5/lessons/504/free"); };
     CHECK(name("") == 303);
-    CHECK(page().contains("Free lessons require a separate subscription"));
+    CHECK(page().contains("Preparing: check again"));
     REQUIRE(c.switch_subscription("SINGLE").status == 303);
     CHECK(name("GROUP") == 422);
     CHECK(name("SINGLE") == 422);

@@ -36,6 +36,7 @@ struct media_item
     sample_video file = sample_videos.front();
     base::time_point created_at{};
     bool is_processed = true; // until then it does not play
+    std::string folder{};     // the code of a folder in the top folder; empty: the top folder
 };
 
 struct buyer

@@ -18,6 +18,7 @@ struct school
     {
         sandbox::course course;
         std::string project_key;
+        bool has_subscriptions = true; // false: its author has only uploaded the videos
     };
 
     std::string language = "ru";

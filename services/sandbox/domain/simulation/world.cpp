@@ -95,8 +95,12 @@ void world::reset()
 
     for (const auto& who : school.people)
         add_person(who.id, who.first_name, who.last_name, who.email);
-    for (const auto& listed : school.courses)
+    for (const auto& listed : school.courses) {
         add_classroom(listed.course, listed.project_key);
+        auto& own = *find_project(listed.project_key);
+        while (!listed.has_subscriptions && !own.subscriptions().empty())
+            static_cast<void>(own.remove_subscription(std::string(own.subscriptions().front().code)));
+    }
     if (classrooms_.empty()) {
         auto& entry = add_classroom(course::parse(data_.course), std::string(sample_key));
         add_person(entry.course.owner, "Автор", "Песочницы", "author@example.org");
@@ -351,11 +355,6 @@ std::string world::group_subscription_code(const project& p) const
     return (series < 10 ? "SBXGRP0" : "SBXGRP") + std::to_string(series);
 }
 
-std::string world::student_subscription_code(const project& p) const
-{
-    return course_wide_subscriptions(school, code_series_of(p)).front().first;
-}
-
 project& world::add_project(std::string key, std::string name)
 {
     projects_.push_back(std::make_unique<project>(std::move(key), std::move(name)));
@@ -389,6 +388,7 @@ void world::ensure_lesson_videos(const classroom& c)
                 continue;
             m.title = l.title;
             m.lesson = l.id;
+            m.folder = make_code('F', s.id, code_series_of(*p));
             m.file = school.video_of(l.id);
             m.created_at = now();
             subscription single;

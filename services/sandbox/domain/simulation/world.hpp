@@ -155,8 +155,6 @@ public:
     std::string media_code(const project& p, std::int64_t lesson) const;
     std::string lesson_subscription_code(const project& p, std::int64_t lesson) const;
     std::string group_subscription_code(const project& p) const;
-    std::string student_subscription_code(
-        const project& p) const; // of the single subscription with all videos
 
     // Telegram ----------------------------------------------------------------------------------------------
     telegram::messenger messenger;

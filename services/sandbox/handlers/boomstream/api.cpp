@@ -309,11 +309,21 @@ struct boomstream_api::impl
         auto media = of.media();
         if (p.text("sortdirection") == "desc")
             std::reverse(media.begin(), media.end());
-        auto items = json::array();
+        std::map<std::string, int> file_counts;
         for (const auto& m : media)
+            ++file_counts[m.folder];
+        auto folders = json::array();
+        for (const auto& [code, count] : file_counts)
+            if (p.text("code").empty() && !code.empty())
+                folders.push_back(
+                    json{{"code", code}, {"title", code}, {"fileCount", std::to_string(count)}});
+        std::erase_if(media, [&](const media_item& m) { return m.folder != p.text("code"); });
+        auto items = json::array();
+        for (auto at = p.integer("offset").value_or(0); at >= 0 && at < std::ssize(media); ++at)
             if (std::ssize(items) < p.integer("limit").value_or(0))
-                items.push_back(media_json(m, p));
-        return json{{"countTotal", media.size()}, {"Folders", json::array()}, {"Medias", std::move(items)}};
+                items.push_back(media_json(media[static_cast<std::size_t>(at)], p));
+        return json{
+            {"countTotal", media.size()}, {"Folders", std::move(folders)}, {"Medias", std::move(items)}};
     }
 
     json media_upload(project& of, const parameters& p, response_info&)

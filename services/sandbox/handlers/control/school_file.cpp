@@ -41,7 +41,8 @@ school read_school(const std::string& path)
         if (std::ranges::count(out.people, parsed.owner, &person::id) == 0)
             throw bad_field("people", "the owner of a course is not among the people");
         parsed.is_free = item.flag("free").value_or(false);
-        out.courses.push_back({std::move(parsed), item.required_text("boomstream_api_key")});
+        out.courses.push_back({std::move(parsed), item.required_text("boomstream_api_key"),
+            item.flag("has_subscriptions").value_or(true)});
     }
     for (auto& item : f.objects("images"))
         out.images[item.required_integer("id", 1, any_id)] = read_whole_file(item.required_text("path"));

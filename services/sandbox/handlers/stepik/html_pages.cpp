@@ -29,9 +29,7 @@ http::response applications_page(const world& w)
                         "</h2><dl><dt>Course</dt><dd>" + std::to_string(c->course.id) +
                         "</dd><dt>Client ID</dt><dd>" + html_escaped(id) + "</dd><dt>Client secret</dt><dd>" +
                         html_escaped(a.client_secret) + "</dd><dt>Boomstream API key</dt><dd>" +
-                        html_escaped(c->project_key) + "</dd><dt>Boomstream subscription</dt><dd>" +
-                        html_escaped(w.student_subscription_code(*w.find_project(c->project_key))) +
-                        "</dd></dl></section>";
+                        html_escaped(c->project_key) + "</dd></dl></section>";
     return render_in_layout("Stepik", "Your applications", rows);
 }
 

@@ -51,7 +51,8 @@ struct media_catalog
     std::vector<lesson> structure;            // of the whole course
     std::map<std::string, std::string> kinds; // by subscription: "group", "single", or empty
     std::optional<std::string> default_subscription{};
-    std::set<std::string> missing_videos{}; // codes that Boomstream does not know
+    std::set<std::string> missing_videos{};        // codes that Boomstream does not know
+    std::set<std::string> created_subscriptions{}; // those that Coursegate has created
 };
 
 // The subscription that opens a video: its own, else the course's default; nothing if neither is set.

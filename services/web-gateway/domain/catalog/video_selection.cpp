@@ -82,7 +82,7 @@ std::vector<media_part> apply_video_choices(
         chosen.lesson_id = lesson;
         chosen.part = before != nullptr ? before->part : 1;
         chosen.boom_media = video->code;
-        if (video->subscription != media.default_subscription)
+        if (!video->subscription.empty() && video->subscription != media.default_subscription)
             chosen.subscription_code = video->subscription;
         out.push_back(std::move(chosen));
     }

@@ -15,7 +15,7 @@ struct available_video
 {
     std::string code;
     std::string title;
-    std::string subscription; // the subscription that opens the video
+    std::string subscription; // that opens the video; empty: the course's, to which saving adds it
 };
 
 using videos_by_subscription = std::map<std::string, std::vector<available_video>>;

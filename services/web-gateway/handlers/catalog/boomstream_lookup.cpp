@@ -2,6 +2,8 @@
 
 #include "coursegate/texts/catalogue.hpp"
 
+#include <boost/asio/experimental/awaitable_operators.hpp>
+
 #include <algorithm>
 #include <functional>
 #include <set>
@@ -20,7 +22,15 @@ std::set<std::string> subscriptions_of(const media_catalog& media, const std::ve
     return out;
 }
 
-project_videos available_project_videos(const project_view& project, const media_catalog& media)
+// Whether we propose a subscription for its videos. One code of a group would unlock them all, and the visitors' codes are public.
+bool is_suitable(const std::string& code, const subscription_view& listed, const course& owner)
+{
+    return listed.videos && (code == owner.default_subscription ||
+                                (code != owner.free_lessons_subscription_code &&
+                                    (listed.kind != "group" || listed.videos->size() == 1)));
+}
+
+project_videos available_project_videos(const project_view& project, const media_view& v)
 {
     videos_by_subscription all;
     project_videos out;
@@ -28,13 +38,13 @@ project_videos available_project_videos(const project_view& project, const media
     for (const auto& [code, view] : project.subscriptions) {
         if (view.error && !out.problem)
             out.problem = view.error;
-        if (!view.videos)
+        if (!is_suitable(code, view, v.course))
             continue;
         auto& own = all[code];
         for (const auto& video : *view.videos)
             own.push_back({video.code, video.title, code});
     }
-    out.videos = list_available_videos(all, media.default_subscription);
+    out.videos = list_available_videos(all, v.media.default_subscription);
     if (!out.videos.empty())
         out.problem.reset();
     return out;
@@ -42,9 +52,10 @@ project_videos available_project_videos(const project_view& project, const media
 
 // Whether the search can stop. The course's default subscription is enough if it has videos that match
 // lessons; otherwise the project's other subscriptions are listed, too.
-bool can_stop_search(const project_view& project, const media_catalog& media)
+bool can_stop_search(const project_view& project, const media_view& v)
 {
-    const auto found = available_project_videos(project, media);
+    const auto& media = v.media;
+    const auto found = available_project_videos(project, v);
     if (found.problem == credential_problem::wrong_api_key ||
         found.problem == credential_problem::boomstream_unavailable)
         return true;
@@ -59,9 +70,7 @@ bool can_stop_search(const project_view& project, const media_catalog& media)
 std::string_view subscription_lookup::video_problem(const media_catalog& media, const media_part& m) const
 {
     const auto& code = subscription_of(media, m);
-    if (!code)
-        return say("This video has no subscription, and the course has no default subscription.");
-    const auto found = subscriptions.find(*code);
+    const auto found = subscriptions.find(code.value_or(""));
     if (found == subscriptions.end())
         return {};
     if (found->second.error)
@@ -111,7 +120,8 @@ async::task<std::map<std::string, std::optional<std::string>>> find_video_subscr
         co_return out;
     const auto note = [&](const project_view& project) {
         for (const auto& [subscription, view] : project.subscriptions)
-            for (const auto& video : view.videos ? *view.videos : std::vector<boomstream_video>())
+            for (const auto& video :
+                is_suitable(subscription, view, v.course) ? *view.videos : std::vector<boomstream_video>())
                 if (wanted.contains(video.code) &&
                     (subscription == v.media.default_subscription || !out.contains(video.code)))
                     out[video.code] = subscription == v.media.default_subscription
@@ -132,11 +142,22 @@ async::task<project_videos> fetch_project_videos(gateway& g, const media_view& v
     if (!v.api_key)
         co_return out;
     const std::function<bool(const project_view&)> enough = [&](const project_view& project) {
-        return can_stop_search(project, v.media);
+        return can_stop_search(project, v);
     };
-    const auto project =
-        co_await fetch_project_subscriptions(g.checks, *v.api_key, v.media.default_subscription, enough);
-    out = available_project_videos(project, v.media);
+    using namespace boost::asio::experimental::awaitable_operators;
+    const auto found = co_await (
+        fetch_project_subscriptions(g.checks, *v.api_key, v.media.default_subscription, enough) &&
+        g.checks.boomstream.list_files(*v.api_key, std::chrono::steady_clock::now() + lookup_timeout));
+    const auto& [project, files] = found;
+    out = available_project_videos(project, v);
+    std::set<std::string> offered;
+    for (const auto& video : out.videos)
+        offered.insert(video.code);
+    for (const auto& file : files.videos)
+        if (!offered.contains(file.code))
+            out.videos.push_back({file.code, file.title, ""});
+    if (!out.problem)
+        out.problem = files.error;
     co_return out;
 }
 

@@ -33,7 +33,7 @@ async::task<subscription_lookup> fetch_all_subscriptions(gateway& g, const media
 struct project_videos
 {
     std::vector<available_video> videos;
-    std::optional<credential_problem> problem{}; // why there are no videos
+    std::optional<credential_problem> problem{}; // why there are none, if so
 };
 
 // Finds the subscription that opens each of these videos; nullopt stands for the course's default. Videos
@@ -41,7 +41,7 @@ struct project_videos
 async::task<std::map<std::string, std::optional<std::string>>> find_video_subscriptions(
     gateway& g, const media_view& v, const std::map<int, std::string>& codes);
 
-// The videos of the Boomstream project that this course's lessons can use.
+// The videos of the Boomstream project: first those of suitable subscriptions, then the other files of all folders.
 async::task<project_videos> fetch_project_videos(gateway& g, const media_view& v);
 
 } // namespace coursegate::web_gateway

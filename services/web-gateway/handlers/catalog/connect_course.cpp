@@ -156,6 +156,7 @@ http::response render_connect_page(gateway& g, const visitor& who, const credent
     data["applications"] = courses::stepik_site() + "/oauth2/applications/";
     data["client_id"] = entered.client_id;
     data["subscription"] = entered.subscription;
+    data["shows_subscription"] = !wrong.empty() && !entered.subscription.empty();
     data["wrong"] = wrong;
     data["has_wrong"] = !wrong.empty();
     data["may_insist"] = may_override;

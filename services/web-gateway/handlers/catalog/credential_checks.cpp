@@ -1,5 +1,7 @@
 #include "handlers/catalog/credential_checks.hpp"
 
+#include "domain/catalog/subscription_names.hpp"
+
 #include "coursegate/texts/catalogue.hpp"
 
 #include <chrono>
@@ -7,11 +9,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using namespace std::chrono_literals;
 using texts::say;
-
-// This plus the last call's own deadline fits into the 30 s of a request.
-constexpr auto lookup_timeout = 15s;
 
 } // namespace
 
@@ -64,13 +62,14 @@ async::task<project_view> fetch_project_subscriptions(course_checks& checks, bas
     }
     const auto all = co_await checks.boomstream.list_subscriptions(api_key);
     out.problem = all.error;
-    for (const auto& code : all.codes) {
+    for (const auto& listed : all.subscriptions) {
         if (std::chrono::steady_clock::now() >= until)
             break;
-        if (out.subscriptions.contains(code))
+        if (out.subscriptions.contains(listed.code) || !may_serve_students(listed.name))
             continue;
-        auto view = co_await checks.boomstream.list_videos(api_key, code);
-        out.subscriptions.emplace(code, std::move(view));
+        auto view = co_await checks.boomstream.list_videos(api_key, listed.code);
+        view.kind = listed.type;
+        out.subscriptions.emplace(listed.code, std::move(view));
         if (is_enough(out))
             break;
     }

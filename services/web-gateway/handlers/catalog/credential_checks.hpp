@@ -5,6 +5,7 @@
 #include "clients/stepik_course.hpp"
 #include "coursegate/probe/credential_problems.hpp"
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <optional>
@@ -13,6 +14,9 @@
 #include <vector>
 
 namespace coursegate::web_gateway {
+
+// This plus the last call's own deadline fits into the 30 s of a request.
+inline constexpr std::chrono::seconds lookup_timeout{15};
 
 struct course_checks
 {
@@ -55,8 +59,8 @@ struct project_view
     std::map<std::string, subscription_view> subscriptions{};
 };
 
-// The same for the whole project, starting with the course's default subscription `own`, until `is_enough` or
-// the time runs out.
+// The same for the project's subscriptions that may serve students, starting with the course's default subscription
+// `own`, until `is_enough` or the time runs out.
 async::task<project_view> fetch_project_subscriptions(course_checks& checks, base::secret api_key,
     std::optional<std::string> own, std::function<bool(const project_view&)> is_enough);
 

@@ -80,6 +80,10 @@ async::task<http::response> render_free_lesson_form(
     data["wrong"] = error;
     if (request.query.get("done"))
         data["done"] = tr.text(say("Saved."));
+    const auto& code = status.subscription_code;
+    data["asks_for_subscription"] = !error.empty() || !status.problems.empty() ||
+                                    (code ? !v.media.created_subscriptions.contains(*code)
+                                          : !status.ticked.empty() && !status.is_subscription_pending);
     if (std::ranges::binary_search(status.ticked, l.id))
         data["free"] = {{"blocker", free_lesson_blocker(tr, v, status, l)},
             {"plays", std::ranges::binary_search(status.playing, l.id)}};
@@ -110,7 +114,9 @@ std::string free_lesson_blocker(
         return tr.text(say("The course is paused, or access to it has expired."));
     const auto& code = status.subscription_code;
     if (!code)
-        return tr.text(say("Free lessons require a separate subscription that students do not use."));
+        return status.is_subscription_pending
+                   ? std::string()
+                   : tr.text(say("We could not create a subscription for visitors in Boomstream."));
     if (const auto obstacle = free_subscription_error(v.media, *code); !obstacle.empty())
         return tr.text(obstacle);
     if (type_of_subscription(v.media, *code).empty())

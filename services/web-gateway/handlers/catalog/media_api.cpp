@@ -14,6 +14,7 @@
 #include "coursegate/site/validation.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <utility>
 
@@ -106,15 +107,20 @@ media_rows_input parse_media_rows(const http::request& request)
     return out;
 }
 
-// The API adds no video to a subscription, because it cannot warn its caller of the effect.
-async::task<std::set<std::string>> find_missing_videos(
-    gateway& g, std::int64_t course_id, const std::vector<media_part>& rows)
+// Returns the videos that Boomstream lacks. The API cannot warn its caller that a group's buyers get what is added, so it adds
+// videos only to subscriptions that we have created.
+async::task<std::set<std::string>> prepare_videos(gateway& g, std::int64_t course_id,
+    const std::vector<media_part>& rows, const std::function<bool(const media_catalog&)>& will_be_saved)
 {
     const auto view = co_await g.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         return read_media_view(tx, g, course_id);
     });
-    const auto unlisted = co_await find_unlisted_videos(g, view, rows);
+    auto unlisted = co_await find_unlisted_videos(g, view, rows);
+    std::erase_if(unlisted.addable,
+        [&](const auto& video) { return !view.media.created_subscriptions.contains(video.second); });
+    if (!unlisted.addable.empty() && unlisted.missing.empty() && will_be_saved(view.media))
+        co_await add_to_subscriptions(g, view, unlisted);
     co_return unlisted.missing;
 }
 
@@ -126,7 +132,11 @@ async::task<http::response> put_media_rows(gateway& g, api_call& c, bool whole_c
     const auto& rows = sent.rows;
     const auto dry_run = sent.dry_run;
     c.by.why = sent.why;
-    const auto missing = co_await find_missing_videos(g, course_id, rows);
+    const std::function will_be_saved = [&](const media_catalog& media) {
+        require_etag_match(c.request, media_map_json(media));
+        return !dry_run && !plan_media_changes(media, rows, {}, whole_course).first_refused();
+    };
+    const auto missing = co_await prepare_videos(g, course_id, rows, will_be_saved);
 
     co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         const auto course = require_course(tx, course_id, "course_id");
@@ -171,7 +181,10 @@ async::task<http::response> put_lesson_media_route(gateway& g, api_call& c)
     const bool removes_previous = body.optional_flag("remove_previous").value_or(false);
     c.by.why = body.optional_reason();
     body.reject_unread_fields();
-    const auto missing = co_await find_missing_videos(g, course_id, parts);
+    const std::function will_be_saved = [&](const media_catalog& media) {
+        return !plan_media_changes(media, parts, lesson_id).first_refused();
+    };
+    const auto missing = co_await prepare_videos(g, course_id, parts, will_be_saved);
 
     co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
         const auto course = require_course(tx, course_id, "course_id");

@@ -113,7 +113,7 @@ std::string previewed_video_name(
                 if (video.code == code && !video.title.empty())
                     return video.title;
     const auto stored = v.boomstream_titles.find(code);
-    return stored == v.boomstream_titles.end() ? code : stored->second;
+    return stored == v.boomstream_titles.end() || stored->second.empty() ? code : stored->second;
 }
 
 // "Loops.mp4 · Part two". Codes are added where nothing else shows how it differs from `other`, the other side of the change.
@@ -248,7 +248,8 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
         one["outcome"] = tr.text(old == before.end() ? say("added") : say("changed"));
         auto error = at_boomstream.video_problem(v.media, m);
         if (unlisted.addable.contains(m.boom_media)) {
-            error = say("Saving adds this video to the subscription.");
+            if (subscription_of(v.media, m))
+                error = say("Saving adds this video to the subscription.");
             adding_effects.insert(effect_of_adding(v.media, subscription_of(v.media, m)));
         }
         one["fault"] = error.empty() ? std::string() : tr.text(error);
@@ -361,6 +362,7 @@ async::task<http::response> preview_media_changes(
     auto p = co_await g.user_limits.offload_if_large(text.size(), plan);
     const auto unlisted = co_await find_unlisted_videos(g, v, p.plan.to_write);
     v.media.missing_videos = unlisted.missing;
+    v.boomstream_titles.insert(unlisted.titles.begin(), unlisted.titles.end());
     if (!unlisted.missing.empty())
         p = co_await g.user_limits.offload_if_large(text.size(), plan);
     co_await g.db.snapshot([&](db::transaction& tx) {

@@ -72,8 +72,7 @@ checklist_step subscription_checklist_step(
     checklist_step out;
     out.path = path + "/settings#subscription";
     out.sentence = subscription_summary(tr, status);
-    out.is_critical = status.needs_attention();
-    out.is_done = !out.is_critical;
+    out.is_critical = true;
     out.action = status.subscriptions_of_unknown_kind.empty() ? say("Set up subscription")
                                                               : say("Select subscription type");
     return out;
@@ -147,7 +146,7 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& g,
     std::vector<checklist_step> all;
     all.push_back(credentials_checklist_step(tr, c, reading));
     all.push_back(videos_checklist_step(tr, path, steps));
-    if (steps.with_video > 0 || steps.subscription.needs_attention())
+    if (steps.subscription.needs_attention())
         all.push_back(subscription_checklist_step(tr, path, steps.subscription));
     if (c.has_boomstream_key)
         all.push_back(connection_test_step(tr, path, steps.last_probe));

@@ -130,14 +130,15 @@ nlohmann::json subscription_card_json(db::transaction& tx, const page_translator
     data["sentence"] = subscription_summary(tr, status);
     data["lacks_key"] = !c.has_boomstream_key;
     data["is_exposed"] = status.exposed_video_count > 0;
-    data["offers_change"] = status.exposed_video_count > 0 || status.videos_without_subscription_count > 0;
+    data["offers_change"] = status.exposed_video_count > 0 || status.lacks_subscription();
+    data["lacks_subscription"] = status.lacks_subscription();
     data["default_subscription"] = c.default_subscription.value_or("");
     data["subscription_code"] = "";
     data["subscriptions_of_unknown_kind"] = nlohmann::json::array();
     for (const auto& code : status.subscriptions_of_unknown_kind)
         data["subscriptions_of_unknown_kind"].push_back({{"code", code}});
     for (const auto& use : subscription_uses(media))
-        if (!use.kind.empty() &&
+        if (!use.kind.empty() && !media.created_subscriptions.contains(use.code) &&
             (use.videos > 0 || use.is_default || use.code == c.free_lessons_subscription_code))
             data["known"]["types"].push_back({{"code", use.code}, {"is_" + use.kind, true}});
     return data;
@@ -148,7 +149,8 @@ std::string subscription_summary(const page_translator& tr, const subscription_s
     if (!status.subscriptions_of_unknown_kind.empty())
         return tr.text(say("Subscription: type unknown"));
     if (status.videos_without_subscription_count > 0)
-        return tr.text(say("Subscription: not set for some videos"));
+        return tr.text(status.is_pending ? say("Subscription: being created")
+                                         : say("Subscription: not set for some videos"));
     if (status.exposed_video_count > 0)
         return tr.plural(say("Subscription: one code unlocks {n} video"),
             say("Subscription: one code unlocks {n} videos"), status.exposed_video_count);
@@ -255,7 +257,7 @@ async::task<http::response> subscription_route(gateway& g, api_call& c)
         const auto s = subscription_status_of(tx, id);
         return nlohmann::json{{"subscriptions_of_unknown_kind", s.subscriptions_of_unknown_kind},
             {"videos_without_subscription_count", s.videos_without_subscription_count},
-            {"exposed_video_count", s.exposed_video_count}};
+            {"exposed_video_count", s.exposed_video_count}, {"is_pending", s.is_pending}};
     });
     co_return http::response::json(200, out);
 }

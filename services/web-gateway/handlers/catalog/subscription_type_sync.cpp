@@ -20,9 +20,10 @@ async::task<void> sync_subscription_types(gateway& g)
     actor by;
     by.who = service_name;
     co_await g.db.transact([&](db::transaction& tx) {
-        for (const auto& [code, kind] : listed.kinds)
-            if (v.media.kinds.contains(code) && v.media.kinds.at(code) != kind)
-                put_subscription(tx, by, v.course, code, kind);
+        for (const auto& one : listed.subscriptions)
+            if (!one.type.empty() && v.media.kinds.contains(one.code) &&
+                v.media.kinds.at(one.code) != one.type)
+                put_subscription(tx, by, v.course, one.code, one.type);
     });
 }
 

@@ -23,16 +23,24 @@ async::task<unlisted_videos> find_unlisted_videos(
     auto added = rows;
     std::erase_if(added, [&](const media_part& row) { return attached.contains(row.boom_media); });
     const auto lookup = co_await fetch_used_subscriptions(g, v, added);
+    std::erase_if(added,
+        [&](const media_part& row) { return subscription_of(v.media, row) && !lookup.lacks(v.media, row); });
 
     unlisted_videos out;
     const auto deadline = std::chrono::steady_clock::now() + max_time_for_videos;
+    std::vector<std::string> codes;
+    for (const auto& row : added)
+        codes.push_back(row.boom_media);
+    if (v.api_key)
+        out.titles = co_await g.checks.boomstream.fetch_titles(*v.api_key, std::move(codes), deadline);
     for (const auto& row : added) {
-        if (!lookup.lacks(v.media, row) || std::chrono::steady_clock::now() > deadline)
-            continue;
-        if (co_await g.checks.boomstream.lacks_video(*v.api_key, row.boom_media))
+        bool is_missing = false;
+        if (v.api_key && !out.titles.contains(row.boom_media) && std::chrono::steady_clock::now() < deadline)
+            is_missing = co_await g.checks.boomstream.lacks_video(*v.api_key, row.boom_media);
+        if (is_missing)
             out.missing.insert(row.boom_media);
         else
-            out.addable.emplace(row.boom_media, *subscription_of(v.media, row));
+            out.addable.emplace(row.boom_media, subscription_of(v.media, row).value_or(""));
     }
     co_return out;
 }
@@ -41,13 +49,16 @@ async::task<void> add_to_subscriptions(gateway& g, const media_view& v, const un
 {
     const auto deadline = std::chrono::steady_clock::now() + max_time_for_videos;
     for (const auto& video : videos.addable)
-        if (std::chrono::steady_clock::now() < deadline)
+        if (!video.second.empty() && std::chrono::steady_clock::now() < deadline)
             co_await g.checks.boomstream.add_video(*v.api_key, video.second, video.first);
 }
 
 std::string_view effect_of_adding(const media_catalog& media, const std::optional<std::string>& subscription)
 {
-    return type_of_subscription(media, subscription.value_or("")) == "single"
+    if (!subscription)
+        return texts::say(
+            "We protect the videos with a new subscription in Boomstream. They will then need an access code wherever they are embedded.");
+    return type_of_subscription(media, *subscription) == "single"
                ? texts::say(
                      "Once a video is in the subscription, it needs an access code wherever it is embedded.")
                : texts::say(

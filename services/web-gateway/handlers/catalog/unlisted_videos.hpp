@@ -9,11 +9,13 @@
 
 namespace coursegate::web_gateway {
 
-// New videos that their subscription does not list.
+// New videos that their subscription does not list, or that have none yet.
 struct unlisted_videos
 {
-    std::set<std::string> missing;                // Boomstream says that the project does not have them
-    std::map<std::string, std::string> addable{}; // the others, each with its subscription
+    std::set<std::string> missing; // Boomstream says that the project does not have them
+    std::map<std::string, std::string>
+        addable{}; // the others, each with its subscription; empty: the one that we will create
+    std::map<std::string, std::string> titles{}; // in Boomstream, by code
 };
 
 async::task<unlisted_videos> find_unlisted_videos(

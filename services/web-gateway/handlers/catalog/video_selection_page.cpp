@@ -77,8 +77,9 @@ public:
             if (video.code == chosen || !(is_proposed || (is_offered && listed_ < max_options)))
                 continue;
             ++listed_;
-            out.push_back(
-                option_json(video.code + " " + video.subscription, labels_.at(video.code), is_proposed));
+            const auto value =
+                video.subscription.empty() ? video.code : video.code + " " + video.subscription;
+            out.push_back(option_json(value, labels_.at(video.code), is_proposed));
         }
         return out;
     }
@@ -98,7 +99,7 @@ std::string lesson_field_name(std::int64_t lesson)
     return "lesson-" + std::to_string(lesson);
 }
 
-// "HOP3CJoH SUBSCRIPTION"; nothing where the lesson is to have no video.
+// "HOP3CJoH SUBSCRIPTION" or "HOP3CJoH"; nothing where the lesson is to have no video.
 std::optional<available_video> parse_selected_video(const std::string& value, const std::string& field)
 {
     if (value.empty())

@@ -55,10 +55,8 @@ async::task<void> begin_upload(
         throw upload_error("show_id", say("No recording is ready for this event."));
     if (params->is_asked)
         co_return;
-    if (!v.api_key || !v.media.default_subscription)
-        throw upload_error("course_id",
-            say("The course needs a Boomstream key and a default subscription. Add them in the course "
-                "settings, or upload the file manually."));
+    if (!v.api_key)
+        throw upload_error("course_id", say("This course has no Boomstream API key yet."));
     if (plan_media_changes(v.media, uploaded_part(v.media, *params, "00000000")).first_refused())
         throw upload_error("lesson_id", say("This lesson was not found in the course on Stepik."));
     auto upload_target = co_await g.checks.boomstream.find_file_by_title(*v.api_key, params->file_title);
@@ -134,7 +132,8 @@ async::task<void> poll_uploads(gateway& g)
         co_return;
     const auto key = v.api_key.value_or(base::secret());
     const auto file = co_await g.checks.boomstream.find_file_by_title(key, u->file_title);
-    std::optional<credential_problem> not_subscribed = credential_problem::subscription_not_found;
+    std::optional<credential_problem>
+        not_subscribed; // a course without a subscription gets one with the video
     if (file.is_processed && v.media.default_subscription)
         not_subscribed =
             co_await g.checks.boomstream.add_video(key, *v.media.default_subscription, file.code);

@@ -126,6 +126,13 @@ create or replace view used_subscriptions as
         where course_id = s.course_id and coalesce(subscription_code, c.default_subscription) = s.subscription_code) m
     where m.videos > 0 or s.subscription_code in (c.default_subscription, c.free_lessons_subscription_code);
 
+-- The requests whose course still lacks that subscription. The author may have named an existing one meanwhile.
+create or replace view open_subscription_requests as
+    select course_id, audience, due_at, due_at is null or coalesce(started_at < now() - interval '1 minute' and r.subscription_code is null, false) as has_failed,
+           c.boomstream_api_key_ciphertext is not null and not exists (select from accounts.v_boomstream_pause) as may_run
+    from subscription_requests r join courses c using (course_id)
+    where case audience when 'students' then c.default_subscription else c.free_lessons_subscription_code end is null;
+
 -- The visitors' code is public. So it never goes into a group, nor into a subscription that students use.
 create or replace view v_free_lesson_requests as
     select f.course_id, f.lesson_id, f.requested_at, s.subscription_code

@@ -5,6 +5,7 @@
 #include "storage/audit_log.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/media.hpp"
+#include "storage/catalog/subscription_requests.hpp"
 
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/json_of.hpp"
@@ -17,7 +18,7 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(free_video_problem, (), (lesson_id, boom_media, problem, detail))
-BOOST_DESCRIBE_STRUCT(free_lesson_status, (), (subscription_code, ticked, playing))
+BOOST_DESCRIBE_STRUCT(free_lesson_status, (), (subscription_code, is_subscription_pending, ticked, playing))
 BOOST_DESCRIBE_STRUCT(free_video, (),
     (course_title, lesson_title, description, title, part, boom_media, hash, poster_id, offer))
 
@@ -25,6 +26,8 @@ namespace {
 
 constexpr db::statement select_free_status{"catalog.select_free_status", R"(
     select c.free_lessons_subscription_code as subscription_code,
+      exists (select from catalog.open_subscription_requests where (course_id, audience) = ($1, 'visitors') and not has_failed)
+        as is_subscription_pending,
       array(select lesson_id from catalog.free_lessons where course_id = $1 order by 1) as ticked,
       array(select lesson_id from access.v_free_lessons join catalog.free_lessons using (course_id, lesson_id)
         where course_id = $1 order by 1) as playing
@@ -83,6 +86,8 @@ void put_free_lessons(db::transaction& tx, const actor& by, std::int64_t course_
         tx.exec(set_free_subscription, course_id, code);
         register_subscriptions(tx, course_id, {*code});
     }
+    if (!code && !lessons.empty())
+        request_subscription(tx, course_id, subscription_audience::visitors);
     tx.exec(replace_free, course_id, lessons);
     if (before.ticked != lessons || before.subscription_code != code)
         write_audit(tx, by, "course.free_lessons", "course/" + std::to_string(course_id),

@@ -24,6 +24,7 @@ struct free_video_problem
 struct free_lesson_status
 {
     std::optional<std::string> subscription_code{};
+    bool is_subscription_pending = false;       // we are creating it
     std::vector<std::int64_t> ticked{};         // lessons that are to play for visitors, ascending
     std::vector<std::int64_t> playing{};        // lessons that do
     std::vector<free_video_problem> problems{}; // in the course's order
@@ -33,7 +34,7 @@ struct free_lesson_status
 free_lesson_status free_lesson_status_of(db::transaction& tx, std::int64_t course_id);
 
 // Makes exactly these lessons play for visitors, and repeats what Boomstream has refused. Without a `subscription` the
-// stored one stays. Throws `request_error`: lesson_not_found, naming `field`, or invalid_value, naming
+// stored one stays, or one is requested. Throws `request_error`: lesson_not_found, naming `field`, or invalid_value, naming
 // subscription_code.
 void put_free_lessons(db::transaction& tx, const actor& by, std::int64_t course_id,
     std::vector<std::int64_t> lessons, const std::optional<std::string>& subscription,

@@ -4,6 +4,7 @@
 #include "storage/audit_log.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/lesson_statuses.hpp"
+#include "storage/catalog/subscription_requests.hpp"
 #include "storage/stepik_progress.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
@@ -74,7 +75,7 @@ std::string lesson_target(std::int64_t course_id, std::int64_t lesson_id)
 }
 
 constexpr db::statement select_kinds{"catalog.select_kinds",
-    "select subscription_code, coalesce(kind, '') as kind from catalog.subscriptions where course_id = $1"};
+    "select subscription_code, coalesce(kind, '') as kind, is_created from catalog.subscriptions where course_id = $1"};
 
 constexpr db::statement insert_subscriptions{"catalog.insert_subscriptions",
     "insert into catalog.subscriptions (course_id, subscription_code) select $1, unnest($2::text[])"
@@ -128,8 +129,12 @@ media_catalog load_media_catalog(db::transaction& tx, const courses::course& c)
     media_catalog out;
     out.default_subscription = c.default_subscription;
     out.existing = load_course_media(tx, c.id);
-    for (const auto& r : tx.exec(select_kinds, c.id))
-        out.kinds.emplace(db::get<std::string>(r, "subscription_code"), db::get<std::string>(r, "kind"));
+    for (const auto& r : tx.exec(select_kinds, c.id)) {
+        const auto code = db::get<std::string>(r, "subscription_code");
+        out.kinds.emplace(code, db::get<std::string>(r, "kind"));
+        if (db::get<bool>(r, "is_created"))
+            out.created_subscriptions.insert(code);
+    }
     out.structure = load_course_lessons(tx, c.id);
     return out;
 }
@@ -195,6 +200,9 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& c,
     tx.exec(insert_media, c.id, lessons, parts, media, subscriptions, titles, previous, moved_from);
     tx.exec(match_origins_by_video, c.id, media);
     register_subscriptions(tx, c.id, named);
+    if (std::ranges::any_of(
+            plan.to_write, [&](const media_part& m) { return !subscription_of(course_videos, m); }))
+        request_subscription(tx, c.id, subscription_audience::students);
 
     auto target = "course/" + std::to_string(c.id);
     if (whole_lesson)

@@ -31,7 +31,8 @@ void require_structure(
     db::transaction& tx, const media_catalog& media, const courses::course& c, const std::string& field);
 
 // Plans a change of the media map and carries it out, unless a row is rejected or it is a dry run. Locks the course's
-// row, so a course has one writer at a time. Emits lesson_media_changed with the lessons that changed.
+// row, so a course has one writer at a time. Emits lesson_media_changed with the lessons that changed. Requests a
+// subscription if a video gets none.
 media_plan put_media(db::transaction& tx, const actor& by, const course& c,
     const std::vector<media_part>& rows, std::optional<std::int64_t> whole_lesson, bool dry_run,
     bool whole_course = false, const std::set<std::string>& missing_videos = {});

@@ -10,7 +10,7 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(subscription_status, (),
-    (subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count))
+    (subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count, is_pending))
 BOOST_DESCRIBE_STRUCT(subscription_dependents, (), (code, has_free_lessons, has_other_courses, has_students))
 
 namespace {
@@ -21,7 +21,9 @@ constexpr db::statement select_subscription_status{"catalog.select_subscription_
       (select count(*)::int from catalog.lesson_media where course_id = $1
         and coalesce(subscription_code, c.default_subscription) is null) as videos_without_subscription_count,
       (select coalesce(max(videos), 0) from catalog.used_subscriptions where course_id = $1 and kind = 'group'
-        and lessons > 1) as exposed_video_count
+        and lessons > 1) as exposed_video_count,
+      exists (select from catalog.open_subscription_requests where (course_id, audience) = ($1, 'students') and not has_failed)
+        as is_pending
     from catalog.courses c where c.course_id = $1)"};
 
 constexpr db::statement assign_videos{"catalog.assign_videos", R"(

@@ -5,8 +5,10 @@
 #include "storage/audit_log.hpp"
 #include "storage/catalog/access_rules.hpp"
 #include "storage/catalog/courses.hpp"
+#include "storage/catalog/free_lessons.hpp"
 #include "storage/catalog/key_owners.hpp"
 #include "storage/catalog/media.hpp"
+#include "storage/catalog/subscription_requests.hpp"
 #include "storage/catalog/unlock_dates.hpp"
 
 #include "coursegate/courses/syllabus.hpp"
@@ -30,6 +32,11 @@ constexpr db::statement update_copy_source{"catalog.update_copy_source", R"(
     update catalog.courses c set pending_copy_from = s.course_id, original_course_id = coalesce(s.original_course_id, s.course_id),
       free_lessons_subscription_code = s.free_lessons_subscription_code, pending_copy_shift_days = $3
     from catalog.courses s where c.course_id = $1 and s.course_id = $2)"};
+
+constexpr db::statement copy_subscriptions{"catalog.copy_subscriptions", R"(
+    insert into catalog.subscriptions as own (course_id, subscription_code, kind, is_created)
+    select $1, subscription_code, kind, is_created from catalog.subscriptions where course_id = $2
+    on conflict (course_id, subscription_code) do update set kind = coalesce(excluded.kind, own.kind), is_created = excluded.is_created)"};
 
 constexpr db::statement select_paywalled{
     "catalog.select_paywalled", "select from access.v_reserved_courses where course_id = any ($1)"};
@@ -158,13 +165,7 @@ void start_course_copy(db::transaction& tx, const actor& by, std::int64_t source
     tx.exec(update_copy_source, copy.id, source_id, days_to_shift(tx, source_id, first_unlock_date));
     write_audit(
         tx, by, "course.copy", "course/" + std::to_string(copy.id), nullptr, {{"copy_from", source_id}});
-    for (const auto& [code, kind] : load_media_catalog(tx, require_course(tx, source_id, "copy_from")).kinds)
-    {
-        if (kind.empty())
-            register_subscriptions(tx, copy.id, {code});
-        else
-            put_subscription(tx, by, copy, code, kind);
-    }
+    tx.exec(copy_subscriptions, copy.id, source_id);
     // Sales permissions need no copy: they hold in all courses of the author who gave them.
     for (const auto& member : list_team_members(tx, source_id, std::nullopt))
         if (member.has_joined)
@@ -197,6 +198,8 @@ void finish_course_copy(db::transaction& tx)
         copy_ids.push_back(l.id);
     }
     tx.exec(copy_lesson_settings, copy.id, source_id, original_ids, copy_ids);
+    if (!copy.free_lessons_subscription_code && !free_lesson_status_of(tx, copy.id).ticked.empty())
+        request_subscription(tx, copy.id, subscription_audience::visitors);
     put_media(tx, by, copy,
         copied_videos(load_course_media(tx, source_id), load_course_media(tx, copy.id), matches),
         std::nullopt, false);

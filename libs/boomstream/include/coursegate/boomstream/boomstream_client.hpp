@@ -28,12 +28,12 @@ struct boomstream_settings
 // The list of 100,000 buyers has 22 MB, so it gets this many times the deadline of another call.
 inline constexpr int buyer_list_deadline_factor = 6;
 
-// A subscription of type single, without a device ban.
-struct new_subscription
-{
-    std::string name;
-    int activations = 0; // the devices of a new buyer
-};
+// The devices on which a buyer may watch in a subscription that we create.
+inline constexpr int activations_of_new_subscription = 20;
+
+// The most entries that list_folder() returns, and the most codes that one call of video_details() is known to take.
+inline constexpr std::size_t folder_page_size = 100;
+inline constexpr std::size_t max_videos_per_lookup = 20;
 
 // Calls may run concurrently; `web` must outlive the client. The caller limits rate and concurrency.
 class boomstream_client final : public video_provider
@@ -63,14 +63,16 @@ public:
     // Succeeds if the key may list, add, update and delete buyers. Changes nothing.
     async::task<call_result<void>> check_buyer_permissions(base::secret api_key);
 
-    // The hundred newest files of the project's top folder.
-    async::task<call_result<std::vector<video_info>>> list_newest_files(base::secret api_key);
+    // One page of a folder, newest first. An empty `folder` is the project's top folder.
+    async::task<call_result<folder_page>> list_folder(
+        base::secret api_key, std::string folder, std::size_t offset);
     // Returns a URL that takes one file without a key. After an unknown outcome, an empty file may be listed.
     async::task<call_result<std::string>> create_upload_url(base::secret api_key, std::string title);
 
-    // For the probe. Returns the new subscription's code, or an empty string if the response names none. Not
-    // idempotent: after an unknown outcome, look for the name in list_subscriptions().
-    async::task<call_result<std::string>> create_subscription(base::secret api_key, new_subscription s);
+    // Creates a subscription of type single, with password access and without a device ban. Returns its code, or an empty
+    // string if the response names none. Not idempotent: after an unknown outcome, look for the name in
+    // list_subscriptions().
+    async::task<call_result<std::string>> create_subscription(base::secret api_key, std::string name);
     // For the probe. Deletes a subscription.
     async::task<call_result<void>> delete_subscription(base::secret api_key, std::string subscription);
 

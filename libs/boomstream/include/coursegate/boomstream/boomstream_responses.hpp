@@ -53,6 +53,8 @@ call_result<std::string> parse_upload_url(const raw_response& r, const redacted_
 // listmedia, media/folder and media/bulkinfo: Medias or Items, in the shapes of listbuyers.
 call_result<std::vector<video_info>> parse_video_details(
     const raw_response& r, const redacted_secrets& secrets);
+// media/folder: Medias, and Folders with a `code` each.
+call_result<folder_page> parse_folder_page(const raw_response& r, const redacted_secrets& secrets);
 
 // Returns the 9 digits of "123456789", "123-456-789" or the number 123456789. Returns any other text
 // unchanged.

@@ -72,6 +72,12 @@ struct video_info
     bool has_file = false;              // an upload that never got its file may be listed, too
 };
 
+struct folder_page
+{
+    std::vector<video_info> files{};
+    std::vector<std::string> folders{}; // the codes of those directly inside
+};
+
 struct listed_subscription
 {
     std::string code;
