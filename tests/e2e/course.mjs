@@ -11,7 +11,7 @@ import { onEachScreen } from './browser.mjs';
 import { signIn } from './sign_in.mjs';
 
 const [site, images, what] = process.argv.slice(2);
-const { email, code, course, student, found, group, single, visitors, videos, sandbox } = JSON.parse(what);
+const { email, code, course, student, found, group, single, videos, sandbox } = JSON.parse(what);
 await mkdir(images, { recursive: true });
 const table = (rows) => rows.map(([, media, subscription, title]) => `${title}\t1\t${media}\t${subscription}`).join('\n');
 
@@ -37,9 +37,10 @@ async function connectFirstCourse(page, checkPage) {
   await fill('Client ID', 'sandbox-client');
   await fill('Client secret', 'sandbox-secret');
   await fill('Project API key', 'sandbox-key');
+  await page.getByText('Use an existing subscription').click();
   await fill('Default subscription code', group);
   await press('button', 'Verify and save');
-  await page.getByText('API keys verified and saved.').waitFor();
+  await page.getByText('API keys saved.').waitFor();
   await press('link', 'Select videos');
   await page.getByText('Matched by title: 51 of 51.').waitFor();
   await checkPage('media-choice');
@@ -70,8 +71,6 @@ async function connectFirstCourse(page, checkPage) {
   const [[freeLesson]] = videos;
   await openLessons(page);
   await selectInMenu(page, freeLesson, 'Make free');
-  await page.getByLabel('Subscription code for visitors').fill(visitors);
-  await page.getByRole('button', { name: 'Make free' }).click();
   await page.getByText('Saved.').waitFor();
   const watch = page.getByRole('link', { name: 'Watch as a visitor' });
   for (let reloads = 0; (await watch.count()) === 0; reloads += 1) {
@@ -93,7 +92,7 @@ async function connectFirstCourse(page, checkPage) {
   await checkPage('free-lesson');
 
   await page.goto(`${site}/admin/courses/${course}`);
-  await page.getByRole('button', { name: 'Run test' }).click();
+  await page.getByRole('link', { name: /^(The c|C)onnection test/ }).click(); // it began when the course was connected
   await page.getByText(/^Connection test on .*: passed/).waitFor({ timeout: 200_000 });
   await page.getByRole('heading', { name: 'Last step: watch a video' }).waitFor();
   await checkPage('probe');
@@ -122,6 +121,8 @@ await onEachScreen(site, async (page, screen) => {
     await page.getByLabel('Client ID').fill('sandbox-client');
     await page.getByLabel('Client secret').fill(secret);
     await page.getByLabel('Project API key').fill(key);
+    await page.getByLabel('Test the connection').uncheck();
+    if (!(await page.getByLabel('Default subscription code').isVisible())) await page.getByText('Use an existing subscription').click();
     await page.getByLabel('Default subscription code').fill(subscription);
     await page.getByRole('button', { name: 'Verify and save' }).click();
   };
@@ -145,7 +146,7 @@ await onEachScreen(site, async (page, screen) => {
   await enterCredentials('sandbox-secret', 'sandbox-key', 'NOSUCH');
   await page.getByText('No subscription with this code').waitFor();
   await enterCredentials('sandbox-secret', 'sandbox-key', single);
-  await page.getByText('API keys verified and saved.').waitFor();
+  await page.getByText('API keys saved.').waitFor();
 
   await checkPage('course');
 

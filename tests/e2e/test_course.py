@@ -43,7 +43,6 @@ def test_author_connects_a_course_maps_videos_and_sets_a_rule(world):
         "found": {"desk": found[0], "phone": found[1]},
         "group": listed["group"],
         "single": "SBXVIDEO",
-        "visitors": "SBXVISIT",
         "sandbox": world.sandbox_url,
         "videos": [[v["lesson"], v["media"], v["subscription"], v["title"]] for v in listed["lessons"]],
     }

@@ -9,7 +9,7 @@ namespace {
 
 constexpr db::statement select_probes{"ctl.select_probes", R"(
     select course_id, p.finished_at, coalesce(p.verdicts, '{}')::text as verdicts
-    from catalog.courses left join catalog.probes p using (course_id) order by course_id)"};
+    from catalog.courses left join catalog.course_probes p using (course_id) order by course_id)"};
 
 constexpr db::statement upsert_probe{"ctl.upsert_probe", R"(
     insert into catalog.probes (course_id, finished_at, verdicts)

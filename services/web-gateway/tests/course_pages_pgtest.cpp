@@ -51,7 +51,7 @@ TEST_CASE("an author connects a new course, and each problem has its own message
     const auto done = o.submit_connect_form("7", " right-id ", "right-secret", "right-key", "GROUP1");
     CHECK(done.header("Location") == "/admin/courses/7?done=connected_noted");
     const auto page = o.at.get(done.header("Location"));
-    CHECK(page.contains("API keys verified and saved."));
+    CHECK(page.contains("API keys saved."));
     CHECK(page.contains("Add the owner to the course staff."));
     CHECK(page.contains("Of &lt;Stepik&gt;")); // its title there
     CHECK(page.contains("Lessons have not been synced from Stepik yet."));

@@ -7,6 +7,7 @@
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/accounts/roles.hpp"
 #include "storage/accounts/teams.hpp"
+#include "storage/catalog/connection_tests.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/media.hpp"
 #include "storage/lifecycle/course_copies.hpp"
@@ -43,6 +44,7 @@ struct credentials_input
     std::optional<std::int64_t> copy_from{};
     bool may_drop_paywall = false;
     std::string first_unlock_date{};
+    bool consents_to_test = true;
 };
 
 credentials_input parse_credentials_form(const http::request& request)
@@ -59,6 +61,7 @@ credentials_input parse_credentials_form(const http::request& request)
         out.copy_from = f.id("copy_from");
     out.may_drop_paywall = f.text_or("copy_without_paywall", "") == "on";
     out.first_unlock_date = f.text_or("first_unlock_date", "");
+    out.consents_to_test = f.text_or("test_connection", "") == "on";
     f.reject_unread_fields();
     return out;
 }
@@ -157,6 +160,7 @@ http::response render_connect_page(gateway& g, const visitor& who, const credent
     data["client_id"] = entered.client_id;
     data["subscription"] = entered.subscription;
     data["shows_subscription"] = !wrong.empty() && !entered.subscription.empty();
+    data["consents_to_test"] = entered.consents_to_test;
     data["wrong"] = wrong;
     data["has_wrong"] = !wrong.empty();
     data["may_insist"] = may_override;
@@ -242,6 +246,19 @@ void claim_course(
             {std::string(say("You have reached the limit of {max} courses. Contact an admin to add more.")),
                 {{"max", std::to_string(max_own_courses)}}});
     assign_role(tx, g.keys, by, who.user_id, {std::string(role::author), stored.course.id});
+}
+
+// Keys are tested once, whichever course has them. Call it after they are saved.
+bool needs_connection_test(
+    db::transaction& tx, const course_settings& desired, const stored_connection& before)
+{
+    if (!require_course(tx, desired.id, "course").has_boomstream_key)
+        return false;
+    if (before.course && (changes_stepik_keys(desired, *before.course, before.keys) ||
+                             changes_boomstream_key(desired, before.keys)))
+        return true;
+    const auto last = probe_status_of(tx, desired.id);
+    return !last.is_running && !last.summary.is_passed();
 }
 
 // Chooses the message of the course's page.
@@ -366,6 +383,8 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
         const auto& code = done.course.default_subscription;
         if (code && !tried.subscription_kind.empty())
             put_subscription(tx, by, done.course, *code, tried.subscription_kind);
+        if (entered.consents_to_test && needs_connection_test(tx, desired, existing))
+            request_probe(tx, by, desired.id, "");
     })));
     if (!wrong.front().empty())
         co_return render_connect_page(g, who, entered, existing, wrong, false, 422);

@@ -90,6 +90,8 @@ std::string probe_status_text(const page_translator& tr, const probe_status& sta
     if (!status.finished_at)
         return tr.text(say("The connection to Stepik and Boomstream has not been tested yet"));
     const auto& s = status.summary;
+    if (status.awaits_videos && s.is_good() && !s.is_passed())
+        return tr.text(say("The keys work. We will test playback once the course has two videos."));
     auto text = say("Connection test on {day}: passed");
     if (!s.blockers().empty())
         text = say("Connection test on {day}: failed");

@@ -25,7 +25,7 @@ void read_probed_course(db::transaction& tx, const gateway& g, const claimed_pro
     // These videos need a code already, so a further subscription changes nothing for their viewers.
     s.videos.clear();
     for (const auto& part : view.media.existing)
-        if (s.videos.size() < 2)
+        if (s.videos.size() < 2 && subscription_of(view.media, part))
             s.videos.push_back(part.boom_media);
 }
 
@@ -64,13 +64,14 @@ async::task<std::chrono::microseconds> probe_runner::run_next_probe()
     s.is_cancelled = [this, deadline] {
         return loop_.is_stopping() || std::chrono::steady_clock::now() > deadline;
     };
+    const bool awaits_videos = s.videos.size() < 2;
     const auto found = co_await probe::run(std::move(s));
 
     co_await g_.db.transact([&, is_stopping = loop_.is_stopping()](db::transaction& tx) {
         if (is_stopping)
             release_probe(tx, *claim);
         else
-            finish_probe(tx, *claim, found.summary, found.report);
+            finish_probe(tx, *claim, found.summary, found.report, awaits_videos);
     });
     co_return std::chrono::seconds(0);
 }

@@ -1,4 +1,4 @@
-// Runs the automatic part of the connection test for the courses whose authors requested it, one at a time.
+// Runs the automatic part of the connection test for the courses whose authors consented to it, one at a time.
 #pragma once
 
 #include "handlers/middleware/gateway_context.hpp"

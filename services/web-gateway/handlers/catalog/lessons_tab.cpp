@@ -143,7 +143,7 @@ std::string_view lessons_tab_message(const std::string& done)
         return say("Dates saved.");
     if (done == "rule")
         return say("Rule saved.");
-    return done.starts_with("connected") ? say("API keys verified and saved.") : say("Saved.");
+    return done.starts_with("connected") ? say("API keys saved.") : say("Saved.");
 }
 
 } // namespace

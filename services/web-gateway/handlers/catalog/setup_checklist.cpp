@@ -27,25 +27,25 @@ struct checklist_step
     std::string hint{};
 };
 
-checklist_step credentials_checklist_step(
-    const page_translator& tr, const course& c, const std::optional<course_health>& reading)
+checklist_step connection_step(const page_translator& tr, const course& c,
+    const std::optional<course_health>& reading, const probe_status& test)
 {
-    checklist_step out;
-    out.path = "/admin/courses/connect?course=" + std::to_string(c.id);
-    const bool stepik_refuses = reading && reading->token_state != stepik_token_state::ok &&
-                                reading->token_state != stepik_token_state::unknown;
-    if (stepik_refuses) {
-        out.sentence = tr.text(say("Stepik rejected the API keys"));
-        out.action = say("Check API keys");
-    }
-    else if (!c.has_boomstream_key) {
-        out.sentence = tr.text(say("The Boomstream API key is missing"));
-        out.action = say("Add API key");
-    }
-    else {
-        out.sentence = tr.text(say("Stepik and Boomstream API keys verified"));
-        out.is_done = true;
-    }
+    const auto keys_path = "/admin/courses/connect?course=" + std::to_string(c.id);
+    if (reading && reading->token_state != stepik_token_state::ok &&
+        reading->token_state != stepik_token_state::unknown)
+        return {tr.text(say("Stepik rejected the API keys")), keys_path, say("Check API keys")};
+    if (!c.has_boomstream_key)
+        return {tr.text(say("The Boomstream API key is missing")), keys_path, say("Add API key")};
+    checklist_step out{probe_status_text(tr, test), "/admin/courses/" + std::to_string(c.id) + "/probe", {}};
+    if (test.is_running)
+        return out;
+    out.is_critical = !test.summary.is_good();
+    out.is_done = test.summary.is_passed() || (test.awaits_videos && !out.is_critical);
+    out.is_begun = !out.is_critical; // an untested connection holds up no other step
+    out.action = say("Run test");
+    out.consent = tr.text(
+        say("The test creates two temporary subscriptions in Boomstream, with two of your videos and a "
+            "few test buyers, and then deletes them."));
     return out;
 }
 
@@ -75,23 +75,6 @@ checklist_step subscription_checklist_step(
     out.is_critical = true;
     out.action = status.subscriptions_of_unknown_kind.empty() ? say("Set up subscription")
                                                               : say("Select subscription type");
-    return out;
-}
-
-checklist_step connection_test_step(
-    const page_translator& tr, const std::string& path, const probe_status& status)
-{
-    checklist_step out;
-    out.path = path + "/probe";
-    out.sentence = probe_status_text(tr, status);
-    if (status.is_running)
-        return out;
-    out.is_done = status.summary.is_passed();
-    out.is_critical = !status.summary.is_good();
-    out.action = say("Run test");
-    out.consent = tr.text(
-        say("The test creates two temporary subscriptions in Boomstream, with two of your videos and a "
-            "few test buyers, and then deletes them."));
     return out;
 }
 
@@ -144,12 +127,10 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& g,
 {
     const auto path = "/admin/courses/" + std::to_string(c.id);
     std::vector<checklist_step> all;
-    all.push_back(credentials_checklist_step(tr, c, reading));
+    all.push_back(connection_step(tr, c, reading, steps.last_probe));
     all.push_back(videos_checklist_step(tr, path, steps));
     if (steps.subscription.needs_attention())
         all.push_back(subscription_checklist_step(tr, path, steps.subscription));
-    if (c.has_boomstream_key)
-        all.push_back(connection_test_step(tr, path, steps.last_probe));
     all.push_back({tr.text(say("A video unlocks when its lesson is passed")), path + "/rules", {}, true});
     if (steps.lacks_school_name)
         all.push_back({tr.text(say("Students see “Coursegate” instead of the name of your school")),

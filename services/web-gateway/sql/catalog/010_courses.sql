@@ -6,6 +6,21 @@ create or replace function merged_verdicts(stored jsonb, latest jsonb) returns j
     where (value, latest ->> key) in (('holds', 'not_tested'), ('fails', 'not_tested'), ('fails', 'interrupted'))
 $$;
 
+-- The connection test that counts for a course: its own, or else the latest of a course with the same keys.
+create or replace view course_probes as
+    select c.course_id, p.course_id as tested_course_id, p.due_at, p.finished_at, p.verdicts, p.awaits_videos, p.report
+    from courses c cross join lateral (select p.* from probes p join courses tested using (course_id)
+        where p.course_id = c.course_id
+           or (tested.stepik_secret_hmac, tested.boomstream_key_hmac) = (c.stepik_secret_hmac, c.boomstream_key_hmac)
+        order by p.course_id = c.course_id desc, p.awaits_videos, p.finished_at desc nulls last limit 1) p;
+
+-- The connection tests that are to run. The test's subscriptions make a video need a code, so it waits for videos that do anyway.
+create or replace view due_probes as
+    select course_id from probes p join courses c using (course_id)
+    where coalesce(due_at <= now(), awaits_videos and not exists (select from accounts.v_boomstream_pause)
+        and exists (select from lesson_media m where m.course_id = p.course_id
+            and coalesce(m.subscription_code, c.default_subscription) is not null offset 1));
+
 -- Published.
 create or replace view v_courses as
     select course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext, boomstream_api_key_ciphertext,

@@ -17,10 +17,12 @@ struct probe_status
 {
     bool is_running = false; // or waiting to start
     bool has_report = false;
+    bool awaits_videos = false;                    // it runs again by itself once the course has two
     std::optional<base::time_point> finished_at{}; // nullopt: there is no result yet
     probe::summary summary{};
 };
 
+// A course without a test of its own has that of another course with the same keys.
 probe_status probe_status_of(db::transaction& tx, std::int64_t course_id);
 std::optional<std::string> probe_report_of(db::transaction& tx, std::int64_t course_id);
 
@@ -39,7 +41,7 @@ std::optional<claimed_probe> claim_probe(db::transaction& tx, std::chrono::secon
 // Both change nothing if another instance has claimed the run since.
 void release_probe(db::transaction& tx, const claimed_probe& claim);
 void finish_probe(db::transaction& tx, const claimed_probe& claim, const probe::summary& summary,
-    const std::string& report);
+    const std::string& report, bool awaits_videos);
 
 extern const db::due_condition probe_is_due;
 
