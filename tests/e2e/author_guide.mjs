@@ -63,14 +63,13 @@ const plans = {
   'getting-started': {
     'Connect the course': {
       0: open('/admin'), 'Connect a course': otherCase, 'Stepik course ID': otherCase, Continue: otherCase,
-      'Client ID': 'sandbox-client', 'Client secret': 'sandbox-secret', 'Project API key': 'sandbox-key', 'Default subscription code': 'SBXVIDEO',
+      'Client ID': 'sandbox-client', 'Client secret': 'sandbox-secret', 'Project API key': 'sandbox-key',
       3: async (page) => assert.deepEqual(await page.locator('p.error').allInnerTexts(), []),
     },
-    'Add videos': { Lessons: see, 3: shows(/steps? to go/), 4: inTurn(soonShows('Last step: watch a video'), link('Back to lessons')) },
+    'Add videos': { 3: soonShows(/^Connection test on .*: passed/) },
     'Check a video': { 2: (page) => page.frameLocator('iframe.player').locator('body[data-state=plays]').waitFor() },
     'Name your school': { 0: open('/admin'), 'School name': 'Python School', Logo: see, 2: (page) => page.getByRole('banner').getByText('Python School').waitFor() },
     'Add links to your Stepik lessons': { 0: inTurn(cast('enrol_students'), openCourse) },
-    'Change when videos unlock': { 'Module rule': otherCase, 'Course actions': otherCase, Unlocks: 'when the lesson is passed' },
   },
   'students-and-team': {
     'Find anything': { Search: 'sokolova', 2: (page) => page.keyboard.press('Enter'), 'Show more': otherCase, 3: inTurn(link('Мария Соколова'), shows('New note')) },
@@ -191,6 +190,7 @@ const later = {
       0: inTurn(cast('upload_video'), openCourse), 1: (page) => page.locator('[name=video-1]').fill('NEWVIDEO'), 2: shows('Videos saved.'),
     },
     'Move a video': { 0: inTurn(cast('add_lesson'), openCourse, soonShows('A new lesson')), 1: openRowMenu('Move video'), 3: shows('Videos saved.') },
+    'Change when videos unlock': { 0: openCourse, 'Module rule': otherCase, 'Course actions': otherCase, Unlocks: 'when the lesson is passed' },
     'Unlock modules on dates': {
       0: openCourse, Lessons: inTurn(link('Lessons'), (page) => page.locator('summary', { hasText: 'Course actions' }).click()),
       2: (page) => page.locator('#not_before').fill(inMinutes(-60 * 24 * 60)), // they are past, so the next sections can unlock lessons
@@ -200,7 +200,7 @@ const later = {
       0: inTurn(cast('unlock_too_much'), openCourse), 1: openRowMenu('Everyone enrolled'), Unlocks: (page) => page.getByLabel('Unlocks').selectOption('on_pass'),
       3: (page) => page.getByLabel('Also lock what only the former rule unlocked').check(), 4: shows('Rule saved.'),
     },
-    'Change the keys': { 0: openCourse, 'Client secret': 'sandbox-secret', 'Project API key': see, 3: shows('API keys verified and saved.') },
+    'Change the keys': { 0: openCourse, 'Client secret': 'sandbox-secret', 'Project API key': see, 3: shows('API keys saved.') },
     'Start a new cohort': {
       0: cast('copy_on_stepik'), 'Stepik course ID': String(asked.copy), 'First unlock date of the copy': inMinutes(60 * 24 * 7).slice(0, 10),
       'Copy settings from': (page) => page.getByLabel('Copy settings from').selectOption(String(asked.course)),
@@ -211,7 +211,7 @@ const later = {
     'Transfer a course': {
       0: inTurn(signInAs('sign_in_again'), open(`/admin/courses/${asked.copy}`)), 'Email of the new author': 'heir@example.org',
       'Cancel course transfer': see, 2: openOfferAsRecipient,
-      'Client ID': 'heir-client', 'Client secret': 'heir-secret', 'Project API key': 'sandbox-key', 3: shows('API keys verified and saved.'),
+      'Client ID': 'heir-client', 'Client secret': 'heir-secret', 'Project API key': 'sandbox-key', 3: shows('API keys saved.'),
     },
   },
 };
