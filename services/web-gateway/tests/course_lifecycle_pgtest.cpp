@@ -231,6 +231,9 @@ TEST_CASE("a course is transferred only by an open offer, with keys that manage 
     c.offer();
     c.sign_in();
     CHECK(c.b.get("/course-transfers/5").status == 404);
+    c.g.sql("insert into accounts.team_members values (5, '" + c.anna + "', '{students}')");
+    CHECK_THAT(c.of_boris.get("/course-transfers/5").text,
+        Catch::Contains("anna@example.org") && Catch::Contains("<small>Students</small>"));
     CHECK(c.accept("wrong-key").contains("rejected this API key"));
     c.stubs.manages = false;
     CHECK(c.accept().contains("could not confirm"));

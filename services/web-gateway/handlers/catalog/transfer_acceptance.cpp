@@ -3,7 +3,9 @@
 #include "handlers/catalog/course_pages.hpp"
 #include "handlers/catalog/credential_checks.hpp"
 #include "handlers/middleware/json_serializers.hpp"
+#include "handlers/middleware/permission_labels.hpp"
 #include "handlers/sign_in/choose_sign_in_method.hpp"
+#include "storage/accounts/teams.hpp"
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/media.hpp"
 #include "storage/lifecycle/transfers.hpp"
@@ -110,6 +112,21 @@ void accept_transfer(db::transaction& tx, const gateway& g, const actor& by, con
     complete_transfer(tx, g.keys, by, offer, a.recipient, a.entered);
 }
 
+// The members who keep their permissions. Those of a seller end with the former author's role.
+nlohmann::json remaining_team_json(
+    db::transaction& tx, const page_translator& tr, std::int64_t course_id, const base::uuid& recipient)
+{
+    auto out = nlohmann::json::array();
+    for (auto& member : list_team_members(tx, course_id, std::nullopt)) {
+        std::erase_if(member.permissions, is_seller_permission);
+        if (member.has_joined && member.user_id != recipient)
+            out.push_back(
+                {{"member", member.name}, {"address", member.email == member.name ? "" : member.email},
+                    {"permissions", permissions_summary(tr, member.permissions)}});
+    }
+    return out;
+}
+
 async::task<http::response> render_acceptance(
     gateway& g, const visitor& who, std::int64_t course_id, std::string wrong)
 {
@@ -122,6 +139,8 @@ async::task<http::response> render_acceptance(
                 {"course_title", require_course(tx, course_id, "course").name()},
                 {"obstacle", obstacle.empty() ? "" : tr.text(obstacle)},
                 {"applications", courses::stepik_site() + "/oauth2/applications/"}};
+            out["team"] = remaining_team_json(tx, tr, course_id, who.user_id);
+            out["has_team"] = !out["team"].empty();
         }
         return out;
     });
