@@ -758,15 +758,17 @@ paths:
                     items:
                       type: object
                       additionalProperties: false
-                      required: [name, email, made_by, is_self_registered]
+                      required: [name, email, made_by, is_self_registered, has_stepik, purchases]
                       properties:
                         name: {type: string}
                         email: {type: string, description: 'Empty: the account has none.'}
                         made_by: {type: string, description: "The staff member's name and email address. Empty for the operator, or if there is none."}
                         is_self_registered: {type: boolean, description: The owner signed up on their own.}
+                        has_stepik: {type: boolean, description: The account has a verified Stepik ID.}
+                        purchases: {type: array, items: {type: string}, description: The titles of the courses in which the owner has paid.}
               example:
                 question: 018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90
-                accounts: [{name: Anna Bell, email: anna@example.org, made_by: 'Clara Ross, clara@example.net', is_self_registered: false}]
+                accounts: [{name: Anna Bell, email: anna@example.org, made_by: 'Clara Ross, clara@example.net', is_self_registered: false, has_stepik: true, purchases: []}]
                 ending_sign_in_methods: []
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}

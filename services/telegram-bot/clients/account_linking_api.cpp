@@ -112,7 +112,8 @@ async::task<link_result> link_account(gateway_client& gateway, const telegram_us
         out.ending_methods = a.body.value("ending_sign_in_methods", std::vector<std::string>());
         for (const auto& one : a.body.value("accounts", nlohmann::json::array()))
             out.offered.push_back({one.value("name", ""), one.value("email", ""), one.value("made_by", ""),
-                one.value("is_self_registered", false)});
+                one.value("is_self_registered", false), one.value("has_stepik", false),
+                one.value("purchases", std::vector<std::string>())});
         co_return out;
     }
     out.status = a.body.value("is_new", true) ? link_status::linked : link_status::already_linked;

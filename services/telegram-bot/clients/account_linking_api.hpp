@@ -59,6 +59,8 @@ struct account_candidate
     std::string email;   // may be empty
     std::string made_by; // a person of the staff; empty: the school, or the account's own holder
     bool is_self_registered = false;
+    bool has_stepik = false;
+    std::vector<std::string> purchases{}; // titles of courses
 };
 struct link_result
 {

@@ -217,12 +217,14 @@ TEST_CASE("a link or a phone number verifies an account, and every rejection say
     // Neither links anything before the user has seen whose account it is and who created it.
     c.responses["/v1/telegram-links"] =
         http::response::json(202, nlohmann::json::parse(R"({"question": "q1", "accounts": [
-        {"name": "<Vera>", "email": "mine@bob.example", "made_by": "Bob, bob@example.net", "is_self_registered": false}]})"));
+        {"name": "<Vera>", "email": "mine@bob.example", "made_by": "Bob, bob@example.net", "is_self_registered": false,
+         "has_stepik": true, "purchases": ["<Go>"]}]})"));
     for (const auto& question :
         {c.run_handler(link_by_token, by_link), c.run_handler(link_by_phone, by_phone)})
     {
         CHECK(mentions(question.html, "&lt;Vera&gt;"));
         CHECK(mentions(question.html, "Created by Bob"));
+        CHECK(mentions(question.html, "It is linked to Stepik. It has a purchase in “&lt;Go&gt;”."));
         CHECK(button_values(question) == list{"link_yes_q1", "link"});
     }
     for (const auto& call : c.requests)

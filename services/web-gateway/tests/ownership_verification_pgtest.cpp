@@ -169,6 +169,8 @@ TEST_CASE("author-issued credentials stop working once the owner signs in by any
         const auto asked = s.link_via_bot(method == "phone" ? shares_phone : opens_invitation);
         CHECK(asked.at("/accounts/0/email") == "mine@bob.example");
         CHECK(asked.at("/accounts/0/made_by") == "bob@example.net");
+        CHECK(asked.at("/accounts/0/has_stepik") == "false"); // Bob has only entered the ID
+        CHECK(asked.at("/accounts/0/purchases") == "[]");
         CHECK(s.g.count_rows("accounts.users where telegram_id is not null") == 0); // until she says yes
         CHECK(s.confirm_link(asked, 43).error_summary() == "404 proof_not_found question");
         CHECK(s.confirm_link(asked).at("/user_id") == trap);

@@ -18,6 +18,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 namespace coursegate::telegram_bot {
 namespace {
@@ -191,6 +192,11 @@ message confirm_account_message(const update_context& t, const link_result& done
                                                 : say("Created by {who}.");
         m.html += "\n\n" + (both.empty() ? std::string() : "<b>" + escape_html(both) + "</b>\n") +
                   t.tr.text(maker, {{"who", escape_html(a.made_by)}});
+        if (a.has_stepik)
+            m.html += " " + t.tr.text(say("It is linked to Stepik."));
+        for (const auto& title : a.purchases | std::views::take(3))
+            m.html += " " + t.tr.text(say("It has a purchase in “{course}”."),
+                                {{"course", escape_truncated(title, 80)}});
     }
     m.html += "\n\n" +
               t.tr.text(say(

@@ -161,7 +161,8 @@ stored_response request_link_confirmation(db::transaction& tx, const telegram_ac
     out["question"] = base::to_string(save_link_confirmation(tx, telegram.id, q));
     for (const auto& a : load_link_candidates(tx, q.user_ids))
         out["accounts"].push_back({{"name", a.name}, {"email", a.email}, {"made_by", a.made_by},
-            {"is_self_registered", a.is_self_registered}});
+            {"is_self_registered", a.is_self_registered}, {"has_stepik", a.has_stepik},
+            {"purchases", a.purchases}});
     return json_response(202, out);
 }
 

@@ -6,7 +6,7 @@
 
 namespace coursegate::web_gateway {
 
-BOOST_DESCRIBE_STRUCT(link_candidate, (), (name, email, made_by, is_self_registered))
+BOOST_DESCRIBE_STRUCT(link_candidate, (), (name, email, made_by, is_self_registered, has_stepik, purchases))
 
 namespace {
 
@@ -27,7 +27,9 @@ constexpr db::statement select_offered{"accounts.select_offered", R"(
       case when u.email like '%.invalid' then '' else u.email end as email,
       concat_ws(', ', nullif(btrim(m.first_name || ' ' || m.last_name), ''),
         case when m.email not like '%.invalid' then m.email end) as made_by,
-      coalesce(u.created_by, '') like 'sign-in/%' as is_self_registered
+      coalesce(u.created_by, '') like 'sign-in/%' as is_self_registered, u.stepik_verified_at is not null as has_stepik,
+      array(select coalesce(nullif(title, ''), course_id::text) from catalog.courses
+        where course_id = any (array(select b.course_id from accounts.v_buyers b where b.user_id = u.id)) order by 1) as purchases
     from unnest($1::uuid[]) with ordinality as named (id, ordinal) join accounts.users u using (id)
     left join accounts.users m on m.id = substring(u.created_by, '^user/([0-9a-f-]{36})$')::uuid order by ordinal)"};
 

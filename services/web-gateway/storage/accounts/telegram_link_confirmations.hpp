@@ -33,6 +33,8 @@ struct link_candidate
     std::string email;   // empty: the account has none
     std::string made_by; // "Clara Bell, clara@example.net"; empty: the school's operator, or the owner
     bool is_self_registered = false;
+    bool has_stepik = false;              // verified: an author can enter any ID
+    std::vector<std::string> purchases{}; // the titles of the courses in which the owner has paid
 };
 // In the order of `user_ids`.
 std::vector<link_candidate> load_link_candidates(
