@@ -3,7 +3,9 @@
 
 #include "storage/accounts/identities.hpp"
 #include "storage/accounts/inherited_restrictions.hpp"
+#include "storage/accounts/ownership_verification.hpp"
 #include "storage/accounts/profile.hpp"
+#include "storage/accounts/provisional_accounts.hpp"
 #include "storage/catalog/courses.hpp"
 
 #include <algorithm>
@@ -303,6 +305,49 @@ TEST_CASE("an expiry and a closure follow an unverified Stepik ID, in the course
     CHECK(
         c.g.call("DELETE", "/v1/users/" + second + "/courses/5/closure", R"({"reason": "x"})").status == 200);
     CHECK(c.g.count_rows(retained) == 0);
+}
+
+TEST_CASE("a closure follows a proved mailbox, Telegram ID or Google ID")
+{
+    classroom c;
+    actor by;
+    by.who = "test";
+    const auto transact = [&](auto body) {
+        c.g.run([&]() -> async::task<void> { co_await c.g.db().transact(body); });
+    };
+    const auto is_closed = [&](const std::string& user_id) {
+        return c.g.count_rows("accounts.course_closures where user_id = '" + user_id + "'") == 1;
+    };
+    const auto link_to = [&](const std::string& user_id, identity_provider provider, const char* subject) {
+        identity who;
+        who.provider = provider;
+        who.subject = subject;
+        transact([&](db::transaction& tx) { link_identity(tx, by, base::parse_uuid(user_id).value(), who); });
+    };
+    c.g.sql(R"(
+    update accounts.users set google_sub = '71', telegram_id = 72, telegram_verified_at = now() where first_name = 'Anna';
+    insert into accounts.course_closures select id, 5 from accounts.users where first_name = 'Anna')");
+    transact([&](db::transaction& tx) { delete_account(tx, by, base::parse_uuid(c.anna).value()); });
+
+    const auto by_mailbox = c.add_member("anna@example.org", "555555555");
+    link_to(by_mailbox, identity_provider::google, "70");
+    CHECK_FALSE(is_closed(by_mailbox)); // anybody can type an address
+    transact([&](db::transaction& tx) { apply_email_proof(tx, by, base::parse_uuid(by_mailbox).value()); });
+    CHECK(is_closed(by_mailbox));
+
+    const auto by_google = c.add_member("google@example.org", "666666666");
+    link_to(by_google, identity_provider::google, "71");
+    CHECK(is_closed(by_google));
+
+    // The Mini App's provisional account inherits the closure first, and must pass it on.
+    const base::keyring keys{base::secret("a2V5LW9mLXRoZS1yZXdhcmRzLXRlc3RzLTAxMjM0NTY3ODk=")};
+    telegram_user person;
+    person.id = 72;
+    person.language = "en";
+    transact([&](db::transaction& tx) { create_provisional_account(tx, keys, by, person, "example.org"); });
+    const auto by_telegram = c.add_member("telegram@example.org", "777777777");
+    link_to(by_telegram, identity_provider::telegram, "72");
+    CHECK(is_closed(by_telegram));
 }
 
 TEST_CASE("a person's later accounts inherit restrictions, except those that staff have lifted meanwhile")

@@ -140,6 +140,9 @@ void store_identity(db::transaction& tx, const base::uuid& user_id, identity_pro
         tx.exec(update_stepik, user_id, subject);
         break;
     }
+    // Staff can enter a Stepik ID in other ways, so publish_account_linked() does this for all of them.
+    if (subject && provider != identity_provider::stepik)
+        inherit_restrictions(tx, user_id);
 }
 
 nlohmann::json identity_audit_json(identity_provider provider, const std::string& subject)

@@ -1,8 +1,12 @@
 #include "storage/accounts/inherited_restrictions.hpp"
 
+#include "storage/audit_log.hpp"
 #include "storage/work_requests.hpp"
 
 #include "coursegate/db/rows.hpp"
+#include "coursegate/events/entitlement_changed.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "coursegate/site/audit.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 namespace coursegate::web_gateway {
@@ -22,11 +26,13 @@ constexpr db::statement insert_unverified_id{"accounts.insert_unverified_id", R"
 
 // An account is superseded when its heir has given up the same identity since. The heir then passes on what is left of
 // the account's expiries and closures. The heir of an unverified Stepik ID gives it up under another HMAC.
+// An unverified address inherits nothing, because whoever typed it would learn of a stranger's restrictions.
 constexpr db::statement claim_former_accounts{"accounts.claim_former_accounts", R"(
     with claimed as (update accounts.former_identities f set inherited_by = $1 from accounts.former_identities before
       where (before.user_id, before.identity_hmac) = (f.user_id, f.identity_hmac)
         and f.user_id <> $1 and f.inherited_by is distinct from $1 and f.identity_hmac = any (array(
-          select h from accounts.users u, accounts.identity_hmacs(u) h where u.id = $1
+          select h from accounts.users u, accounts.identity_hmacs(case when u.email_verified_at is null
+            then jsonb_populate_record(u, '{"mailbox_id": null}') else u end) h where u.id = $1
           union all select accounts.unverified_id_hmac(stepik_user_id) from accounts.users where id = $1 and stepik_id_scope_course_ids is null))
       returning before.*)
     select user_id, exists (select from claimed heir
@@ -34,8 +40,8 @@ constexpr db::statement claim_former_accounts{"accounts.claim_former_accounts", 
         and (heir.identity_hmac = f.identity_hmac or f.restriction_course_ids is not null)) as is_superseded
     from claimed f)"};
 
-// $2: the former accounts; $3: those that are not superseded. Returns the lessons to lock. Each account passes on its
-// locks until staff lift them in another one.
+// $2: the former accounts; $3: those that are not superseded. Returns the lessons to lock, and the lesson 0 for
+// each course that it has closed. Each account passes on its locks until staff lift them in another one.
 constexpr db::statement copy_restrictions{"accounts.copy_restrictions", R"(
     with inherited as (select r.* from accounts.former_identities f, accounts.restrictions_of(f.user_id) r
       where f.user_id = any ($2::uuid[]) and f.inherited_by = $1::uuid and (f.restriction_course_ids is null or r.course_id = any (f.restriction_course_ids))
@@ -48,8 +54,9 @@ constexpr db::statement copy_restrictions{"accounts.copy_restrictions", R"(
       select $1::uuid, course_id, max(access_until) from inherited where lesson_id is null group by course_id
       on conflict do nothing),
     closures as (insert into accounts.course_closures (user_id, course_id)
-      select $1::uuid, course_id from inherited where lesson_id = 0 on conflict do nothing)
-    select course_id, lesson_id from inherited where lesson_id <> 0
+      select $1::uuid, course_id from inherited where lesson_id = 0 on conflict do nothing returning course_id)
+    select course_id, 0 as lesson_id from closures
+    union select course_id, lesson_id from inherited where lesson_id <> 0
     except select course_id, lesson_id from accounts.manual_decisions where user_id = $1)"};
 
 constexpr db::statement delete_former_identities{"accounts.delete_former_identities", R"(
@@ -86,9 +93,17 @@ void inherit_restrictions(db::transaction& tx, const base::uuid& user_id)
     actor by;
     by.who = "web-gateway";
     by.why = texts::say("Staff locked this lesson in an earlier account of the student.");
-    for (const auto& r : tx.exec(copy_restrictions, user_id, former, latest))
-        request_revoke(
-            tx, by, user_id, db::get<std::int64_t>(r, "course_id"), db::get<std::int64_t>(r, "lesson_id"));
+    for (const auto& r : tx.exec(copy_restrictions, user_id, former, latest)) {
+        const auto course_id = db::get<std::int64_t>(r, "course_id");
+        if (const auto lesson_id = db::get<std::int64_t>(r, "lesson_id"); lesson_id != 0)
+            request_revoke(tx, by, user_id, course_id, lesson_id);
+        else { // the account may have videos already
+            events::entitlement_changed changed;
+            changed.user_id = user_id;
+            changed.course_id = course_id;
+            outbox::add(tx, service_name, changed, site::cause_of(by));
+        }
+    }
 }
 
 int purge_former_identities(db::transaction& tx, int limit)

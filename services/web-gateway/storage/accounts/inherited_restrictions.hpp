@@ -1,5 +1,6 @@
-// Passes on Stepik unlock videos for any account that links the Stepik ID. So the lessons that staff have locked for a
-// student, the student's access expiry and closed courses follow the person to the next account.
+// Passes on Stepik unlock videos for any account that links the Stepik ID, and an invitation finds any account with its
+// address. So the lessons that staff have locked for a student, the student's access expiry and closed courses follow
+// the person to the next account.
 //
 // Each function runs in the transaction that changes the account: a crash leaves both changes or neither.
 #pragma once
@@ -17,7 +18,8 @@ void retain_restrictions(db::transaction& tx, const base::uuid& user_id);
 void remember_unverified_stepik_id(db::transaction& tx, const base::uuid& user_id);
 
 // Copies the restrictions of the accounts that had one of this account's identities before. It does so once, so that
-// staff can lift them, and what they have lifted in one account does not return in the next.
+// staff can lift them, and what they have lifted in one account does not return in the next. Call it whenever
+// the account gets a Stepik ID, or proves a mailbox, a Telegram ID or a Google ID.
 void inherit_restrictions(db::transaction& tx, const base::uuid& user_id);
 
 // Each deletes up to `limit` rows that are a year old, and returns their number.

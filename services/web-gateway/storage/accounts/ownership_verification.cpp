@@ -3,6 +3,7 @@
 #include "storage/accounts/access_codes.hpp"
 #include "storage/accounts/email_verification.hpp"
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/inherited_restrictions.hpp"
 #include "storage/accounts/passwords.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/accounts/security_alerts.hpp"
@@ -188,6 +189,8 @@ void claim_email_address(db::transaction& tx, const actor& by, const base::uuid&
         apply_user_changes(tx, by, user_id, changes);
     }
     mark_email_verified(tx, user_id);
+    if (proof.changes_email || !before.email_verified_at)
+        inherit_restrictions(tx, user_id);
     if (!proof.changes_email && !before.email_verified_at) // other slices have invitations, too
         publish_account_linked(tx, by, user_id, find_user(tx, user_id)->stepik_user_id);
 }

@@ -1,6 +1,7 @@
 #include "storage/accounts/provisional_accounts.hpp"
 
 #include "storage/accounts/identities.hpp"
+#include "storage/accounts/inherited_restrictions.hpp"
 #include "storage/accounts/merges.hpp"
 #include "storage/accounts/profile.hpp"
 #include "storage/accounts/sign_up.hpp"
@@ -64,6 +65,7 @@ void delete_provisional_account(
     by.why = texts::say("The owner already has an older account.");
     move_questions(tx, target, blank);
     move_settings(tx, target, blank);
+    retain_restrictions(tx, blank); // it may have inherited some, which its Telegram ID passes on
     anonymize_account(tx, by, blank);
     tx.exec(record_provisional_merged, blank, target);
     write_audit(tx, by, "user.merge", audit_user_name(blank), nullptr, {{"into", audit_user_name(target)}});
