@@ -54,7 +54,7 @@ async function messageStuckStudents(page, checkPage) {
 
   const [message, ...more] = await inTelegram();
   assert.equal(more.length, 0);
-  assert.match(JSON.stringify(message.reply_markup), new RegExp(`/lessons/${lesson}".*block-sender`));
+  assert.match(JSON.stringify(message.reply_markup), new RegExp(`/lessons/${lesson}\\?course=\\d+".*block-sender`));
   assert.deepEqual(emails.map((m) => m.to).sort(), ['petro', 'rita']);
   const petro = emails.find((m) => m.to === 'petro');
   assert.match(petro.text, new RegExp(`^Вітаю, Petro![^]*Перейти до уроку:\\s+${site}/lessons/${lesson}`));

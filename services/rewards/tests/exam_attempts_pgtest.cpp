@@ -278,6 +278,12 @@ TEST_CASE("a failed attempt names the lessons to review, and an open one does no
         {{"once", grain}, {"kind", "text"}, {"text", "Grain"}, {"options", "barley"}, {"lesson_id", "52"}});
     CHECK(review() == R"([{"lesson_id":52,"title":"Lesson 2"},{"lesson_id":53,"title":"Lesson 3"}])");
     CHECK(h.query_number("select count(*) from rewards.questions where updated_at > created_at") == 0);
+
+    // A deleted lesson is reviewed where its video plays now.
+    h.sql("update learning.stepik_lessons set removed_at = now() where lesson_id = 53;"
+          "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media, former_lesson_ids)"
+          " values (5, 51, 1, 'AAAAAAAA', '{53}')");
+    CHECK_THAT(review(), Catch::Contains(R"("lesson_id":51)"));
 }
 
 TEST_CASE("the home page offers an exam only while it can be taken", "[library]")

@@ -10,7 +10,7 @@ namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(recipient_counts, (), (by_telegram, by_email, unreachable, limited, notified_before))
 BOOST_DESCRIBE_STRUCT(recipient, (),
-    (user_id, bot, chat_id, email_id, token, locale, time_zone, quiet_from, quiet_to, first_name,
+    (user_id, course_id, bot, chat_id, email_id, token, locale, time_zone, quiet_from, quiet_to, first_name,
         course_title, contact, reply_to, lesson_id, lesson_title))
 BOOST_DESCRIBE_STRUCT(recipient_profile, (), (course_id, name, need))
 BOOST_DESCRIBE_STRUCT(email_headers, (), (email, reply_to, token))
@@ -24,7 +24,7 @@ namespace {
 constexpr db::statement select_preview{"telegram.select_preview", R"(
     with found as (select * from telegram.resolve_recipients($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)),
       example as (select user_id, course_id, is_stranger from found order by outcome is not null, user_id limit 1)
-    select n.*, f.*, l.lesson_id, coalesce(l.title, '') as lesson_title,
+    select n.*, f.*, coalesce(e.course_id, ($3::bigint[])[1]) as course_id, l.lesson_id, coalesce(l.title, '') as lesson_title,
       (select people from telegram.count_without_account($3)) as without_account
     from (select count(*) filter (where outcome is null and bot <> '')::int as by_telegram,
         count(*) filter (where outcome is null and bot = '')::int as by_email,
@@ -57,7 +57,8 @@ constexpr db::statement select_recipient{"telegram.select_recipient", R"(
       exists (select from accounts.v_contacts o where o.user_id = $1 and o.course_id = c.course_id) as is_contact) k
     where r.user_id = $1 and (k.is_student or k.has_video or k.is_contact or $4
       or exists (select from accounts.v_emails m where m.user_id = $1 and m.made_by = 'user/' || $3::uuid))
-    order by p.risk_type desc nulls last, k.is_student desc, k.has_video or k.is_contact desc, c.course_id limit 1)"};
+    order by p.risk_type desc nulls last, k.is_student desc, k.has_video or k.is_contact desc,
+      e.has_access is false, e.last_viewed desc nulls last, c.course_id limit 1)"};
 
 // Two broadcasts at once must not share the daily limit or a trigger. One lock for all: broadcasts are rare.
 constexpr db::statement lock_addressees{"telegram.lock_addressees",
@@ -106,7 +107,7 @@ constexpr db::statement update_routes{"telegram.update_routes", R"(
           where a.role = 'author' and a.course_id = f.course_id order by 1) || ('course/' || course_id), false, false
       from found f where bot is not null
       on conflict (user_id, deduplication_key) do update set senders = excluded.senders returning user_id, token)
-    select f.user_id, f.bot, r.chat_id, r.email_id, t.token, n.locale, n.time_zone,
+    select f.user_id, f.course_id, f.bot, r.chat_id, r.email_id, t.token, n.locale, n.time_zone,
       (date_part('epoch', n.quiet_from) / 60)::int as quiet_from, (date_part('epoch', n.quiet_to) / 60)::int as quiet_to,
       x.*, l.lesson_id, coalesce(l.title, '') as lesson_title
     from found f join routed r using (ordinal) left join tokens t using (user_id)
@@ -227,6 +228,7 @@ broadcast_preview preview_broadcast(db::transaction& tx, const broadcast& b, con
     if (could_include_students_without_account(b))
         out.without_account = db::get<int>(rows[0], "without_account");
     if (needs_lesson(b)) {
+        out.example.course_id = db::get<std::int64_t>(rows[0], "course_id");
         out.example.lesson_id = db::get_optional<std::int64_t>(rows[0], "lesson_id");
         out.example.lesson_title = db::get<std::string>(rows[0], "lesson_title");
     }

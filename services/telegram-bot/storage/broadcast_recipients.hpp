@@ -40,6 +40,7 @@ struct recipient_counts
 struct recipient
 {
     base::uuid user_id{};
+    std::int64_t course_id = 0;
     std::string bot; // empty: by email
     std::int64_t chat_id = 0;
     std::optional<base::uuid> email_id{}; // by email: the id for the mail queue

@@ -429,7 +429,7 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
         CHECK(queued);
         co_await first.stop();
         CHECK_THAT(w.query_value("select body from telegram.messages where chat_id = 1000"),
-            Catch::Contains("Hello, Ann!") && Catch::Contains("/app/lessons/501") &&
+            Catch::Contains("Hello, Ann!") && Catch::Contains("/app/lessons/501?course=5") &&
                 Catch::Contains("/block-sender?token="));
         w.sql("update telegram.chats set unreachable_at = now() where chat_id = 1002;"
               "update telegram.messages set state = 'refused', done_at = now() where chat_id = 1002");

@@ -96,6 +96,25 @@ TEST_CASE("the link of a deleted lesson follows its moved video", "[links]")
     CHECK(c.b.get("/lessons/504").contains("/lessons/501/watch"));
 }
 
+TEST_CASE("what a student has watched moves with the video")
+{
+    classroom c;
+    c.g.sql(R"(
+    delete from catalog.lesson_media where lesson_id = 504;
+    insert into accounts.lesson_views select 5, 501, id from accounts.users where first_name = 'Anna';
+    insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at)
+    select user_id, 5, 501, part, now() from accounts.lesson_views join catalog.lesson_media using (lesson_id))");
+    c.add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
+    auto clara = c.signed_in_browser("clara@example.net", "333333333");
+    const auto moved = clara.post("/admin/courses/5/media/remedy",
+        {{"csrf", clara.csrf()}, {"action", "move"}, {"lesson", "501"}, {"to_lesson", "504"}});
+    CHECK(moved.status == 303);
+    CHECK(
+        c.g.query_value(
+            "select lesson_id from accounts.v_watched_lessons join accounts.lesson_views using (lesson_id)") ==
+        "504");
+}
+
 TEST_CASE("the page of a passed lesson asks for its queued grant to go first", "[links]")
 {
     classroom c;

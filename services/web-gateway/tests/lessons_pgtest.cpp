@@ -133,6 +133,11 @@ TEST_CASE("the lesson page has the lesson list, the next video and the homework"
         "href=\"/homework?package=00000000-0000-7000-8000-000000000001&amp;reply_to=t\">Reply</a>"));
     CHECK_FALSE(sent.contains("Of another student"));
     CHECK_FALSE(c.b.get("/lessons/502").contains("loops.py"));
+    c.g.sql(
+        "update fixture.tasks set lesson_id = 504; delete from catalog.lesson_media where lesson_id = 504;"
+        "update fixture.v_structure set is_removed = true where lesson_id = 504;"
+        "update catalog.lesson_media set former_lesson_ids = '{504}' where lesson_id = 501");
+    CHECK(c.b.get("/lessons/501").contains("loops.py")); // it follows the video of a deleted lesson
 
     c.g.sql(
         "insert into fulfilment.quota_days select user_id, item_id, current_date, now() + interval '1 hour' from fixture.v_bought_goods;"

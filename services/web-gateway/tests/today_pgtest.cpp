@@ -221,6 +221,18 @@ TEST_CASE("Today lists a student who has been stuck for a week, with the lesson 
     s.g.sql("update fixture.v_lesson_state set latest_passed_at = now() where lesson_id = 501");
     load();
     CHECK_FALSE(s.boris.get("/admin").contains("has been stuck"));
+
+    // A student who has gone on to a newer cohort is not reminded of the old one.
+    s.g.sql(R"(
+    update fixture.v_enrollments set last_viewed = now() - interval '15 days';
+    insert into fixture.v_enrollments (course_id, stepik_user_id, is_teacher, last_viewed) values (6, 900, false, now()))");
+    const auto away = [&] {
+        load();
+        return s.g.count_rows("accounts.at_risk_students where course_id = 5 and risk_type = 'away'");
+    };
+    CHECK(away() == 1);
+    s.g.sql("update catalog.courses set original_course_id = 5, connected_at = now() where course_id = 6");
+    CHECK(away() == 0);
 }
 
 TEST_CASE("a slice's row without a time stops neither Today nor the menu")

@@ -83,7 +83,8 @@ constexpr db::statement select_lesson_results{"rewards.select_lesson_results", R
     cross join jsonb_array_elements(s.questions) with ordinality as drawn (question, rank)
     left join rewards.answers a on a.attempt_id = s.attempt_id and a.ordinal = drawn.rank - 1
     left join rewards.questions q on q.question_id = (drawn.question ->> 'question_id')::uuid
-    left join learning.v_structure l on l.course_id = $2 and l.lesson_id = q.lesson_id and not l.is_removed
+    left join catalog.v_lesson_successors n on n.course_id = $2 and n.lesson_id = q.lesson_id
+    left join learning.v_structure l on l.course_id = $2 and l.lesson_id = coalesce(n.successor_id, q.lesson_id) and not l.is_removed
     where s.attempt_id = $1 group by 1, 2 order by min(l.module_position), min(l.lesson_position))"};
 
 // This lock serializes saving answers and submitting an attempt, so every confirmed answer is graded.

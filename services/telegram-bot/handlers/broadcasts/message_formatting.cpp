@@ -77,7 +77,8 @@ personalized_message personalize_broadcast(const bot_context& ctx, const broadca
     out.body = render_broadcast_text(content.text, values);
     if (r.lesson_id && !ctx.site.empty()) {
         out.button = ctx.texts.text(r.locale, say("Go to lesson"));
-        out.lesson_path = "/lessons/" + std::to_string(*r.lesson_id);
+        out.lesson_path =
+            "/lessons/" + std::to_string(*r.lesson_id) + "?course=" + std::to_string(r.course_id);
     }
     courses::course written_in;
     written_in.contact = r.contact;

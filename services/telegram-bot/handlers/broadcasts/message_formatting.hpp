@@ -17,7 +17,7 @@ struct personalized_message
     std::string heading; // the course and the subject
     site::rendered_message body;
     std::string button;      // leads to the lesson; empty: there is none
-    std::string lesson_path; // "/lessons/501"
+    std::string lesson_path; // "/lessons/501?course=5"
     std::string reply_hint;  // a line that says where to reply; may be empty
 };
 personalized_message personalize_broadcast(const bot_context& ctx, const broadcast& b, const recipient& r);

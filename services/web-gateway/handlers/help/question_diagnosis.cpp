@@ -7,6 +7,7 @@
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/courses/access_explanation.hpp"
+#include "coursegate/courses/lesson_successor.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -102,7 +103,7 @@ nlohmann::json question_diagnosis_json(
     for (const auto& c : view.courses) {
         if (c.course.id != question.course_id)
             continue;
-        const auto lesson_id = *question.lesson_id;
+        const auto lesson_id = courses::lesson_or_successor(*c.syllabus, *question.lesson_id);
         const auto diagnose = [&](const visible_lesson& l) {
             if (l.t.lesson.id == lesson_id)
                 out = lesson_diagnosis_json(tr, who, question.user_id, l);

@@ -39,6 +39,20 @@ create or replace view v_lesson_media as
 
 create or replace view v_video_moves as select course_id, from_lesson_id, to_lesson_id, moved_at from video_moves;
 
+-- Each deleted lesson whose video plays in another one. courses/lesson_successor.hpp says the same of a syllabus.
+create or replace view v_lesson_successors as
+    select m.course_id, s.lesson_id, min(m.lesson_id) as successor_id
+    from lesson_media m cross join unnest(m.former_lesson_ids) f (lesson_id)
+    join learning.v_structure s on (s.course_id, s.lesson_id) = (m.course_id, f.lesson_id) and s.is_removed
+    where not exists (select from lesson_media own where (own.course_id, own.lesson_id) = (s.course_id, s.lesson_id))
+    group by m.course_id, s.lesson_id;
+
+-- The other cohorts of each course: its original, its copies, and theirs.
+create or replace view other_cohorts as
+    select c.course_id, o.course_id as other_id, o.connected_at > c.connected_at as is_newer
+    from courses c join courses o on o.course_id <> c.course_id
+        and coalesce(o.original_course_id, o.course_id) = coalesce(c.original_course_id, c.course_id);
+
 create or replace view v_subscriptions as select course_id, subscription_code, kind from subscriptions;
 
 create or replace view v_access_rules as select course_id, scope, scope_id, rule, days, set_at from access_rules;

@@ -53,7 +53,8 @@ constexpr db::statement select_free_videos{"catalog.select_free_videos", R"(
     join catalog.courses c using (course_id) join learning.v_structure s using (course_id, lesson_id)
     join catalog.lesson_media m using (course_id, lesson_id) join access.v_free_videos f using (course_id, lesson_id, boom_media)
     left join access.v_media v using (course_id, boom_media) left join catalog.lesson_descriptions d using (course_id, lesson_id)
-    where w.course_id = $1 and w.lesson_id = $2 and c.state = 'connected' and coalesce(c.access_until > now(), true)
+    where w.course_id = $1 and c.state = 'connected' and coalesce(c.access_until > now(), true) and w.lesson_id = coalesce(
+      (select successor_id from catalog.v_lesson_successors where course_id = $1 and lesson_id = $2), $2)
     order by m.part)"};
 
 } // namespace

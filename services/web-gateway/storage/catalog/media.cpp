@@ -41,9 +41,8 @@ constexpr db::statement insert_media{"catalog.insert_media", R"(
 constexpr db::statement match_origins_by_video{"catalog.match_origins_by_video", R"(
     insert into catalog.lesson_origins (course_id, lesson_id, origin_id, is_by_video)
     select distinct on (own.lesson_id) c.course_id, own.lesson_id, coalesce(o.origin_id, m.lesson_id), true
-    from catalog.courses c join catalog.lesson_media own using (course_id)
-    join catalog.courses older on older.connected_at < c.connected_at
-      and coalesce(older.original_course_id, older.course_id) = c.original_course_id
+    from catalog.other_cohorts c join catalog.lesson_media own using (course_id)
+    join catalog.courses older on older.course_id = c.other_id and not c.is_newer
     join catalog.lesson_media m on m.course_id = older.course_id and own.boom_media = any (m.previous_videos || m.boom_media)
     left join catalog.lesson_origins o on (o.course_id, o.lesson_id) = (m.course_id, m.lesson_id)
     where c.course_id = $1 and own.boom_media = any ($2::text[])
@@ -59,6 +58,15 @@ constexpr db::statement clear_previous_videos{"catalog.clear_previous_videos",
 constexpr db::statement update_lesson_of_videos{"catalog.update_lesson_of_videos",
     "update catalog.lesson_media set lesson_id = $3, former_lesson_ids = array_remove(former_lesson_ids, $3::bigint) || lesson_id,"
     " set_at = now() where course_id = $1 and lesson_id = $2"};
+
+// What students have watched belongs to the video. For buyers and guests, it is also their progress.
+constexpr db::statement move_lesson_views{"accounts.move_lesson_views", R"(
+    update accounts.lesson_views w set lesson_id = $3 where course_id = $1 and lesson_id = $2 and not exists (
+      select from accounts.lesson_views n where (n.course_id, n.lesson_id, n.user_id) = ($1, $3, w.user_id)))"};
+
+constexpr db::statement move_playback_positions{"accounts.move_playback_positions", R"(
+    update accounts.playback_positions w set lesson_id = $3 where course_id = $1 and lesson_id = $2 and not exists (
+      select from accounts.playback_positions n where (n.user_id, n.course_id, n.lesson_id, n.part) = (w.user_id, $1, $3, w.part)))"};
 
 constexpr db::statement insert_video_move{
     "catalog.insert_video_move", "insert into catalog.video_moves values ($1, $2, $3, clock_timestamp())"};
@@ -261,6 +269,8 @@ void move_videos(db::transaction& tx, const actor& by, const course& c, std::int
     if (tx.exec(update_lesson_of_videos, c.id, from, to).affected_rows() == 0)
         throw site::validation_error("lesson", texts::say("This lesson no longer has a video."));
     tx.exec(insert_video_move, c.id, from, to);
+    tx.exec(move_lesson_views, c.id, from, to);
+    tx.exec(move_playback_positions, c.id, from, to);
     write_audit(tx, by, "media.change", lesson_target(c.id, to), {{"lesson_id", from}}, {{"lesson_id", to}});
     publish_media_changed(tx, by, c.id, {std::min(from, to), std::max(from, to)});
 }

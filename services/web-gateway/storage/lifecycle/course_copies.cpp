@@ -62,14 +62,13 @@ constexpr db::statement copy_lesson_settings{"catalog.copy_lesson_settings", R"(
 
 // A deleted lesson is succeeded by the one to which its video was moved.
 constexpr db::statement select_lesson_copies{"catalog.select_lesson_copies", R"(
-    select c.course_id, coalesce(m.lesson_id, s.lesson_id) as lesson_id, is_running,
-      is_running and asked.archived_at is not null as replaces_archived, c.connected_at > asked.connected_at as is_newer
+    select c.course_id, coalesce(n.successor_id, s.lesson_id) as lesson_id, is_running,
+      is_running and asked.archived_at is not null as replaces_archived, k.is_newer
     from catalog.courses asked left join catalog.lesson_origins own on own.course_id = asked.course_id and own.lesson_id = $2
-    join catalog.courses c on c.course_id <> asked.course_id
-      and coalesce(c.original_course_id, c.course_id) = coalesce(asked.original_course_id, asked.course_id)
+    join catalog.other_cohorts k on k.course_id = asked.course_id join catalog.courses c on c.course_id = k.other_id
     join learning.v_structure s on s.course_id = c.course_id
     left join catalog.lesson_origins o on (o.course_id, o.lesson_id) = (s.course_id, s.lesson_id)
-    left join catalog.lesson_media m on s.is_removed and m.course_id = c.course_id and s.lesson_id = any (m.former_lesson_ids),
+    left join catalog.v_lesson_successors n on (n.course_id, n.lesson_id) = (s.course_id, s.lesson_id),
     lateral (select c.state = 'connected' and coalesce(c.access_until > now(), true) as is_running) r
     where asked.course_id = $1 and coalesce(o.origin_id, s.lesson_id) = coalesce(own.origin_id, $2)
     order by c.connected_at desc, s.is_removed, 2)"};

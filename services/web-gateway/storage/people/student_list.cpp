@@ -103,6 +103,10 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
         e.left_at is null and c.archived_at is null as is_listed, case
           when least(coalesce(own.access_until, c.access_until), closure.closed_at) <= now() or e.left_at is not null
             or c.state = 'paused' then null
+          -- The student has gone on to a newer cohort.
+          when exists (select from learning.v_enrollments n where n.stepik_user_id = e.stepik_user_id
+            and n.course_id = any (array(select other_id from catalog.other_cohorts where course_id = $1 and is_newer))
+            and n.left_at is null and n.last_viewed > coalesce(e.last_viewed, '-infinity') offset 0) then null
           -- Most students can still solve the newest lesson. That spares reading the rest.
           when x.lesson_ids is null and exists (select from newest n where not n.is_closed and n.opened_at < now() - interval '30 days'
             and not exists (select from learning.v_lesson_state l

@@ -8,7 +8,9 @@ namespace {
 // One statement, because every lesson page runs it. A row without a number is a package.
 constexpr db::statement select_lesson_homework{"student.select_lesson_homework", R"(
     (select number, sent as title, state, answer, updated_at, path, reply_path, false as is_used_today
-      from accounts.v_homework_tasks where user_id = $1 and course_id = $2 and lesson_id = $3 order by number desc limit 10)
+      from accounts.v_homework_tasks where user_id = $1 and course_id = $2 and (lesson_id = $3
+        or lesson_id in (select n.lesson_id from catalog.v_lesson_successors n where n.course_id = $2 and n.successor_id = $3))
+      order by number desc limit 10)
     union all select null, title, null, null, null, path, null, bool_and(is_used_today)
       from accounts.v_homework_packages where user_id = $1 and course_id = $2 group by title, path
     order by number, title, path)"};
