@@ -232,6 +232,30 @@ TEST_CASE("a closed course shows the author's message everywhere and plays nothi
             " values ('billing', '" +
             c.anna + "', 5, '2026-01-01', '17', 'bought')");
     CHECK(clara.get("/admin/students/" + c.anna).contains(page));
+
+    // The page names the author's other course that plays the same video, and no stranger's.
+    c.g.add_course(6);
+    c.g.sql(R"(
+    insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, videos)
+    select gen_random_uuid(), user_id, 6, 501, 'COPY', state, '{AAAAAAAA}' from fixture.v_grants where lesson_id = 501)");
+    const auto names_copy = [&] { return clara.get(page).contains("/courses/6/closure"); };
+    CHECK_FALSE(names_copy());
+    c.g.sql("insert into accounts.user_roles (user_id, role, course_id)"
+            " select user_id, role, 6 from accounts.user_roles where role = 'author'");
+    CHECK((names_copy() && !clara.get(page).contains("All videos of this course stop")));
+    c.g.sql("delete from fixture.v_grants where course_id = 6");
+    CHECK((!names_copy() && clara.get(page).contains("All videos of this course stop")));
+
+    // Audiences, figures and the mark in the list of contacts.
+    const auto readers = [&] {
+        const auto figures = c.g.call("GET", "/v1/courses/5/analytics");
+        return c.g.query_value(
+                   "select count(*) from accounts.audience_members('stopped_at', null, 504, '{5}', true, '')") +
+               figures.at("/enrolled") + figures.at("/lessons/0/passed") + figures.at("/lessons/0/opened") +
+               (clara.get("/admin/students?course=5").contains("” is closed for this student") ? " marked"
+                                                                                               : "");
+    };
+    CHECK(readers() == "1111");
     const auto refused = close(std::string(501, 'x'));
     CHECK((refused.status == 422 && refused.contains("value=\"Write to me.\"")));
     CHECK(close("leaks videos").status == 303);
@@ -253,6 +277,8 @@ TEST_CASE("a closed course shows the author's message everywhere and plays nothi
     CHECK(c.g.call("DELETE", api, R"({"reason": "x"})").at("/is_closed") == "false");
     CHECK(explain_access(c, 501).at("/open") == "true");
     CHECK(has_access() == "t");
+    CHECK(c.g.count_rows("accounts.outbox o where o::text like '%course-reopened/%'") == 1);
+    CHECK(c.dashboard().contains("Course completed!"));
 
     CHECK(
         c.g.call("PUT", api, R"({"reason": "x", "message_to_student": "Bye."})").at("/is_closed") == "true");

@@ -4,6 +4,7 @@
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "handlers/people/student_page.hpp"
+#include "storage/catalog/courses.hpp"
 #include "storage/people/contact_activity.hpp"
 #include "storage/people/course_closures.hpp"
 #include "storage/people/student_expiry.hpp"
@@ -28,7 +29,8 @@ struct closure_page_data
     std::string student;
     courses::student_course facts;
     std::vector<std::string> paid_orders;
-    std::vector<activity_section> activity; // that the reader may see
+    std::vector<activity_section> activity;                   // that the reader may see
+    nlohmann::json sharing_courses = nlohmann::json::array(); // likewise
 };
 
 // The form as it was sent, if it was refused.
@@ -70,6 +72,10 @@ async::task<http::response> render_closure_page(
         closure_page_data out;
         out.facts = require_student_course(tx, staff_member_of(who), id, course_id);
         out.student = full_name(require_student(tx, scope_of(staff_member_of(who)), id).user);
+        for (const auto other : list_courses_sharing_videos(tx, id, course_id))
+            if (rights_of(who).can_view(other))
+                out.sharing_courses.push_back(
+                    {{"other_id", other}, {"other_title", require_course(tx, other, "course_id").name()}});
         out.paid_orders = list_paid_orders(tx, id, course_id);
         if (!out.paid_orders.empty())
             out.activity = load_contact_activity(tx, who, id);
@@ -92,6 +98,8 @@ async::task<http::response> render_closure_page(
         return std::ranges::count(
                    lesson.grants, courses::grant_state::confirmed, &courses::trail_grant::state) > 0;
     }));
+    data["has_sharing_courses"] = !about.sharing_courses.empty();
+    data["sharing_courses"] = about.sharing_courses;
     data["may_change"] = rights_of(who).can_edit(course_id);
     data["error"] = refused.error;
     data["reason"] = refused.reason;

@@ -7,9 +7,11 @@
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/events/entitlement_changed.hpp"
+#include "coursegate/events/notification_requested.hpp"
 #include "coursegate/outbox/outbox.hpp"
 #include "coursegate/site/audit.hpp"
 #include "coursegate/site/json_of.hpp"
+#include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -33,12 +35,22 @@ constexpr db::statement select_blocked_orders{"accounts.select_blocked_orders", 
     where e.user_id = $1 and e.course_id = $2 and (e.until is null or e.until > now()) and a.user_id = $1 and a.paid > 0
     order by 1)"};
 
-std::optional<courses::course_closure> lock_closure(
+// A group's code plays every video of its subscription.
+constexpr db::statement select_courses_sharing_videos{"accounts.select_courses_sharing_videos", R"(
+    select distinct g.course_id from access.v_grants g
+    where g.user_id = $1 and g.course_id <> $2 and g.state = 'confirmed' and coalesce(g.end_date > now(), true)
+      and g.course_id not in (select course_id from accounts.course_closures where user_id = $1)
+      and exists (select from catalog.lesson_media m join catalog.courses c using (course_id)
+        where m.course_id = $2 and (m.boom_media = any (g.videos)
+          or g.has_group_code and g.subscription_code = coalesce(m.subscription_code, c.default_subscription)))
+    order by 1)"};
+
+courses::student_course lock_student_course(
     db::transaction& tx, const staff_member& who, const base::uuid& user_id, std::int64_t course_id)
 {
     site::require_can_edit(who.rights, course_id, "course_id");
     lock_user_row(tx, user_id); // against a second change, a merge and the account's deletion
-    return require_student_course(tx, who, user_id, course_id).closure;
+    return require_student_course(tx, who, user_id, course_id);
 }
 
 nlohmann::json closure_audit_json(const std::optional<courses::course_closure>& closure)
@@ -66,7 +78,7 @@ void record_closure_change(db::transaction& tx, const actor& by, const base::uui
 void close_course(db::transaction& tx, const staff_member& who, const actor& by, const base::uuid& user_id,
     std::int64_t course_id)
 {
-    const auto before = lock_closure(tx, who, user_id, course_id);
+    const auto before = lock_student_course(tx, who, user_id, course_id).closure;
     if (before && before->message_to_student == by.message_to_student)
         return;
     tx.exec(upsert_course_closure, user_id, course_id, by.message_to_student);
@@ -77,11 +89,27 @@ void close_course(db::transaction& tx, const staff_member& who, const actor& by,
 void reopen_course(db::transaction& tx, const staff_member& who, const actor& by, const base::uuid& user_id,
     std::int64_t course_id)
 {
-    const auto before = lock_closure(tx, who, user_id, course_id);
-    if (!before)
+    const auto before = lock_student_course(tx, who, user_id, course_id);
+    if (!before.closure)
         return;
     tx.exec(delete_course_closure, user_id, course_id);
-    record_closure_change(tx, by, user_id, course_id, before, std::nullopt);
+    record_closure_change(tx, by, user_id, course_id, before.closure, std::nullopt);
+    if (courses::access_expired_at(before, base::now()))
+        return;
+    // The videos that come back are not new, so nothing else announces them.
+    events::notification_requested notification(events::sender::course_update(course_id, false), user_id,
+        "course-reopened/" + base::to_string(base::new_uuid()),
+        texts::say("“{course}” is open for you again"),
+        texts::say("The author has reopened the course. You can continue where you left off."),
+        {{"course", before.course.name()}});
+    notification.set_link("/dashboard?course=" + std::to_string(course_id), texts::say("Go to lessons"));
+    outbox::add(tx, service_name, notification, site::cause_of(by));
+}
+
+std::vector<std::int64_t> list_courses_sharing_videos(
+    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id)
+{
+    return db::column<std::int64_t>(tx.exec(select_courses_sharing_videos, user_id, course_id), "course_id");
 }
 
 std::vector<std::string> list_paid_orders(
