@@ -1517,8 +1517,8 @@ paths:
             text/csv:
               schema: {type: string}
               example: |
-                Name,Email,Stepik ID,Course,Lessons passed,Lessons with tasks,"Passed, %",Next lesson,Lessons unlocked,Joined,Last seen on Stepik,Left the course,Individual access end date
-                Anna,anna@example.org,900,Python,2,3,66,Loops,2,2026-01-02,2026-01-09,,
+                Name,Email,Stepik ID,Course,Lessons passed,Lessons with tasks,"Passed, %",Next lesson,Lessons unlocked,Joined,Last seen on Stepik,Left the course,Individual access end date,Course closed for the student
+                Anna,anna@example.org,900,Python,2,3,66,Loops,2,2026-01-02,2026-01-09,,,
         '400': {$ref: '#/components/responses/BadInput'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}

@@ -21,6 +21,9 @@ void progress_count::add(const visible_lesson& l)
     ++passable;
     if (counts_videos ? make_video_view(t, false).is_watched : t.progress && t.progress->passed)
         ++passed;
+    if (t.closure && t.progress && t.progress->passed &&
+        t.progress->earliest_passed_at > t.closure->closed_at)
+        has_passed_while_closed = true;
 }
 
 std::string progress_count::count_text(const texts::localizer& tr) const

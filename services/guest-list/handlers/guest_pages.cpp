@@ -72,7 +72,7 @@ async::task<http::response> render_guests_page(
             {{"email", g.email}, {"who", g.email}, {"guest_id", base::to_string(g.guest_id)},
                 {"course_title", site::find_course_title(known, g.course_id)}, {"waits", !g.has_account},
                 {"until", g.until ? tr.format_last_day(*g.until) : std::string()},
-                {"over", g.until && *g.until <= base::now()}});
+                {"over", g.until && *g.until <= base::now()}, {"is_closed", g.is_closed}});
         contacts.add_to(data["guests"].back(), g.user_id);
         removal.add_to(data["guests"].back(), path);
     }

@@ -23,8 +23,9 @@ namespace {
 constexpr std::string_view service = "guest-list";
 
 constexpr db::statement select_guests{"guests.select_guests", R"(
-    select guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at from guests.guests
-    where $1::bigint[] is null or course_id = any ($1) order by invited_at desc, guest_id)"};
+    select guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at,
+      (user_id, course_id) in (select user_id, course_id from accounts.v_course_closures) is true as is_closed
+    from guests.guests where $1::bigint[] is null or course_id = any ($1) order by invited_at desc, guest_id)"};
 
 constexpr db::statement select_guest{"guests.select_guest", R"(
     select guest_id, course_id, email, user_id, user_id is not null as has_account, until, invited_at
@@ -217,8 +218,10 @@ void record_acceptance(
 std::vector<guest> list_guests(db::transaction& tx, const site::staff_rights& permissions)
 {
     std::vector<guest> out;
-    for (const auto& r : tx.exec(select_guests, permissions.viewable_courses()))
+    for (const auto& r : tx.exec(select_guests, permissions.viewable_courses())) {
         out.push_back(read_guest(r));
+        out.back().is_closed = db::get<bool>(r, "is_closed");
+    }
     return out;
 }
 

@@ -33,6 +33,7 @@ struct guest
     std::optional<base::time_point> until{}; // nullopt: no end date
     base::time_point invited_at{};
     std::optional<base::uuid> user_id{}; // with `has_account`; not in the API
+    bool is_closed = false; // the course is closed for this guest; only in list_guests(), and not in the API
 };
 // Its columns, and members of the API response.
 BOOST_DESCRIBE_STRUCT(guest, (), (guest_id, course_id, email, has_account, until, invited_at))

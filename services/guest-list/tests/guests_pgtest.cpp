@@ -300,6 +300,8 @@ TEST_CASE("a guest sees the end date and can decline only their own invitation")
     const auto page = o.gateway.get(anna, "/invitations").text;
     CHECK(page.find("Course 5") != page.npos);
     CHECK(page.find("31 January 2090") != page.npos);
+    o.sql("insert into accounts.course_closures select user_id, course_id from guests.guests");
+    CHECK_THAT(o.gateway.get(o.clara, "/admin/guests").text, Catch::Contains("course closed"));
     const auto path = "/invitations/" + o.query_value("select guest_id from guests.guests") + "/decline";
     CHECK(o.gateway.post(o.clara, path, {}).status == 404);
     CHECK(o.gateway.post(anna, path, {}).status == 303);

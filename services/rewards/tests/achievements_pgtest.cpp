@@ -29,6 +29,10 @@ TEST_CASE_METHOD(school, "achievements follow passed lessons, or watched ones wi
     pass_lesson(anna, 51, "'2026-01-15'");
     CHECK(achievements(anna) == "first_lesson Course 5 Jan");
     pass_lesson(anna, 52, "'2026-02-15'");
+    sql("insert into accounts.course_closures values (" + sql_quoted(anna.user_id) +
+        ", 5, null, '2026-02-01')");
+    CHECK(achievements(anna) == "first_lesson Course 5 Jan");
+    sql("delete from accounts.course_closures");
     CHECK(achievements(anna) == "first_lesson Course 5 Jan, module_completed Module 1 Feb");
     pass_lesson(anna, 53, "'2026-03-15'");
     sql("update learning.lesson_progress set backfill = true where lesson_id = 51");

@@ -320,6 +320,32 @@ TEST_CASE(
             "select count(*) from rewards.certificate_versions where document ->> 'name' like 'Anna%'") == 0);
 }
 
+TEST_CASE("a closed course gives no certificate until it is reopened, and takes none away", "[issuing]")
+{
+    issuing_fixture s;
+    s.add_template();
+    const auto graduate = s.add_student(), latecomer = s.add_student(), nameless = s.add_student("", "");
+    s.finish_course(graduate);
+    s.finish_course(nameless);
+    const auto states = [&] {
+        for (const auto& who : {graduate, latecomer, nameless})
+            s.reconcile_student(who);
+        return s.query_value(
+            "select string_agg(state, ' ' order by stepik_user_id) from rewards.certificates");
+    };
+    s.sql("insert into accounts.course_closures select id, 5 from accounts.users;"
+          "update accounts.users set first_name = 'Vera' where first_name = ''");
+    s.finish_course(latecomer);
+    CHECK(states() == "issued earned");
+    CHECK(s.query_value("select string_agg(state, ' ') from rewards.v_certificates") == "issued");
+    CHECK(
+        s.query_number("select count(*) from rewards.v_goods_ownership where is_owned and item_id is not null"
+                       " and user_id = " +
+                       s.sql_quoted(latecomer.user_id)) == 1);
+    s.sql("delete from accounts.course_closures");
+    CHECK(states() == "issued issued issued");
+}
+
 TEST_CASE("a revocation by staff survives erasure, unlinking and merging", "[issuing]")
 {
     issuing_fixture s;

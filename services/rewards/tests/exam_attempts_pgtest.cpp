@@ -294,6 +294,10 @@ TEST_CASE("the home page offers an exam only while it can be taken", "[library]"
                               " where user_id in (table rewards.v_home_item_users) and path = '" +
                               h.page + "'");
     };
+    h.sql("insert into accounts.course_closures select id, 5 from accounts.users");
+    CHECK(offers() == 0);
+    CHECK(h.gateway.call(h.anna, "POST", "/v1/me" + h.page + "/attempts", "{}").status == 404);
+    h.sql("delete from accounts.course_closures");
     CHECK(offers() == 1);
     const auto first = h.begin_attempt(h.anna);
     CHECK(offers() == 1);

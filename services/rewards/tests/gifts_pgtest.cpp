@@ -85,6 +85,7 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
     const auto anna = s.add_graduate(), boris = s.add_graduate(), vera = s.add_graduate();
     s.add_graduate(false);
     s.add_graduate(true, "now() - interval '31 days'");
+    s.sql("insert into accounts.course_closures values (" + s.sql_quoted(s.add_graduate().user_id) + ", 5)");
     const auto veteran = s.add_graduate(); // found by the course's first sweep
     s.sql("update learning.lesson_progress set backfill = true where stepik_user_id = " +
           std::to_string(veteran.stepik_user_id) +

@@ -147,6 +147,11 @@ TEST_CASE("a student sees points, rank and anonymous neighbours, and can opt out
           nlohmann::json{{"rank", 1}, {"points", 60}, {"is_me", true}});
     CHECK(s.ranks_of(me)[0]["rank"] == 8);
 
+    s.sql("insert into accounts.course_closures values (" + s.sql_quoted(all[13].user_id) + ", 5)");
+    CHECK(s.ranks_of(me)[0]["rank"] == 7);
+    CHECK(s.ranks_of(all[13]).empty());
+    s.sql("delete from accounts.course_closures");
+
     CHECK(s.gateway.call(all[13], "PUT", "/v1/me/leaderboards/5", R"({"is_hidden": true})").status == 200);
     CHECK(s.ranks_of(me)[0]["rank"] == 7);
     for (const auto& who : all)

@@ -91,9 +91,11 @@ student_course parse_course(const nlohmann::json& j)
     student_course out;
     out.id = integer_field(j, "course_id");
     out.title = string_field(j, "title");
-    for (const auto& l : j.at("lessons"))
+    for (const auto& l : j.at("lessons")) {
         out.lessons.push_back({integer_field(l, "lesson_id"), string_field(l, "title"),
             state_field<courses::display_state>(l)});
+        out.is_closed = string_field(l, "stage") == courses::to_string(courses::stage::course_closed);
+    }
     return out;
 }
 

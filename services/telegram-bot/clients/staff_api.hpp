@@ -86,6 +86,7 @@ struct student_course
     std::int64_t id = 0;
     std::string title;
     std::vector<student_lesson> lessons; // in course order
+    bool is_closed = false;              // for this student
 };
 
 struct lesson_grant

@@ -5,6 +5,7 @@
 #include "coursegate/db/rows.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace coursegate::telegram_bot {
 
@@ -165,6 +166,9 @@ constexpr db::statement delete_recipient{"telegram.delete_recipient", R"(
       queued as (delete from telegram.mail_queue where user_id = $1)
     delete from telegram.automated_message_deliveries where user_id = $1)"};
 
+constexpr db::statement select_closed_students{"telegram.select_closed_students",
+    "select user_id, course_id from accounts.v_course_closures where course_id = any ($1::bigint[])"};
+
 // Runs a statement whose parameters are those of telegram.resolve_recipients.
 pqxx::result exec_recipient_query(
     db::transaction& tx, const db::statement& s, const broadcast& b, const transports& by)
@@ -172,11 +176,19 @@ pqxx::result exec_recipient_query(
     const auto members = b.student ? std::vector<site::audience_member>{{*b.student}}
                                    : site::load_audience_members(
                                          tx, b.filter ? *b.filter : audience_in_courses(b.to, b.courses));
+    // The audience of all contacts includes students whose course is closed. Staff can write only to each of them alone.
+    std::set<std::pair<base::uuid, std::int64_t>> closed;
+    if (!b.student)
+        for (const auto& row : tx.exec(select_closed_students, b.courses))
+            closed.emplace(db::get<base::uuid>(row, "user_id"), db::get<std::int64_t>(row, "course_id"));
     std::vector<base::uuid> people;
     std::vector<std::int64_t> their_courses;
     for (const auto& m : members) {
+        const auto course_id = m.course_id != 0 ? m.course_id : b.courses.front();
+        if (closed.contains({m.user_id, course_id}))
+            continue;
         people.push_back(m.user_id);
-        their_courses.push_back(m.course_id != 0 ? m.course_id : b.courses.front());
+        their_courses.push_back(course_id);
     }
     return tx.exec(s, people, their_courses, b.courses, b.to.who, b.written_by, b.is_offer, b.is_automatic,
         by.bots, by.has_mail, daily_cold_message_limit);

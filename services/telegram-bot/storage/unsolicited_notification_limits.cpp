@@ -22,7 +22,8 @@ constexpr db::statement select_senders{"telegram.select_senders", R"(
               select from accounts.v_emails p where p.user_id = $1 and p.verified_at is not null)))
       or telegram.has_accepted_course($1, array(table theirs))
       or exists (select from accounts.v_buyers where user_id = $1 and course_id in (select course_id from theirs))
-      as is_student)"};
+      as is_student,
+      exists (select from accounts.v_course_closures where user_id = $1 and course_id = $2) as is_closed)"};
 
 // One lock for all senders: such notifications are rare, and several locks could deadlock.
 constexpr db::statement lock_counts{"telegram.lock_counts",
@@ -98,6 +99,9 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
     const bool is_offer = n.kind == unsolicited_kind::offer;
     const bool is_video = n.kind == unsolicited_kind::video;
     const auto found = tx.exec(select_senders, n.user_id, n.course_id, !is_video)[0];
+    const bool is_ticket = n.deduplication_key.starts_with("tickets/");
+    if (is_offer && !is_ticket && db::get<bool>(found, "is_closed"))
+        return {"the course is closed for the student"};
     auto senders = db::get<std::vector<std::string>>(found, "authors");
     const bool is_student = db::get<bool>(found, "is_student");
     if (is_video && (is_student || senders.empty()))
@@ -111,7 +115,7 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
         tx.exec(select_sender_status, n.user_id, n.deduplication_key, n.course_id, senders)[0];
     if (const auto token = db::get_optional<base::uuid>(sender_status, "token"))
         return {"", token, is_student};
-    const bool is_ticket = n.deduplication_key.starts_with("tickets/"); // each event needs its own
+    // Each event needs its own ticket.
     if (!is_student && is_offer && !is_ticket && db::get<bool>(sender_status, "had_offer"))
         return {"recipient was already notified about the course"};
     const bool is_counted = !is_student && !is_follow_up(n, sender_status);

@@ -3,6 +3,7 @@
 
 #include "handlers/broadcasts/broadcast_actions.hpp"
 #include "handlers/broadcasts/broadcaster.hpp"
+#include "storage/broadcast_recipients.hpp"
 
 using namespace coursegate;
 using namespace coursegate::telegram_bot;
@@ -446,6 +447,25 @@ TEST_CASE("the default message reaches each stuck student by bot or email, in th
         mail_to("1002", "subject || body"), Catch::StartsWith("Python <3: Нужна помощь?Здравствуйте!\n"));
     CHECK(mail_to("1005", "(due_at > now() + interval '1 hour')::text") == "true");
     CHECK(mail_to("1007", "(due_at > now())::text") == "false");
+}
+
+TEST_CASE("a message to all contacts skips a student whose course is closed, and a personal one does not")
+{
+    staff_fixture w;
+    w.add_students(1000, 1002);
+    broadcast message;
+    message.courses = {5};
+    message.to = {audience::kind::filtered, 0, "contacts"};
+    db::session session{w.settings_as("telegram-bot")};
+    const auto recipients = [&] {
+        return session.transact(
+            [&](db::transaction& tx) { return preview_broadcast(tx, message, {}).reach.total(); });
+    };
+    const auto before = recipients();
+    w.sql("insert into accounts.course_closures select id, 5 from accounts.users where telegram_id = 1000");
+    CHECK(recipients() == before - 1);
+    message.student = base::parse_uuid(w.query_value("select user_id from accounts.course_closures")).value();
+    CHECK(recipients() == 1);
 }
 
 TEST_CASE("a broadcast skips a bounced address, and an alias of a mailbox that has opted out")

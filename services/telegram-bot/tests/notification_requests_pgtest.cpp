@@ -573,6 +573,16 @@ TEST_CASE("a guest gets a ticket to a second event, but no second invitation", "
     CHECK_FALSE(arrives("invitation"));
 }
 
+TEST_CASE("a closed course sends tickets, but no invitation or gift", "[with-all]")
+{
+    request_fixture d;
+    d.sql("insert into accounts.course_closures values ('" + base::to_string(d.anna) + "', 5)");
+    for (const auto* key : {"invitation", "tickets/1/made/1"})
+        d.request_notification(
+            events::notification_requested(events::sender::course(5), d.anna, key, heading, heading));
+    CHECK(d.count_messages() == 1);
+}
+
 TEST_CASE("a guest hears of a cancellation although the sender has reached the daily limit", "[with-all]")
 {
     request_fixture d;

@@ -37,7 +37,7 @@ void stub_responses(staff_fixture& w)
     w.responses["GET /v1/users/" + staff_anna + "/lessons"] = nlohmann::json::parse(
         R"({"courses": [{"course_id": 5, "title": "Python <3", "lessons": [
             {"lesson_id": 501, "title": "Hello", "state": "open", "stage": "open", "sentence": "…"},
-            {"lesson_id": 502, "title": "Loops", "state": "locked", "stage": "steps_missing", "sentence": "…"}]}]})");
+            {"lesson_id": 502, "title": "Loops", "state": "locked", "stage": "course_closed", "sentence": "…"}]}]})");
     w.responses["GET /v1/access-explanation"] = nlohmann::json::parse(R"({"open": false, "stage": "revoked",
         "user": {"user_id": ")" + staff_anna + R"(", "email": "anna@example.org", "stepik_user_id": 900},
         "course": {"course_id": 5, "title": "Python <3", "state": "connected"},
@@ -85,6 +85,7 @@ TEST_CASE("an author finds a student, sees why a lesson is locked, and unlocks i
 
         co_await w.press_button(11, staff_fixture::button_data(today, "Find a student"));
         const auto card = co_await w.send_text(11, "anna k");
+        CHECK(contains(staff_fixture::text_of(card), "The course is closed for this student."));
         CHECK(last_gateway_call(w, "GET /v1/users").query.get("q") == "anna k");
         CHECK(contains(staff_fixture::text_of(card), "Anna &lt;K&gt;"));
         CHECK(contains(staff_fixture::text_of(card), "1 of 2 lessons unlocked"));

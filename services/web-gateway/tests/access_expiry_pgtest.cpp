@@ -269,6 +269,10 @@ TEST_CASE("a closed course shows the author's message everywhere and plays nothi
     CHECK_FALSE(c.b.post("/lessons/501/watch", {{"csrf", c.b.csrf()}, {"course", "5"}, {"part", "1"}})
             .contains("/play/"));
     CHECK(has_access() == "f");
+    CHECK(readers() == "0000 marked");
+    CHECK_FALSE(clara.get("/admin/students/csv?q=anna").text.ends_with(",\r\n")); // the day of the closure
+    c.g.sql("update fixture.v_lesson_state set passed = true, earliest_passed_at = now()");
+    CHECK_FALSE(c.dashboard().contains("Course completed!"));
     const auto data = c.b.get("/profile/export");
     CHECK((data.contains("Write to me.") && !data.contains("leaks videos")));
     CHECK(clara.get("/admin/students/" + c.anna).contains("Course closed for the student"));

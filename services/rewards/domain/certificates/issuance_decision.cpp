@@ -22,6 +22,8 @@ issuance_action next_issuance_action(const certificate_template& d, const issuan
         return issuance_action::none;
     if (c.facts.has_certificate)
         return action_for_issued_certificate(d, c);
+    if (c.facts.is_closed) // what was earned before waits for the reopening
+        return issuance_action::none;
     const auto missing = missing_requirements(d, c.facts);
     if (!missing.empty() && missing.front() < requirement::exam)
         return c.certificate_id ? issuance_action::drop : issuance_action::none;

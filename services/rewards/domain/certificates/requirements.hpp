@@ -48,6 +48,7 @@ struct candidate
     bool has_earned = false; // the person had finished once: a lesson that was added since is not required
     bool has_certificate = false; // an issued or a revoked one
     bool was_revoked = false;     // by staff, in another account of the person; implies is_excluded
+    bool is_closed = false;       // one of the courses is closed for the person; implies is_excluded
     std::optional<base::time_point> last_passed_at{};
     bool is_backfill = false; // all lessons were passed before the course was connected
     std::optional<passed_exam> exam{};

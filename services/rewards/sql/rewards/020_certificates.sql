@@ -22,6 +22,11 @@ create or replace view inherited_revocations as
     select p.user_id, r.template_id from accounts.v_same_person p join staff_revocations r on r.user_id = p.other_id
     where p.other_id <> p.user_id;
 
+-- The certificates that a student cannot earn now, because one of their courses is closed for the student.
+create or replace view closed_templates as
+    select k.user_id, d.template_id, d.exam_id
+    from accounts.v_course_closures k join certificate_templates d on k.course_id = any (d.courses);
+
 -- Users who do not count as students of these courses: the school's staff, the courses' authors and teams, their
 -- teachers on Stepik, and the canary. No row is null.
 create or replace function excluded_users(courses bigint[]) returns table (stepik_user_id bigint) language sql stable as $$
@@ -40,7 +45,8 @@ create or replace view v_certificates as
            (i.document ->> 'date')::timestamptz as completed_at
     from certificates c join certificate_templates d using (template_id)
     left join certificate_versions i using (certificate_id, version)
-    where d.is_enabled or c.state <> 'earned' or (d.is_sold and 'purchase' <> all (c.missing));
+    where c.state <> 'earned' or (d.is_enabled or d.is_sold and 'purchase' <> all (c.missing))
+        and not exists (select from accounts.v_course_closures k where k.user_id = c.user_id and k.course_id = any (d.courses));
 
 create or replace view certificates_personal_data as
     select c.user_id, jsonb_strip_nulls(jsonb_build_object('certificate', d.title, 'code', c.code, 'state', c.state,

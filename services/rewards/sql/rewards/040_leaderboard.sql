@@ -44,8 +44,8 @@ language sql stable as $$
 create or replace function leaderboard_participants(course bigint) returns table (stepik_user_id bigint, user_id uuid)
 language sql stable as $$
     select e.stepik_user_id, a.user_id
-    from learning.v_enrollments e left join accounts.v_students a using (stepik_user_id)
-    where e.course_id = course and e.left_at is null
+    from accounts.v_counted_enrollments e left join accounts.v_students a using (stepik_user_id)
+    where e.course_id = course
         and e.stepik_user_id not in (select stepik_user_id from rewards.excluded_users(array[course])) $$;
 
 -- This month's order of the students who have points in it and have not left the leaderboard. Of students with equal

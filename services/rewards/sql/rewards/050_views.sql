@@ -38,6 +38,8 @@ create or replace view v_goods_ownership as
     from certificates
     union all select user_id, template_id, true, 'The school has revoked your certificate. Buying it will not restore it.' as note
     from inherited_revocations
+    union all select user_id, unnest(array[template_id, exam_id]), true, 'You cannot earn this certificate while the course is closed for you.' as note
+    from closed_templates
     union all select distinct user_id, exam_id, true, 'You have already passed this exam and do not need another attempt.' as note
     from exam_attempts where is_passed and not is_preview;
 

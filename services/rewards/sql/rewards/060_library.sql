@@ -9,7 +9,8 @@ create or replace view counted_lessons as
         then exists (select from catalog.v_lesson_media m where m.course_id = s.course_id and m.lesson_id = s.lesson_id offset 0)
         else gradable_steps > 0 end;
 
--- Stepik does not say when a lesson was passed before the course was connected, so that has no `done_at`.
+-- Stepik does not say when a lesson was passed before the course was connected, so that has no `done_at`. What
+-- a student passes while the course is closed for them counts once it is reopened.
 create or replace view completed_lessons as
     select * from (
         select e.user_id, course_id, l.lesson_id, false as by_video, case when not l.backfill then l.latest_passed_at end as done_at
@@ -17,7 +18,9 @@ create or replace view completed_lessons as
         union all
         select user_id, course_id, lesson_id, true, watched_at from accounts.v_watched_lessons w
         where not exists (select from accounts.v_user_enrollments e where e.user_id = w.user_id and e.course_id = w.course_id offset 0)
-    ) done join counted_lessons using (course_id, lesson_id, by_video);
+    ) done join counted_lessons using (course_id, lesson_id, by_video)
+    where not exists (select from accounts.v_course_closures k
+        where k.user_id = done.user_id and k.course_id = done.course_id and k.closed_at < done.done_at offset 0);
 
 create or replace view achievements as
     select user_id, 'module_completed' as kind, course_id, module_title as title, null as path, max(done_at) as since
@@ -44,6 +47,7 @@ create or replace view v_home_items as
     cross join lateral (select count(submitted_at) as used, max(submitted_at) as last_at, bool_or(is_passed) as is_passed
         from exam_attempts s where s.user_id = c.user_id and s.exam_id = e.exam_id and not s.is_preview) s
     where c.state = 'earned' and d.is_enabled and s.is_passed is not true
+        and not exists (select from accounts.v_course_closures k where k.user_id = c.user_id and k.course_id = any (d.courses))
         and (s.used = 0 or s.last_at + make_interval(mins => e.retake_wait_minutes) <= now() or g.given_at > s.last_at)
         and s.used < e.attempt_count + coalesce(g.attempt_count, 0) + (select coalesce(sum(b.quantity - b.returned), 0)
             from accounts.v_bought_goods b where b.user_id = c.user_id and b.item_id = e.exam_id);

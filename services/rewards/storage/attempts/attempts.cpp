@@ -24,9 +24,11 @@ namespace {
 
 // An attempt that the staff gave after the last attempt ends the pause.
 constexpr db::statement select_taker{"rewards.select_taker", R"(
-    select exists (select from rewards.certificate_templates d where d.exam_id = $1 and d.is_enabled) as is_offered,
-        exists (select from rewards.certificate_templates d join rewards.certificates c using (template_id)
-            where d.exam_id = $1 and d.is_enabled and c.user_id = $2 and c.state <> 'withdrawn') as has_finished,
+    with offered as (select template_id from rewards.certificate_templates where exam_id = $1 and is_enabled
+        except select template_id from rewards.closed_templates where user_id = $2)
+    select exists (select from offered) as is_offered,
+        exists (select from offered join rewards.certificates c using (template_id)
+            where c.user_id = $2 and c.state <> 'withdrawn') as has_finished,
         rewards.attempts_left($1, $2) as attempts_left,
         (select max(s.submitted_at + make_interval(mins => $3))
             from (select user_id, exam_id, submitted_at from rewards.exam_attempts where not is_preview
@@ -43,6 +45,7 @@ constexpr db::statement select_taker_attempts{"rewards.select_taker_attempts", R
 constexpr db::statement select_taker_exams{"rewards.select_taker_exams", R"(
     select d.exam_id from rewards.certificate_templates d join rewards.certificates c using (template_id)
     where c.user_id = $1 and c.state <> 'withdrawn' and d.is_enabled and d.exam_id is not null
+        and template_id not in (select template_id from rewards.closed_templates where user_id = $1)
     union select exam_id from rewards.exam_attempts where user_id = $1
     order by exam_id)"};
 

@@ -40,6 +40,7 @@ constexpr db::statement select_issuance_states{"rewards.select_issuance_states",
           and o.state = 'issued' and o.user_id is distinct from p.user_id) as is_left_out,
       exists (select from rewards.staff_revocations where template_id = $1) -- spares most templates the next line
         and $1 in (select r.template_id from rewards.inherited_revocations r where r.user_id = p.user_id) as was_revoked,
+      coalesce(p.user_id in (select user_id from accounts.v_course_closures where course_id = any ($2)), false) as is_closed,
       done.passed, done.last_passed_at, done.is_backfill,
       coalesce(c.name, (select n.first_name || ' ' || n.last_name from accounts.v_names n where n.user_id = p.user_id), '') as name,
       x.title as exam_title, x.percent, x.pass_percent, x.submitted_at,
@@ -70,6 +71,7 @@ constexpr db::statement select_student_names{"rewards.select_student_names", R"(
     select distinct n.first_name || ' ' || n.last_name as name
     from accounts.v_user_enrollments e join accounts.v_names n using (user_id)
     where e.course_id = any($2::bigint[]) and (e.stepik_user_id in (select * from rewards.excluded_users($2))) is not true
+      and e.user_id not in (select user_id from accounts.v_course_closures where course_id = any ($2))
       and not exists (select from rewards.certificates c where c.template_id = $1::uuid and c.user_id = e.user_id))"};
 
 constexpr db::statement select_exam_on_document{
@@ -113,7 +115,8 @@ issuance_state issuance_state_from_row(const pqxx::row& row, const required_less
     auto& c = out.facts;
     c.user_id = db::get_optional<base::uuid>(row, "user_id");
     c.was_revoked = db::get<bool>(row, "was_revoked");
-    c.is_excluded = c.was_revoked || db::get<bool>(row, "is_left_out");
+    c.is_closed = db::get<bool>(row, "is_closed");
+    c.is_excluded = c.was_revoked || c.is_closed || db::get<bool>(row, "is_left_out");
     c.courses = lessons.courses;
     const auto passed = db::get<std::vector<std::int64_t>>(row, "passed");
     for (std::size_t i = 0; i < c.courses.size(); ++i)

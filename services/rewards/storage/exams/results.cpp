@@ -48,7 +48,8 @@ constexpr db::statement select_question_results{"rewards.select_question_results
 
 constexpr db::statement select_exam_totals{"rewards.select_exam_totals", R"(
     select count(distinct user_id) as participants, count(distinct user_id) filter (where is_passed) as passed
-    from rewards.exam_attempts where exam_id = $1 and not is_preview)"};
+    from rewards.exam_attempts where exam_id = $1 and not is_preview and user_id not in (
+      select user_id from accounts.v_course_closures join rewards.exams using (course_id) where exam_id = $1))"};
 
 constexpr db::statement select_exam_takers{"rewards.select_exam_takers", R"(
     select page.*, rewards.attempts_left($1, user_id) as attempts_left from (

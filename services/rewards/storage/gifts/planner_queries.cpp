@@ -52,6 +52,7 @@ constexpr db::statement select_occasions{"gifts.select_occasions", R"(
         from rewards.certificates c, lateral (select array(select unnest(c.courses) order by 1) as courses) k
         where c.state = 'issued' and c.issued_at > now() - interval '30 days' and c.courses <@ $2
             and c.earned_at >= least(now() - interval '30 days', (select min(since) from rewards.gift_rules where bot = $1))
+            and not exists (select from accounts.v_course_closures x where x.user_id = c.user_id and x.course_id = any (c.courses))
         order by c.user_id, k.courses, c.issued_at, c.certificate_id),
     occasions as (
         select f.id, f.at, f.user_id, coalesce(f.name, trim(concat_ws(' ', n.first_name, n.last_name))) as name, f.courses,

@@ -57,6 +57,8 @@ message student_card(
             "\n\n" + escape_truncated(c.title, 80) + ": " +
             v.text(say("{open} of {all} lessons unlocked"),
                 {{"open", v.number(open)}, {"all", v.number(static_cast<std::int64_t>(c.lessons.size()))}});
+        if (c.is_closed)
+            m.html += "\n🚫 " + v.text(say("The course is closed for this student."));
         if (m.rows.size() < max_search_results)
             m.rows.push_back({callback_button("📚 " + truncate_text(c.title, 40),
                 screen_callback_data("lessons", s.id) + "_" + std::to_string(c.id))});

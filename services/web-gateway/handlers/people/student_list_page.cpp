@@ -48,6 +48,8 @@ nlohmann::json student_row_json(
         out["path"] = p.is_contact ? student_page_path(*p.user_id) : std::string();
     else
         out["path"] = courses::stepik_site() + "/users/" + number; // has the name, which the gradebook lacks
+    for (const auto course_id : p.closed_courses)
+        out["closures"].push_back({{"course", titles.at(course_id)}});
     if (!p.progress)
         return out;
     const auto& pace = *p.progress;

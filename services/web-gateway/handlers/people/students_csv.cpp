@@ -41,7 +41,7 @@ std::vector<std::string> students_csv_header(const page_translator& tr)
     for (const auto title : {say("Name"), say("Email"), say("Stepik ID"), say("Course"),
              say("Lessons passed"), say("Lessons with tasks"), say("Passed, %"), say("Next lesson"),
              say("Lessons unlocked"), say("Joined"), say("Last seen on Stepik"), say("Left the course"),
-             say("Individual access end date")})
+             say("Individual access end date"), say("Course closed for the student")})
         out.push_back(tr.text(title));
     return out;
 }
@@ -52,7 +52,7 @@ std::vector<std::string> student_csv_row(
 {
     std::vector<std::string> out{p.name, display_email(p.email)};
     if (!in.course_id || !p.is_contact) {
-        out.resize(13);
+        out.resize(14);
         return out;
     }
     const auto day = [&](const std::optional<base::time_point>& t) {
@@ -63,7 +63,7 @@ std::vector<std::string> student_csv_row(
             download.titles.at(*in.course_id), std::to_string(in.passed), std::to_string(in.lessons),
             std::to_string(in.lessons == 0 ? 0 : 100 * in.passed / in.lessons), in.next_lesson,
             std::to_string(in.open_lessons), day(in.joined_at), day(in.last_viewed), day(in.left_at),
-            in.own_end ? day(texts::within_last_day(*in.own_end)) : std::string()});
+            in.own_end ? day(texts::within_last_day(*in.own_end)) : std::string(), day(in.closed_at)});
     return out;
 }
 

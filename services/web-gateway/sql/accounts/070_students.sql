@@ -163,9 +163,9 @@ language sql stable as $$
             from passes p group by p.lessons)
     select e.stepik_user_id, e.date_joined, e.last_viewed, coalesce(f.lesson_id, 0),
         greatest(coalesce(e.last_viewed, e.date_joined, e.first_seen_at), w.ended_at) < now() - interval '14 days'
-    from learning.v_enrollments e left join accounts.student_waits w using (course_id, stepik_user_id)
+    from accounts.v_counted_enrollments e left join accounts.student_waits w using (course_id, stepik_user_id)
     left join (select unnest(students) as stepik_user_id, lesson_id from far) f using (stepik_user_id)
-    where e.course_id = course and e.left_at is null and not e.is_teacher $$;
+    where e.course_id = course $$;
 
 -- The lessons still unlocked for students who have left their course. Lessons that were locked or reset since are
 -- excluded, even before boomstream-grant processes the request. Purchases are kept.
@@ -187,10 +187,18 @@ language sql stable as $$
             where (r.user_id, r.course_id, r.lesson_id) = (u.id, g.course_id, g.lesson_id) and r.undone_at is null
                 and r.requested_at > e.left_at order by r.requested_at desc limit 1), true) $$;
 
--- Passes that no first sweep found. The index feed_passes has the same condition.
+-- `stepik_user_id` is the account's, if that counts in the course.
+create or replace view v_course_closures as
+    select user_id, course_id, message_to_student, closed_at,
+        case when coalesce(course_id = any (u.stepik_id_scope_course_ids), true) then u.stepik_user_id end as stepik_user_id
+    from course_closures left join users u on u.id = user_id;
+
+-- Passes that no first sweep found, in courses that are not closed for the student. The index feed_passes has the same
+-- first condition.
 create or replace view fresh_passes as
-    select event_id, stepik_user_id, course_id, lesson_id, recorded_at from event_log
-    where type = 'lesson_passed' and event->'data'->>'backfill' = 'false';
+    select event_id, stepik_user_id, course_id, lesson_id, recorded_at from event_log e
+    where type = 'lesson_passed' and event->'data'->>'backfill' = 'false' and not exists (select from v_course_closures k
+        where (k.course_id, k.stepik_user_id) = (e.course_id, e.stepik_user_id));
 
 -- An import with the numbers of its rows, and of the accounts that the importer has made for them.
 create or replace view import_summaries as
@@ -244,8 +252,6 @@ create or replace view v_at_risk_students as select risk_type, course_id, stepik
 create or replace view v_student_waits as select course_id, stepik_user_id, began_at, ended_at from student_waits;
 
 create or replace view v_student_expiries as select user_id, course_id, access_until from student_expiries;
-
-create or replace view v_course_closures as select user_id, course_id, message_to_student, closed_at from course_closures;
 
 create or replace view v_invitation_emails as select invitee_id, sent_at from invitation_emails;
 

@@ -17,6 +17,13 @@ create or replace view accounts.v_user_enrollments as
     cross join lateral (select coalesce(e.date_joined, e.first_seen_at) as since,
         least(coalesce(own.access_until, c.access_until), closure.closed_at) as until) t;
 
+-- The enrollments that count in figures and rankings, with or without an account: not those of teachers, of former
+-- students, and of students for whom the course is closed.
+create or replace view accounts.v_counted_enrollments as
+    select course_id, stepik_user_id, date_joined, first_seen_at, last_viewed from learning.v_enrollments e
+    where left_at is null and not is_teacher and not exists (select from accounts.v_course_closures k
+        where (k.course_id, k.stepik_user_id) = (e.course_id, e.stepik_user_id));
+
 -- A student is enrolled on Stepik, or has an entitlement to the whole course. There is a row for each reason.
 --   until: when access ends by itself, or was closed. As for lessons, a student's own expiry replaces the course's,
 --     but does not shorten an entitlement.
@@ -112,4 +119,5 @@ create or replace view blocked_videos as
     join access.v_lesson_decision d on (d.user_id, d.course_id, d.lesson_id) = (u.id, b.course_id, b.lesson_id)
     join courses c on c.course_id = b.course_id
     where d.reason = 'not_passed' and c.archived_at is null
+        and (u.id, b.course_id) not in (select user_id, course_id from accounts.course_closures)
         and exists (select from lesson_media m where (m.course_id, m.lesson_id) = (b.course_id, b.lesson_id));

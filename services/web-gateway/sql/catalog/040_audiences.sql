@@ -89,17 +89,12 @@ create or replace view accounts.current_enrollments as
     where not is_teacher and left_at is null and greatest(coalesce(until, 'infinity'), now()) <> now()
         and user_id <> all (array(select t.user_id from accounts.v_test_accounts t));
 
--- The people of one kind of audience in these courses, some of them several times. `everybody` and `creator` are those of
--- students_in_scope(). The caller has checked the reader's rights (libs/site/src/audience.cpp).
--- It runs as its owner, as a view does, and for the roles that may read v_audiences.
-create or replace function accounts.audience_members(of_kind text, of_item uuid, of_number bigint, in_courses bigint[],
+-- For audience_members() alone, which explains the arguments.
+create or replace function accounts.audience_candidates(of_kind text, of_item uuid, of_number bigint, in_courses bigint[],
     everybody boolean, creator text) returns table (user_id uuid, course_id bigint)
-language plpgsql stable security definer set search_path = '' set plan_cache_mode = force_generic_plan set jit = off as $$
+language plpgsql stable set plan_cache_mode = force_generic_plan set jit = off as $$
 #variable_conflict use_column
 begin
-    if not has_table_privilege(session_user, 'accounts.v_audiences', 'select') then
-        raise insufficient_privilege;
-    end if;
     case of_kind
     when 'contacts' then
         -- With several courses, a message needs to know whose contact each person is.
@@ -165,8 +160,7 @@ begin
                 from catalog.courses c join access.v_grants g using (course_id) where g.state = 'confirmed'
                     and (g.user_id, course_id) not in (select user_id, course_id from catalog.extended_access)) e
             join accounts.v_students using (user_id)
-            where (user_id, course_id) not in (select user_id, course_id from accounts.course_closures)
-                and course_id = any (in_courses) and until > now() and until <= now() + of_number * interval '1 day';
+            where course_id = any (in_courses) and until > now() and until <= now() + of_number * interval '1 day';
     else
         -- Two statements, because a kept plan cannot use an index for "of_item is null or item_id = of_item".
         if of_item is null then
@@ -177,6 +171,22 @@ begin
                 where kind = of_kind and course_id = any (in_courses) and item_id = of_item;
         end if;
     end case;
+end $$;
+
+-- The people of one kind of audience in these courses, some of them several times. `everybody` and `creator` are those of
+-- students_in_scope(). The caller has checked the reader's rights (libs/site/src/audience.cpp).
+-- A student is in no audience of a course that is closed for them. Only `contacts` keeps them, because staff list it.
+-- It runs as its owner, as a view does, and for the roles that may read v_audiences.
+create or replace function accounts.audience_members(of_kind text, of_item uuid, of_number bigint, in_courses bigint[],
+    everybody boolean, creator text) returns table (user_id uuid, course_id bigint)
+language plpgsql stable security definer set search_path = '' set plan_cache_mode = force_generic_plan as $$
+#variable_conflict use_column
+begin
+    if not has_table_privilege(session_user, 'accounts.v_audiences', 'select') then
+        raise insufficient_privilege;
+    end if;
+    return query select * from accounts.audience_candidates(of_kind, of_item, of_number, in_courses, everybody, creator)
+        where of_kind = 'contacts' or (user_id, course_id) not in (select user_id, course_id from accounts.course_closures);
 end $$;
 
 -- The courses in which a person has asked for something free, such as a ticket, since proving the account. Before that,

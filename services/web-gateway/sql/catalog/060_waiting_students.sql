@@ -105,6 +105,7 @@ create or replace view problem_students as
     union all
     select kind, course_id, user_id from accounts.v_user_enrollments, unnest('{stepik, stepik_unavailable, sweeps_late}'::text[]) kind
     where left_at is null and not is_teacher
+        and (user_id, course_id) not in (select user_id, course_id from accounts.course_closures)
     union all
     select 'stuck_on_tasks', course_id, user_id from blocked_videos
     union all

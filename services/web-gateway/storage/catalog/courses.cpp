@@ -59,7 +59,8 @@ constexpr db::statement count_open{"catalog.count_open", R"(
     select count(distinct g.user_id)::int as people
     from access.v_grants g join catalog.courses c using (course_id) left join accounts.student_expiries own using (user_id, course_id)
     where course_id = $1 and g.state = 'confirmed' and coalesce(c.access_until > now(), true)
-      and (own.access_until is null or g.entitled_by is not null and own.access_until < $2))"};
+      and (own.access_until is null or g.entitled_by is not null and own.access_until < $2)
+      and g.user_id not in (select user_id from accounts.course_closures where course_id = $1))"};
 
 constexpr db::statement select_outlasting{"catalog.select_outlasting", R"(
     select u.id as user_id, accounts.visible_name(u.id, array[$1::bigint], '') as name, u.email, own.access_until

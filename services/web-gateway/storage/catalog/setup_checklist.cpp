@@ -23,8 +23,7 @@ constexpr db::statement select_steps{"catalog.select_steps", R"(
           and m.lesson_id = s.lesson_id)))::int as with_video
       from learning.v_structure s where s.course_id = c.course_id and not s.is_removed) l
     cross join lateral (select count(*)::int as students, count(u.id)::int as with_account
-      from (select course_id, stepik_user_id from learning.v_enrollments where course_id = c.course_id and left_at is null
-          and not is_teacher limit $3) e
+      from (select course_id, stepik_user_id from accounts.v_counted_enrollments where course_id = c.course_id limit $3) e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id
         and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))) e
     where c.checklist_dismissed_at is null and c.archived_at is null and c.course_id = any ($1::bigint[]) order by c.connected_at desc)"};

@@ -18,16 +18,18 @@ constexpr db::statement count_course_people{"learning.count_course_people", R"(
     select count(*)::int as enrolled,
       count(*) filter (where last_viewed > now() - interval '7 days')::int as active,
       (select count(distinct user_id)::int from accounts.v_course_students s where course_id = $1 and not is_enrolled
+        and user_id not in (select user_id from accounts.v_course_closures where course_id = $1)
         and not exists (select from accounts.v_user_enrollments e
           where e.course_id = $1 and e.user_id = s.user_id and e.left_at is null)) as not_enrolled
-    from learning.v_enrollments where course_id = $1 and left_at is null and not is_teacher)"};
+    from accounts.v_counted_enrollments where course_id = $1)"};
 
-// Former students and teachers are not counted.
+// Former students, teachers and students for whom the course is closed are not counted.
 constexpr db::statement select_lessons{"learning.select_lessons", R"(
     with others as materialized (select e.stepik_user_id, u.id as user_id from learning.v_enrollments e
       left join accounts.users u on u.stepik_user_id = e.stepik_user_id
         and (e.is_teacher or not exists (select from accounts.v_course_students t where t.course_id = $1 and t.user_id = u.id))
-      where e.course_id = $1 and (e.left_at is not null or e.is_teacher))
+      where e.course_id = $1 and (e.left_at is not null or e.is_teacher)
+      union all select stepik_user_id, user_id from accounts.v_course_closures where course_id = $1)
     select s.lesson_id, s.lesson_title, s.module_title, s.gradable_steps > 0 as passable,
       exists (select 1 from catalog.lesson_media m where m.course_id = s.course_id
         and m.lesson_id = s.lesson_id) as has_video,
@@ -49,7 +51,8 @@ constexpr db::statement select_lessons{"learning.select_lessons", R"(
 constexpr db::statement count_unlocked_lessons{"access.count_unlocked_lessons", R"(
     with others as materialized (select u.id as user_id from learning.v_enrollments e join accounts.users u using (stepik_user_id)
       where e.course_id = $1 and (e.left_at is not null or e.is_teacher)
-        and (e.is_teacher or not exists (select from accounts.v_course_students t where t.course_id = $1 and t.user_id = u.id)))
+        and (e.is_teacher or not exists (select from accounts.v_course_students t where t.course_id = $1 and t.user_id = u.id))
+      union all select user_id from accounts.v_course_closures where course_id = $1)
     select s.lesson_id, (select count(*)::int from (select distinct user_id from access.v_grants g
           where g.course_id = $1 and g.lesson_id = s.lesson_id and g.state = 'confirmed' order by user_id) g
         where not exists (select from others o where o.user_id = g.user_id) and (c.access_until is null or c.access_until > now()
@@ -65,10 +68,9 @@ constexpr db::statement select_grants_per_day{"access.select_grants_per_day", R"
 constexpr db::statement select_enrolled{"learning.select_enrolled", R"(
     select e.stepik_user_id, null::timestamptz as latest_passed_at, e.date_joined, e.last_viewed, u.id as user_id,
       coalesce(u.email, '') as email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name
-    from learning.v_enrollments e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
+    from accounts.v_counted_enrollments e left join accounts.users u on u.stepik_user_id = e.stepik_user_id
       and (u.stepik_id_scope_course_ids is null or e.course_id = any (u.stepik_id_scope_course_ids))
-    where e.course_id = $1 and e.left_at is null and not e.is_teacher
-      and (not $2::boolean or e.last_viewed > now() - interval '7 days')
+    where e.course_id = $1 and (not $2::boolean or e.last_viewed > now() - interval '7 days')
       and ($3::bigint is null or e.stepik_user_id > $3) order by e.stepik_user_id limit $4)"};
 
 constexpr db::statement select_passed{"learning.select_passed", R"(
@@ -79,6 +81,7 @@ constexpr db::statement select_passed{"learning.select_passed", R"(
     left join accounts.users u on u.stepik_user_id = s.stepik_user_id
       and (u.stepik_id_scope_course_ids is null or s.course_id = any (u.stepik_id_scope_course_ids))
     where s.course_id = $1 and s.lesson_id = $2 and s.passed and e.left_at is null and not coalesce(e.is_teacher, false)
+      and not exists (select from accounts.v_course_closures k where k.course_id = $1 and k.stepik_user_id = s.stepik_user_id)
       and ($3::bigint is null or s.stepik_user_id > $3) order by s.stepik_user_id limit $4)"};
 
 constexpr db::statement select_furthest{"learning.select_furthest", R"(

@@ -11,8 +11,8 @@ BOOST_DESCRIBE_STRUCT(recent_unlock, (), (grant_id, user_id, email, lesson_title
 namespace {
 
 constexpr db::statement count_active{"accounts.count_active", R"(
-    select (select count(distinct stepik_user_id)::int from learning.v_enrollments
-        where course_id = any ($1::bigint[]) and last_viewed >= $2 and left_at is null and not is_teacher) as studied,
+    select (select count(distinct stepik_user_id)::int from accounts.v_counted_enrollments
+        where course_id = any ($1::bigint[]) and last_viewed >= $2) as studied,
       (select count(distinct stepik_user_id)::int from accounts.fresh_passes
         where recorded_at >= $2 and course_id = any ($1)) as passed)"};
 
@@ -20,8 +20,7 @@ constexpr db::statement select_enrollment_count{"learning.select_enrollment_coun
     select count(*) < 2000 as is_exact, case when count(*) < 2000 then count(distinct stepik_user_id)
       else greatest(count(*), (select sum(students) from learning.v_course_health where course_id = any ($1::bigint[])))
       end::bigint as people
-    from (select stepik_user_id from learning.v_enrollments
-      where course_id = any ($1::bigint[]) and left_at is null and not is_teacher limit 2000) e)",
+    from (select stepik_user_id from accounts.v_counted_enrollments where course_id = any ($1::bigint[]) limit 2000) e)",
     db::keep_plan()};
 
 constexpr db::statement select_days{"accounts.select_days", R"(

@@ -20,7 +20,9 @@ namespace {
 // accounts.at_risk_students is at most a minute old. c: the course in which the student is stuck, or else was seen last.
 constexpr db::statement select_people{"accounts.select_people", R"(
     select u.id, u.email, u.name, u.stepik_user_id, c.course_id, c.last_viewed, p.passed, p.lessons,
-      n.stepik_user_id is null as counts_videos, s.lesson_title, s.steps_passed, s.steps_total
+      n.stepik_user_id is null as counts_videos, s.lesson_title, s.steps_passed, s.steps_total,
+      array(select k.course_id from accounts.v_course_closures k where k.user_id = u.id and k.course_id = any ($2)
+        order by 1) as closed_courses
     from (select u.id, u.email, concat_ws(' ', nullif(u.first_name, ''), nullif(u.last_name, '')) as name,
         u.stepik_user_id
       from accounts.listed_students_in_scope($1, $9, $3, $4::text, $5) u
@@ -232,6 +234,7 @@ std::vector<student_list_item> list_students(db::transaction& tx, const student_
     {
         auto p = db::read<student_list_item>(r);
         p.user_id = db::get<base::uuid>(r, "id");
+        p.closed_courses = db::get<std::vector<std::int64_t>>(r, "closed_courses");
         p.progress = read_progress_summary(r);
         if (const auto title = db::get_optional<std::string>(r, "lesson_title"); p.progress && title) {
             p.progress->stuck_at = *title;

@@ -36,6 +36,8 @@ struct student_list_item
     std::optional<std::int64_t> stepik_user_id{};
     std::optional<progress_summary> progress{}; // nullopt: in no course
     bool is_contact = true;                     // false: the reader knows only the email
+    // Closed for this student, among the courses whose progress the reader sees.
+    std::vector<std::int64_t> closed_courses{};
 };
 
 struct student_list_filter

@@ -6,13 +6,13 @@ namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(course_progress, (),
     (person, course_id, stepik_user_id, joined_at, last_viewed, left_at, passed, lessons, next_lesson,
-        open_lessons, own_end))
+        open_lessons, own_end, closed_at))
 
 namespace {
 
 // $1 and $2 have the nil uuid and 0 where a person has no account or no Stepik ID.
 constexpr db::statement select_course_progress{"accounts.select_course_progress", R"(
-    select (p.ordinal - 1)::int as person, c.*, s.*, own.access_until as own_end,
+    select (p.ordinal - 1)::int as person, c.*, s.*, own.access_until as own_end, k.closed_at,
       (select count(*)::int from access.v_lesson_decision d
         where d.user_id = p.user_id and d.course_id = c.course_id and d.open) as open_lessons
     from unnest($1::uuid[], $2::bigint[]) with ordinality as p (user_id, stepik_user_id, ordinal)
@@ -28,6 +28,7 @@ constexpr db::statement select_course_progress{"accounts.select_course_progress"
           where t.user_id = p.user_id and t.course_id = c.course_id and t.has_accepted)) c on true
     cross join accounts.course_progress(c.course_id, p.user_id, c.stepik_user_id) s
     left join accounts.student_expiries own on own.user_id = p.user_id and own.course_id = c.course_id
+    left join accounts.course_closures k on k.user_id = p.user_id and k.course_id = c.course_id
     order by p.ordinal, c.course_id)"};
 
 } // namespace

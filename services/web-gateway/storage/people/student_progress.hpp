@@ -18,6 +18,7 @@ struct course_progress
     std::string next_lesson; // the title of the first of them that is not passed
     int open_lessons = 0;
     std::optional<base::time_point> own_end{};
+    std::optional<base::time_point> closed_at{};
 };
 
 // At least one row for each person, in the order of `people`. One statement.

@@ -16,9 +16,10 @@ struct progress_count
     std::int64_t lessons = 0;  // all of them, as on the front page
     std::int64_t open = 0;
     bool counts_videos = false;
+    bool has_passed_while_closed = false; // the course is then completed only once it is reopened
 
     void add(const visible_lesson& l);
-    bool is_complete() const { return is_finished(passed, passable); }
+    bool is_complete() const { return is_finished(passed, passable) && !has_passed_while_closed; }
     // "Passed 3 of 5 lessons". If not all lessons count, it says which do, so that no page contradicts `lessons`.
     std::string count_text(const texts::localizer& tr) const;
     std::string short_count_text(const texts::localizer& tr) const; // "3 of 5", or "3 of 5 with tasks"
