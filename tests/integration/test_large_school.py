@@ -185,9 +185,9 @@ def test_broadcast(school, slow, audience):
     broadcast, recipients = send_broadcast(school, audience.format(**school.ids))
     stored = "select count(distinct user_id), max(ordinal) from telegram.broadcast_recipients where broadcast_id = %s"
     assert school.world.sql(stored, broadcast) == [(recipients, recipients)]
-    assert (
-        recipients >= STUDENTS // 50
-    )  # The smallest audiences are the students at one of the 50 stages of the course.
+    # The smallest audiences are the students at one of the 50 stages of the course, unless it is closed for them.
+    ((closed,),) = school.world.sql("select count(*) from accounts.course_closures")
+    assert recipients >= STUDENTS // 50 - closed
 
 
 @pytest.mark.parametrize("role", STAFF)

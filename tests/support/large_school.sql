@@ -7,10 +7,11 @@ create temp table people on commit drop as
 analyze people;
 
 -- Learning: one in seven is inactive, one in eleven has passed nothing for ten days, and one in nine watches videos
--- here.
+-- here. For a few, the course is closed.
 update learning.enrollments set last_viewed = now() - interval '20 days' where mod(stepik_user_id - %(first)s, 7) = 6;
 update learning.lesson_progress set earliest_passed_at = now() - interval '10 days', latest_passed_at = now() - interval '10 days'
  where passed and mod(stepik_user_id - %(first)s, 11) = 10;
+insert into accounts.course_closures (user_id, course_id) select user_id, %(course)s from people where mod(n, 700) = 500;
 insert into accounts.lesson_views (course_id, lesson_id, user_id)
   select course_id, lesson_id, user_id from people join access.grants using (user_id) where mod(n, 9) = 0;
 insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at)
