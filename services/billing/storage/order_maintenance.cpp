@@ -33,7 +33,8 @@ constexpr db::statement mark_reminded{"billing.mark_reminded", R"(
         order by ends_at limit $1 for no key update skip locked))
     returning o.*, (select code from billing.promo_codes where code_id = o.code_id),
       (o.contents -> 0 ->> 'course_id')::bigint as first_course,
-      ends_at > now() and not exists (select from billing.orders n where n.user_id = o.user_id
+      ends_at > now() and not billing.has_closed_course(o.user_id, o.contents)
+        and not exists (select from billing.orders n where n.user_id = o.user_id
         and billing.is_repeat_purchase(n, o) and n.state = 'paid' and n.ends_at > o.ends_at)
         and not exists (select from billing.v_subscriptions s
           where s.user_id = o.user_id and s.product_id = o.product_id and s.state <> 'cancelled') as matters,

@@ -175,6 +175,11 @@ TEST_CASE("a monthly renewal starts at the end of the term, and the buyer is rem
     CHECK(remind() == 1);
     CHECK(remind() == 0);
     CHECK(s.query_value(last_notification) == "Your access to “{title}” expires soon");
+    s.sql("insert into accounts.course_closures select id, 5 from accounts.users;"
+          "update billing.orders set is_expiry_reminder_sent = false; delete from billing.outbox");
+    remind();
+    CHECK(s.query_number("select count(*) from billing.outbox") == 0); // the renewal would be refused
+    s.sql("delete from accounts.course_closures");
     s.sql("insert into billing.product_contents values ('" + shop_fixture::uuid_text(s.products["month"]) +
           "', 5, 52, null)"); // the seller has added something to it
     const auto second = s.place_order_or_throw(anna, "month");

@@ -70,9 +70,13 @@ constexpr db::statement expedite_lookups{"learning.expedite_lookups", R"(
       and due_at > now()
       and stepik_user_id in (select stepik_user_id from accounts.v_online_students))"};
 
-// A student whose token was lost has been notified of that.
+// A student whose token was lost has been notified of that. One for whom the course is closed is asked after its
+// reopening.
 constexpr db::statement mark_unconnected{"learning.mark_unconnected", R"(
-    with ended as (
+    with closed as (
+      select stepik_user_id from accounts.v_course_closures
+      where course_id = $1 and stepik_user_id is not null),
+    ended as (
       update enrollments
       set unconnected_since = null
       where course_id = $1
@@ -84,6 +88,7 @@ constexpr db::statement mark_unconnected{"learning.mark_unconnected", R"(
             and (exists (
                 select from student_tokens t
                 where t.stepik_user_id = e.stepik_user_id and t.lost_at is null)
+              or stepik_user_id in (table closed)
               or not exists (
                 select from accounts.v_students u
                 where u.stepik_user_id = e.stepik_user_id))
@@ -98,6 +103,7 @@ constexpr db::statement mark_unconnected{"learning.mark_unconnected", R"(
         and not e.is_teacher
         and (t.stepik_user_id is null or t.lost_at is not null)
         and e.unconnected_since is null
+        and e.stepik_user_id not in (table closed)
       limit 2000
       for update of e skip locked)
     update enrollments e

@@ -90,7 +90,10 @@ constexpr db::statement discard_tokens{"learning.discard_tokens", R"(
     join enrollments e using (stepik_user_id)
     join v_token_courses c using (course_id)
     where e.left_at is null and not e.is_teacher
-    order by e.course_id
+      and not exists (
+        select from accounts.v_course_closures k
+        where k.user_id = g.user_id and k.course_id = e.course_id)
+    order by e.last_viewed desc nulls last, e.course_id
     limit 1)"};
 
 constexpr db::statement delete_tokens{"learning.delete_tokens", R"(

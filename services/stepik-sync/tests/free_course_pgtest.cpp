@@ -156,6 +156,23 @@ TEST_CASE_METHOD(free_course, "two instances refresh a student's token once", "[
     CHECK(query_value("select count(*) from student_tokens") == "0");
 }
 
+TEST_CASE_METHOD(free_course, "a closed course asks nobody to connect Stepik until it is reopened", "[free]")
+{
+    run_lookups();
+    sql("insert into accounts.course_closures select id, course_id from accounts.users, enrollments");
+    stub.access_tokens.clear();
+    stub.refresh_tokens.clear();
+    CHECK(poll_student() == stepik_errc::not_connected);
+    sql("delete from accounts.stepik_connections; delete from student_tokens");
+    run_full_sweep();
+    CHECK(take_events({"notification_requested"}).empty());
+    CHECK(query_value("select count(*) from v_unconnected_students") == "0");
+
+    sql("delete from accounts.course_closures");
+    run_full_sweep();
+    CHECK(take_events({"notification_requested"}).size() == 1);
+}
+
 TEST_CASE_METHOD(free_course, "a revoked token causes one notification and loses no progress", "[free]")
 {
     run_lookups();
