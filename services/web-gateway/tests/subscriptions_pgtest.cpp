@@ -299,6 +299,7 @@ TEST_CASE("a lesson plays for anonymous visitors only while it is selected and h
     c.sign_in();
     CHECK(c.b.get("/lessons/504?course=5").contains("Watch this free lesson"));
     c.g.sql("update fixture.v_structure set is_removed = true where lesson_id = 503;"
+            "delete from catalog.lesson_media where lesson_id = 503;"
             "update catalog.lesson_media set former_lesson_ids = '{503}' where lesson_id = 504");
     CHECK(anonymous.get("/free/5/503").contains("987654321")); // the link of a deleted lesson
 
