@@ -383,6 +383,23 @@ TEST_CASE(
     CHECK(page_has(table, ",,500.00,RUB"));
 }
 
+TEST_CASE("the seller refunds the rest after a partial refund that revoked access", "[seller]")
+{
+    seller_fixture shop;
+    const auto order = shop.add_order();
+    shop.fake_api.simulate_payment(shop.begin_payment(order, "yookassa"));
+    shop.run_worker_until([&] { return shop.query_order_state(order) == "paid"; });
+    const auto path = "/orders/" + base::to_string(order);
+    for (const auto* amount : {"500", "1000"}) {
+        CHECK_THAT(shop.get_page(shop.author, path), Catch::Contains("Issue refund"));
+        CHECK(shop.post_sales_form(shop.author, path + "/refund",
+                  {{"once", shop.new_id()}, {"amount", amount}, {"reason", "asked"},
+                      {"revokes_access", "on"}}) == 303);
+    }
+    CHECK_THAT(shop.get_page(shop.author, path), !Catch::Contains("id=\"refund\""));
+    CHECK(shop.ledger_balance("sales") == "0");
+}
+
 TEST_CASE("the seller records the rest of a short transfer, once", "[seller]")
 {
     seller_fixture shop;

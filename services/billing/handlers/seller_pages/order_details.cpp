@@ -282,10 +282,13 @@ struct order_presenter : shop_translator
         }
         if (all.parts > 0)
             data["left"] = amount_for("refund", all);
+        // A partial refund may have revoked access, and the seller can still refund the rest.
+        const bool is_paid = w.order.state == order_state::paid;
+        data["is_refundable"] = is_paid || (w.order.state == order_state::refunded && all.parts > 0);
         all.parts -= w.order.withheld_amount;
         const bool is_in_stars = all.currency == currency::stars && w.order.total.parts > 0;
         data["is_in_stars"] = is_in_stars;
-        if (const int quantity = w.order.quantity - w.order.returned; quantity > 1 && !is_in_stars)
+        if (const int quantity = w.order.quantity - w.order.returned; is_paid && quantity > 1 && !is_in_stars)
             data["piece"] = {{"seen", w.order.returned}, {"of", quantity},
                 {"share", all.parts > 0 ? money_text(prorate_amount(all, 1, quantity)) : std::string()},
                 {"was_sent", sent.form == "piece"},
@@ -357,9 +360,10 @@ async::task<http::response> render_order_page(
             {"status", subscription_label(presenter, *s)},
             {"offers_refund", w.may_refund && w.is_refund_offered},
             {"may_end", w.may_refund && !s->is_cancelled()}};
-    if (o.ends_at && o.paid_at)
+    if (o.ends_at && o.state == order_state::paid)
         data["ends"] = presenter.format_expiry(*o.ends_at);
-    data["unlock_description"] = unlock_mode_text(presenter, o.opens);
+    if (o.state != order_state::refunded)
+        data["unlock_description"] = unlock_mode_text(presenter, o.opens);
     if (w.to_enrol)
         data["to_enrol"] = presenter.text(
             w.to_enrol->has_stepik
