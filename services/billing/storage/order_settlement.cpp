@@ -110,7 +110,7 @@ constexpr db::statement delete_entitlements{"billing.delete_entitlements", R"(
     select course_id from ended union select course_id from billing.v_bought_goods where order_id = $1)"};
 
 constexpr db::statement select_refund_succeeded{"billing.select_refund_succeeded", R"(
-    select o.*, (select code from billing.promo_codes where code_id = o.code_id), r.amount, r.decided_by,
+    select o.*, (select code from billing.promo_codes where code_id = o.code_id), r.amount, r.decided_by, r.detail,
       (select min((c ->> 'course_id')::bigint) from jsonb_array_elements(o.contents) c) as course_id
     from billing.refunds r join billing.payments p using (payment_id) join billing.orders o using (order_id) where refund_id = $1)"};
 
@@ -364,10 +364,13 @@ void notify_refund_completed(db::transaction& tx, const base::uuid& refund_id, c
     const auto r = tx.exec(select_refund_succeeded, refund_id)[0];
     const auto o = read_order(r);
     const money amount{db::get<std::int64_t>(r, "amount"), o.total.currency};
+    const bool is_mistake = db::get<std::string>(r, "detail") == never_arrived;
     outbox::add(tx, service,
         order_notification(events::sender::reply(), o, "refund/" + base::to_string(refund_id),
-            say("{amount} refunded"),
-            say("Your refund for “{title}” may take a few days to appear on your statement."),
+            is_mistake ? say("A correction to your order for “{title}”") : say("{amount} refunded"),
+            is_mistake
+                ? say("The seller recorded {amount} by mistake. This money did not arrive, so it is not refunded.")
+                : say("Your refund for “{title}” may take a few days to appear on your statement."),
             {{"amount", format_amount_for_buyer(tx, o, amount.parts)}, {"title", o.title}}),
         because);
     if (db::get<std::string>(r, "decided_by") == service)

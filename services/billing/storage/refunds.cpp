@@ -168,6 +168,15 @@ std::string order_audit_target(db::transaction& tx, const base::uuid& seller_id,
     return seller_audit_target(tx, seller_id, "order/" + std::to_string(number));
 }
 
+void close_stuck_refund(
+    db::transaction& tx, const site::actor& by, const locked_refund& held, std::string_view detail)
+{
+    const auto& r = held.refund;
+    tx.exec(update_sent_manually, r.refund_id, detail, transition_for(refund_trigger::returned).to);
+    post_to_ledger(tx, held.of, r.provider, refund_sent_entries(r.refund_id, r.amount));
+    notify_refund_completed(tx, r.refund_id, site::cause_of(by));
+}
+
 } // namespace
 
 std::vector<refund> issue_refund(db::transaction& tx, const site::actor& by, const refund_decision& d)
@@ -244,14 +253,24 @@ void mark_refunded_manually(
 {
     if (proof.empty())
         throw validation_error("proof", say("Enter a reference number, date or link for the refund."));
-    const auto [r, of, number] = lock_stuck_refund(tx, refund_id);
-    tx.exec(update_sent_manually, refund_id, proof, transition_for(refund_trigger::returned).to);
-    post_to_ledger(tx, of, r.provider, refund_sent_entries(refund_id, r.amount));
-    notify_refund_completed(tx, refund_id, site::cause_of(by));
-    site::write_audit(tx, service, by, "refund.mark_sent", order_audit_target(tx, of.seller_id, number),
-        nullptr,
-        {{"amount", to_decimal_string(r.amount)}, {"currency", to_string(r.amount.currency)},
-            {"proof", proof}});
+    const auto held = lock_stuck_refund(tx, refund_id);
+    const auto& amount = held.refund.amount;
+    close_stuck_refund(tx, by, held, proof);
+    site::write_audit(tx, service, by, "refund.mark_sent",
+        order_audit_target(tx, held.of.seller_id, held.order_number), nullptr,
+        {{"amount", to_decimal_string(amount)}, {"currency", to_string(amount.currency)}, {"proof", proof}});
+}
+
+void mark_never_arrived(db::transaction& tx, const site::actor& by, const base::uuid& refund_id)
+{
+    const auto held = lock_stuck_refund(tx, refund_id);
+    const auto& amount = held.refund.amount;
+    if (held.refund.provider != "transfer") // a provider has confirmed every other payment
+        throw site::not_found("Refund not found.", "id");
+    close_stuck_refund(tx, by, held, never_arrived);
+    site::write_audit(tx, service, by, "payment.reverse",
+        order_audit_target(tx, held.of.seller_id, held.order_number), nullptr,
+        {{"amount", to_decimal_string(amount)}, {"currency", to_string(amount.currency)}});
 }
 
 // The provider rejected the old request, so that request can't take effect any more, and a new key is safe.

@@ -19,6 +19,8 @@ namespace coursegate::billing {
 
 // refunds.decided_by of a refund that was made in the provider's dashboard.
 inline constexpr std::string_view decided_by_provider = "provider";
+// refunds.detail of a refund that only reverses a bank transfer, or a part of one, that staff recorded by mistake.
+inline constexpr std::string_view never_arrived = "never_arrived";
 
 struct refund
 {
@@ -74,6 +76,9 @@ std::vector<stuck_refund> list_stuck_refunds(db::transaction& tx, const base::uu
 void mark_refunded_manually(
     db::transaction& tx, const site::actor& by, const base::uuid& refund_id, const std::string& proof);
 void retry_refund(db::transaction& tx, const site::actor& by, const base::uuid& refund_id);
+// The money of this stuck refund never arrived, so nothing is sent. The ledger keeps the mistake and its reversal.
+// Throws `request_error` like mark_refunded_manually(), and also unless the payment is a bank transfer.
+void mark_never_arrived(db::transaction& tx, const site::actor& by, const base::uuid& refund_id);
 
 // ---- For the payment worker ----
 

@@ -381,6 +381,17 @@ TEST_CASE(
     const auto table = o.gateway.get(o.author, "/admin/sales/csv?from=2020-01-01&to=2090-01-01").text;
     CHECK(page_has(table, ",1500.00,,RUB"));
     CHECK(page_has(table, ",,500.00,RUB"));
+
+    // The 3,000 was a typing error.
+    const std::string surplus = "select refund_id from billing.refunds where state = 'stuck'";
+    o.run_worker_until([&] { return o.query_value("select count(*) from (" + surplus + ") r") == "1"; });
+    CHECK_THAT(o.get_page(o.author, its_page), Catch::Contains("never arrived") && !Catch::Contains("Retry"));
+    CHECK(o.post_sales_form(o.author, its_page + "/returned",
+              {{"once", o.new_id()}, {"refund", o.query_value(surplus)}, {"what", "never_arrived"}}) == 303);
+    CHECK(page_has(o.get_page(o.author, its_page), "was recorded by mistake"));
+    CHECK(o.query_value("select count(*) from billing.outbox where body like '%by mistake%'") == "1");
+    CHECK(o.query_order_state(too_dear) == "paid");
+    CHECK(o.ledger_balance("provider") == "250000");
 }
 
 TEST_CASE("the seller refunds the rest after a partial refund that revoked access", "[seller]")

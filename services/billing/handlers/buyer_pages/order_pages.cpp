@@ -175,7 +175,8 @@ bool shows_refund_message(const purchase_view& v)
 {
     const auto stage = v.current_status();
     return (stage == purchase_status::refunded || stage == purchase_status::already_owned) &&
-           v.refunds.size() == 1 && v.refunds.front().state != refund_state::stuck;
+           v.refunds.size() == 1 && v.refunds.front().state != refund_state::stuck &&
+           v.refunds.front().detail != never_arrived;
 }
 
 status_message refund_message(const site::page_translator& tr, const purchase_view& v)
@@ -203,7 +204,11 @@ std::string refund_status_text(const site::page_translator& tr, const refund& r,
         return tr.text(
             say("Your refund of {amount} is on its way. It may take a few days to arrive."), amount);
     case refund_state::returned:
-        return tr.text(say("{amount} was refunded to you."), amount);
+        return tr.text(
+            r.detail == never_arrived
+                ? say("The seller recorded {amount} by mistake. This money did not arrive, so it is not refunded.")
+                : say("{amount} was refunded to you."),
+            amount);
     case refund_state::stuck:
         break;
     }
@@ -470,7 +475,8 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
     if (!shows_refund_message(v))
         for (const auto& r : v.refunds)
             data["returns"].push_back({{"sentence", refund_status_text(tr, r, v)},
-                {"why", r.is_automatic ? tr.text(buyer_refund_reason(r)) : std::string()}});
+                {"why", r.is_automatic && r.detail != never_arrived ? tr.text(buyer_refund_reason(r))
+                                                                    : std::string()}});
     data["has_receipt"] = v.order.paid_at.has_value() && v.order.total.parts > 0;
     data["seller"] = v.sold_by ? v.sold_by->name : std::string();
     add_paid_order_data(data, tr, v.after);

@@ -157,22 +157,25 @@ async::task<http::response> handle_confirm_bank_transfer(
     co_return co_await apply_order_action(ctx, request, who, call, change, empty_refund_fields);
 }
 
-// Resolves a stuck refund: staff have sent the money manually, or ask for a retry at the provider.
+// Resolves a stuck refund: staff have sent the money manually, ask for a retry at the provider, or had recorded a
+// transfer by mistake.
 async::task<http::response> handle_resolve_stuck_refund(
     const context& ctx, http::request& request, const visitor& who)
 {
     auto f = site::submitted_form(request);
     const auto call = site::form_idempotency_key(who, request, f);
     const auto refund_id = site::validate_uuid(f.text("refund"), "refund");
-    const bool again = f.text("what") == "again";
+    const auto what = f.text("what");
     const auto proof = f.text_or("proof", "");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     const order_change change = [&](db::transaction& tx, const order& o) {
         require_belongs_to_order(
             contains_id(list_order_refunds(tx, o.order_id), &refund::refund_id, refund_id));
-        if (again)
+        if (what == "again")
             retry_refund(tx, by, refund_id);
+        else if (what == never_arrived)
+            mark_never_arrived(tx, by, refund_id);
         else
             mark_refunded_manually(tx, by, refund_id, validate_form_line(proof, "proof", 500));
     };

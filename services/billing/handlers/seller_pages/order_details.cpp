@@ -131,7 +131,10 @@ struct order_presenter : shop_translator
                                                 : r.reason;
             add(r.decided_at, text(say("Refund of {total} started: {why}"),
                                   {{"total", money_text(r.amount)}, {"why", why}}));
-            add(r.returned_at, text(say("{total} refunded to the buyer"), {{"total", money_text(r.amount)}}));
+            add(r.returned_at,
+                text(r.detail == never_arrived ? say("{total} was recorded by mistake and never arrived")
+                                               : say("{total} refunded to the buyer"),
+                    {{"total", money_text(r.amount)}}));
         }
         for (const auto& one : w.disputes) {
             add(one.opened_at, text(say("Dispute opened for {total}"), {{"total", money_text(one.amount)}}));
@@ -185,7 +188,7 @@ struct order_presenter : shop_translator
         for (const auto& r : w.refunds)
             if (r.state == refund_state::stuck)
                 out.push_back({{"refund_id", base::to_string(r.refund_id)}, {"total", money_text(r.amount)},
-                    {"payment_method", provider_label(r.provider)},
+                    {"payment_method", provider_label(r.provider)}, {"is_transfer", r.provider == "transfer"},
                     {"cause", r.detail == "manual" ? std::string() : text(refund_failure_text(r.detail))},
                     {"detail", r.detail == "manual" ? std::string() : r.detail}});
         return out;
