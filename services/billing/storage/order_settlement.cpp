@@ -101,6 +101,9 @@ constexpr db::statement expire_redundant_orders{"billing.expire_redundant_orders
       and not exists (select from billing.ledger l where l.order_id = o.order_id)
     returning o.order_id)"};
 
+constexpr db::statement select_awaited_transfer{"billing.select_awaited_transfer",
+    "select from billing.payments where order_id = $1 and state = 'open' and payment_instructions <> ''"};
+
 constexpr db::statement update_state{
     "billing.update_state", "update billing.orders set state = $2 where order_id = $1"};
 
@@ -347,6 +350,13 @@ void cancel_order(db::transaction& tx, const site::actor& by, const base::uuid& 
     site::write_audit(tx, service, by, "order.cancel",
         seller_audit_target(tx, o.seller_id, "order/" + std::to_string(o.number)),
         {{"state", base::name_of(o.state)}}, {{"state", base::name_of(*next)}});
+    // The buyer has the bank details, and nothing else would stop the transfer.
+    if (!tx.exec(select_awaited_transfer, order_id).empty())
+        outbox::add(tx, service,
+            order_notification(events::sender::reply(), o, "cancelled", say("The order was cancelled"),
+                say("Do not send the transfer for “{title}”. If you already have, the seller will refund it."),
+                {}),
+            site::cause_of(by));
     settle_order(tx, order_id, site::cause_of(by));
 }
 

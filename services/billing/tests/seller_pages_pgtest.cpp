@@ -431,6 +431,17 @@ TEST_CASE("the seller records the rest of a short transfer, once", "[seller]")
     CHECK(shop.ledger_balance("provider") == "150000");
 }
 
+TEST_CASE("a buyer is told not to send the transfer for a cancelled order", "[seller]")
+{
+    seller_fixture shop;
+    const auto order = shop.add_order();
+    shop.begin_payment(order, "transfer");
+    const auto path = "/orders/" + base::to_string(order);
+    CHECK(shop.post_sales_form(shop.author, path + "/cancel", {{"once", shop.new_id()}}) == 303);
+    CHECK(shop.query_value("select count(*) from billing.outbox where body like '%Do not send%'") == "1");
+    CHECK(page_has(shop.get_page(shop.author, path), "you will have to refund this money"));
+}
+
 TEST_CASE("a new product's form begins with the shop's usual currency, in every language", "[seller]")
 {
     seller_fixture shop;

@@ -394,6 +394,7 @@ async::task<http::response> render_order_page(
     if (o.state == order_state::open && w.missing.parts > 0 && w.missing.parts < o.total.parts)
         data["missing"] = presenter.money_text(w.missing);
     data["is_paid"] = o.state == order_state::paid;
+    data["is_cancelled"] = o.state == order_state::cancelled;
     data["receipt_reminders"] = presenter.receipt_reminders_json(w);
     presenter.add_refund_and_dispute_forms(data, w, entered);
     co_return render_sales_page(ctx, who, "sales_order", data);
