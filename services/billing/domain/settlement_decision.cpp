@@ -14,8 +14,10 @@ settlement decide_settlement(const settlement_input& o)
     if (!next_state(o.state, order_trigger::fully_paid))
         return back(o.state == order_state::cancelled ? auto_refund_reason::cancelled
                                                       : auto_refund_reason::paid_twice);
-    if (o.at_hand < o.total)
-        return o.state == order_state::open ? settlement{} : back(auto_refund_reason::underpaid);
+    if (o.at_hand < o.total && o.state == order_state::open)
+        return {};
+    if (o.at_hand < o.total) // the end of a sale closes its orders before their deadline
+        return back(o.is_off_sale ? auto_refund_reason::cancelled : auto_refund_reason::underpaid);
     if (o.total == 0 && o.state != order_state::open) // a free waitlist offer that nobody has taken
         return back(auto_refund_reason::underpaid);
     if (o.is_owned)

@@ -61,6 +61,11 @@ constexpr db::statement blank_requests{"billing.blank_requests",
 
 } // namespace
 
+bool is_event_cancelled(db::transaction& tx, const base::uuid& product_id)
+{
+    return !tx.exec(select_is_cancelled, product_id).empty();
+}
+
 refund_request_status load_refund_request(db::transaction& tx, const order& o)
 {
     const auto found = tx.exec(select_request, o.order_id);
@@ -87,7 +92,7 @@ refund_request_status load_refund_request(db::transaction& tx, const order& o)
             percent = 100;
         // The refund schedule is for a buyer who changes their mind, and does not cut the price of what the seller has
         // cancelled.
-        if (*percent < 100 && !tx.exec(select_is_cancelled, o.product_id).empty())
+        if (*percent < 100 && is_event_cancelled(tx, o.product_id))
             percent = 100;
         const auto kept =
             prorate_amount(o.total, o.quantity - o.returned, o.quantity).parts * (100 - *percent) / 100;

@@ -17,6 +17,9 @@ namespace coursegate::billing {
 // Column: billing.refund_requests.state.
 BOOST_DEFINE_ENUM_CLASS(refund_request_state, requested, granted, declined)
 
+// Whether the product is a ticket to an event that its seller has cancelled.
+bool is_event_cancelled(db::transaction& tx, const base::uuid& product_id);
+
 // The status of an order's refund request.
 struct refund_request_status
 {

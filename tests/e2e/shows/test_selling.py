@@ -134,6 +134,8 @@ def test_changes_and_cancellation_reach_buyers_and_the_waitlist(school):
     assert " 403 " in expect_rejection(lambda: member.send(cancel, cancel, refund="yes"))
     assert re.search(r"К возврату: 2 билета на 1\s000\s₽", member.send(cancel, cancel))
     assert cancel in author.get("/admin")
+    purchase = re.search(r"/purchases/[0-9a-f-]{36}", buyer.get("/purchases"))[0]
+    eventually(120, "the order says so", lambda: "Продавец ещё не вернул деньги" in buyer.get(purchase))
     world.control("PUT", "/settings", {"yookassa_refunds": "canceled"})
     author.send(cancel, cancel, refund="yes")
     order = eventually(

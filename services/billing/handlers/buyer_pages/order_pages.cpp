@@ -68,6 +68,7 @@ struct purchase_view
     std::optional<seller> sold_by;
     std::string stream_path; // of the stream whose offer led here
     bool is_owned = false;   // the buyer owns the same through another order
+    bool is_event_cancelled = false;
     std::optional<missing_enrollment> to_enrol;
     std::vector<waitlist_entry> waitlist_entries; // for the same product
     std::vector<std::string> in_test_mode;        // providers; read for staff only
@@ -133,6 +134,8 @@ purchase_view load_purchase_view(db::transaction& tx, const visitor& who, const 
     if (out.order.email.empty() && who.email.empty())
         std::erase_if(out.payment_methods, provider_needs_email);
     out.what = find_product(tx, out.order.product_id);
+    if (out.what && !out.what->listing_path.empty() && !out.what->event_starts_at)
+        out.is_event_cancelled = is_event_cancelled(tx, out.order.product_id);
     out.parts = load_product_contents(tx, {out.order.product_id});
     if (out.what && out.what->is_sold_per_unit)
         out.items = load_item_descriptions(tx, out.order.product_id, who.user_id);
@@ -295,6 +298,9 @@ status_message purchase_status_message(
             tr.text(say("We received part of your payment. Pay the rest by {by}, or it will be refunded."),
                 {{"by", by}})};
     case purchase_status::active:
+        if (v.is_event_cancelled)
+            return {tr.text(say("Event cancelled")),
+                v.order.total.parts > 0 ? tr.text(say("The seller has not refunded this order yet.")) : ""};
         if (v.order.begins_at && *v.order.begins_at > tr.now())
             return {tr.text(say("Paid")),
                 tr.text(say("Your renewal starts on {day}."), {{"day", tr.format_day(*v.order.begins_at)}})};
@@ -444,8 +450,8 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
         {"heading", message.heading}, {"sentence", message.sentence}, {"path", path},
         {"number", std::to_string(v.order.number)}, {"left", format_money(v.left, tr.language())},
         {"price", format_price(tr, v.order.total)}, {"waits", is_awaiting_provider(stage)},
-        {"is_open", stage == purchase_status::active}, {"is_complimentary", v.order.is_complimentary},
-        {"is_test", v.order.is_test}};
+        {"is_open", stage == purchase_status::active && !v.is_event_cancelled},
+        {"is_complimentary", v.order.is_complimentary}, {"is_test", v.order.is_test}};
     add_payment_data(data, tr, v, leads_on);
     if (v.allows_custom_amount())
         data["back"] = {{"action_path", v.what->listing_path}, {"what", v.what->listing_title}};
