@@ -56,8 +56,10 @@ try {
     site::inner_server inner_server{daemon, inner_settings, pages, routes(context)};
     daemon.run_periodically(std::chrono::hours(1), "old-files",
         [&db]() -> async::task<void> { co_await db.transact(purge_old_files); });
-    daemon.run_periodically(std::chrono::minutes(5), "waiting-work",
-        [&db]() -> async::task<void> { co_await db.transact(notify_pending_reviews); });
+    daemon.run_periodically(std::chrono::minutes(5), "waiting-work", [&db]() -> async::task<void> {
+        co_await db.transact(cancel_refunded_tasks);
+        co_await db.transact(notify_pending_reviews);
+    });
     daemon.run_periodically(
         std::chrono::minutes(5), "stored-bytes", [&db, &storage_limits]() -> async::task<void> {
             co_await db.transact([&](db::transaction& tx) { measure_storage_usage(tx, storage_limits); });

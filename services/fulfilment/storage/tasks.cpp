@@ -62,6 +62,14 @@ constexpr db::statement clear_early_reasons{"fulfilment.clear_early_reasons", R"
 constexpr db::statement select_open_of_buyer{"fulfilment.select_open_of_buyer",
     "select task_id from fulfilment.tasks where user_id = $1 and state in ('waiting', 'leased', 'failed')"};
 
+// A buyer who has another purchase of the package keeps the task.
+constexpr db::statement select_refunded{"fulfilment.select_refunded", R"(
+    select t.task_id from fulfilment.tasks t
+    join billing.v_goods_sales s on s.order_id = t.order_id and s.item_id = t.package_id
+    where t.state = 'waiting' and s.state = 'refunded' and not exists (select from billing.v_bought_goods b
+      where b.user_id = t.user_id and b.item_id = t.package_id and b.since <= now() and coalesce(b.until > now(), true))
+    order by t.task_id)"};
+
 constexpr db::statement select_email{
     "fulfilment.select_email", "select email from accounts.v_emails where user_id = $1"};
 
@@ -196,6 +204,14 @@ void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_r
             "Enter a reason. The buyer will see it.", "reason");
     if (!try_cancel_task(tx, by, task_id, reason))
         throw request_error(error_kind::conflict, slug::task_state, "This task has ended.", "task_id");
+}
+
+void cancel_refunded_tasks(db::transaction& tx)
+{
+    site::actor by;
+    by.who = service;
+    for (const auto& r : tx.exec(select_refunded))
+        cancel_queued_task(tx, by, db::get<base::uuid>(r, "task_id"));
 }
 
 std::optional<task_file> find_task_file(db::transaction& tx, const base::uuid& task_id)

@@ -108,6 +108,8 @@ void requeue_task(
     db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& task_id);
 void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
     const base::uuid& task_id, const std::string& reason);
+// Cancels the waiting tasks of refunded orders. A review that has begun goes on.
+void cancel_refunded_tasks(db::transaction& tx);
 
 // ---- Attachments ----
 

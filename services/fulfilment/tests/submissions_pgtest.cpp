@@ -81,6 +81,29 @@ TEST_CASE("withdrawing an unclaimed task restores its unit")
     CHECK_THROWS_AS(cancel(anna, first), site::request_error);
 }
 
+TEST_CASE("a refund cancels the order's waiting tasks, unless the buyer has bought the package again")
+{
+    homework_fixture w;
+    const auto anna = w.add_buyer();
+    w.sell_package(anna);
+    const auto t = *w.submit_homework(anna).created;
+    const auto state_after_job = [&] {
+        w.transact(cancel_refunded_tasks);
+        return w.reload_task(t).state;
+    };
+    w.sql(
+        "create table billing.test_sales as select * from billing.v_goods_sales;"
+        "create or replace view billing.v_goods_sales as select * from billing.test_sales;"
+        "insert into billing.test_sales (order_id, item_id, state) select order_id, item_id, 'paid' from billing.test_goods;"
+        "update billing.test_goods set until = now()");
+    CHECK(state_after_job() == task_state::waiting); // the term is over, but was paid for
+    w.sql("update billing.test_sales set state = 'refunded'; delete from billing.test_goods");
+    w.sell_package(anna);
+    CHECK(state_after_job() == task_state::waiting);
+    w.sql("delete from billing.test_goods");
+    CHECK(state_after_job() == task_state::cancelled);
+}
+
 TEST_CASE("a package that was not bought or has expired can't be used")
 {
     homework_fixture w;
