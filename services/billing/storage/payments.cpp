@@ -37,7 +37,8 @@ constexpr db::statement mark_test_order{
     "billing.mark_test_order", "update billing.orders set is_test = $2 where order_id = $1"};
 
 constexpr db::statement select_method{"billing.select_method",
-    "select account_id, is_test, now() + payment_window as until from billing.provider_accounts"
+    "select account_id, is_test, billing.payment_deadline($5, provider, payment_window) as until"
+    " from billing.provider_accounts"
     " where seller_id = $1 and is_enabled and $2 = any (currencies) and provider = $3"
     " and (not is_test or billing.may_pay_in_test_mode($4, seller_id))"};
 
@@ -69,7 +70,8 @@ constexpr db::statement insert_first_payment{"billing.insert_first_payment", R"(
         and not (o.holds_seats and a.provider = 'transfer')
         and (not a.is_test or billing.may_pay_in_test_mode(o.user_id, a.seller_id))
       returning account_id)
-    update billing.orders set expires_at = case when holds_seats then expires_at else greatest(expires_at, now() + payment_window) end,
+    update billing.orders set expires_at = case when holds_seats then expires_at
+        else greatest(expires_at, billing.payment_deadline($2, a.provider, payment_window)) end,
       is_test = a.is_test
     from wanted join billing.provider_accounts a using (account_id)
     where order_id = $2 and (a.is_test or not holds_seats and expires_at < now() + payment_window))"};
@@ -146,7 +148,8 @@ payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, 
     const auto missing = amount_due(tx, o);
     if (missing.parts <= 0)
         throw validation_error("payment_method", say("No payment is due for this order."));
-    const auto found = tx.exec(select_method, o.seller_id, to_string(missing.currency), method, o.user_id);
+    const auto found =
+        tx.exec(select_method, o.seller_id, to_string(missing.currency), method, o.user_id, order_id);
     if (found.empty())
         throw validation_error("payment_method", say("The seller does not accept this payment method."));
     if (o.holds_seats && is_slow_payment_method(method))

@@ -442,6 +442,15 @@ TEST_CASE("a buyer is told not to send the transfer for a cancelled order", "[se
     CHECK(page_has(shop.get_page(shop.author, path), "you will have to refund this money"));
 }
 
+TEST_CASE("a transfer is due by the product's last day", "[seller]")
+{
+    seller_fixture shop;
+    shop.sql("update billing.products set term = 'until', until = now() + interval '5 hours';"
+             "update billing.provider_accounts set payment_window = interval '3 days'");
+    shop.add_payment(shop.add_order(), "transfer");
+    CHECK(shop.query_value("select expires_at = until from billing.orders") == "t");
+}
+
 TEST_CASE("a new product's form begins with the shop's usual currency, in every language", "[seller]")
 {
     seller_fixture shop;

@@ -10,6 +10,19 @@ begin
     return billing.can_manage_shop(person, seller, '{sales,free_access}');
 end $$;
 
+-- A bank transfer may take days, but money is refunded once the access period or the sale of tickets has ended. In
+-- plpgsql, so that other payments plan none of this.
+create or replace function payment_deadline(of_order uuid, provider text, payment_window interval) returns timestamptz
+language plpgsql stable as $$
+begin
+    if provider <> 'transfer' then
+        return now() + payment_window;
+    end if;
+    return (select least(now() + payment_window, o.until,
+            (select min(l.sells_until) from billing.v_listings l where l.item_id = o.product_id))
+        from billing.orders o where o.order_id = of_order);
+end $$;
+
 -- A ledger transaction is inserted by a single statement.
 create or replace function check_ledger_balance() returns trigger language plpgsql as $$
 declare
