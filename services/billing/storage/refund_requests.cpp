@@ -82,6 +82,7 @@ refund_request_status load_refund_request(db::transaction& tx, const order& o)
             out.left.parts -= r.amount.parts;
             has_refund_since = has_refund_since || r.decided_at >= requested_at;
         }
+    out.left.parts = std::min(out.left.parts, refundable_amount(tx, o).parts); // a bank may hold the rest
     out.is_used = !tx.exec(select_is_used, o.order_id).empty();
     out.consequences = db::column<std::string>(tx.exec(select_consequences, o.order_id), "on_refund");
     const bool is_used_up = (o.ends_at && *o.ends_at <= base::now()) || out.is_used;

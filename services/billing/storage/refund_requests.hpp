@@ -28,7 +28,7 @@ struct refund_request_status
     std::string answer; // why the seller declined
     bool can_request = false;
     bool is_pending = false; // awaiting the seller's decision
-    money left;              // paid and not refunded
+    money left;              // paid, and neither refunded nor disputed
     // By the refund schedule that held when the order was placed, on the day of asking; nothing: there is no refund
     // schedule.
     std::optional<money> due{};

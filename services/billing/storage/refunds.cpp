@@ -231,6 +231,11 @@ void refund_surplus(
         tx, refundable_balances(tx, order_id, surplus.currency), surplus, std::string(service), reason);
 }
 
+money refundable_amount(db::transaction& tx, const order& o)
+{
+    return {total_balance(refundable_balances(tx, o.order_id, o.total.currency)), o.total.currency};
+}
+
 std::vector<refund> list_order_refunds(db::transaction& tx, const base::uuid& order_id)
 {
     std::vector<refund> out;

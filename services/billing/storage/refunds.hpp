@@ -59,6 +59,9 @@ money refund_prorated_share(db::transaction& tx, const site::actor& by, const or
 void refund_surplus(
     db::transaction& tx, const base::uuid& order_id, const money& surplus, const std::string& reason);
 
+// What issue_refund() accepts at most: the money that is neither refunded nor disputed.
+money refundable_amount(db::transaction& tx, const order& o);
+
 std::vector<refund> list_order_refunds(db::transaction& tx, const base::uuid& order_id); // the newest first
 
 struct stuck_refund

@@ -1,3 +1,4 @@
+#include "storage/disputes.hpp"
 #include "storage/order_maintenance.hpp"
 #include "storage/prepayment_final_receipts.hpp"
 #include "storage/refund_requests.hpp"
@@ -374,6 +375,12 @@ TEST_CASE("a refund request uses the schedule in force at the order, and is refu
     CHECK(asks(s.anna) == 422); // used up
     s.sql("update billing.orders set ends_at = null");
     CHECK(page_contains(s.get_page(purchase), "Under the refund policy for this order, 750"));
+    const auto paid = base::parse_uuid(s.query_value("select payment_id from billing.payments")).value();
+    const auto disputed = s.transact(
+        [&](db::transaction& tx) { return open_dispute(tx, s.clara, paid, {150000, currency::rub}, ""); });
+    CHECK(s.get_page(purchase).find("/refund-request") == std::string::npos);
+    s.transact(
+        [&](db::transaction& tx) { close_dispute(tx, s.clara, disputed.dispute_id, dispute_outcome::won); });
     CHECK(asks(s.add_visitor("eve@example.org")) == 404);
     CHECK(asks(s.anna) == 303);
     CHECK(asks(s.anna) == 303);

@@ -160,7 +160,8 @@ struct order_presenter : shop_translator
         const bool is_due = r.due && r.due->parts > 0;
         const auto amount = is_due ? *r.due : r.left;
         return {{"why", r.reason}, {"is_due", is_due}, {"is_late", r.due && !is_due},
-            {"sum", money_text(amount)}, {"parts", std::to_string(amount.parts)}};
+            {"sum", amount.parts > 0 ? money_text(amount) : std::string()},
+            {"parts", std::to_string(amount.parts)}};
     }
 
     // Open bank transfers, or else the rest of a short one: only the seller can see their money arrive.
