@@ -524,8 +524,9 @@ TEST_CASE(
         [&](db::transaction& tx) { confirm_bank_transfer(tx, o.clara, payment.payment_id, payment.amount); });
     const auto path = "/orders/" + base::to_string(order);
     CHECK(o.post_sales_form(o.author, path + "/refund",
-              {{"once", seller_fixture::new_id()}, {"amount", "500"}, {"reason", "late"}}) == 303);
+              {{"once", seller_fixture::new_id()}, {"amount", "500"}, {"reason", ""}}) == 303);
     const auto page = o.get_page(o.author, path);
+    CHECK(page_has(page, " started</div>"));
     CHECK(page_has(page, "Issue a receipt for 1,500"));
     CHECK(page.find("value=\"1500\"") == page.npos);
     CHECK(page.find("value=\"1000\"") != page.rfind("value=\"1000\"")); // in both forms

@@ -82,8 +82,6 @@ async::task<http::response> handle_refund_order(
         decision.amount = parse_amount_field(amount, o.total.currency);
         decision.closes = closes;
         decision.reason = validate_form_line(reason, "reason", 500);
-        if (decision.reason.empty())
-            throw validation_error("reason", say("Enter a reason for your records."));
         if (!returned) {
             authorize_and_refund(tx, by, who, decision);
             return;

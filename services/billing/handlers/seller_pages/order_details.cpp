@@ -124,13 +124,13 @@ struct order_presenter : shop_translator
         add(o.begins_at,
             text(requires_passed_lessons(o.opens) ? say("Access started") : say("Content unlocked")));
         for (const auto& r : w.refunds) {
-            const auto why = r.is_external      ? text(say("refunded in {provider}"),
-                                                      {{"provider", provider_label(r.provider)}})
-                             : r.is_automatic   ? text(r.reason)
-                             : r.reason.empty() ? text(say("refunded"))
-                                                : r.reason;
-            add(r.decided_at, text(say("Refund of {total} started: {why}"),
-                                  {{"total", money_text(r.amount)}, {"why", why}}));
+            const auto why = r.is_external    ? text(say("refunded in {provider}"),
+                                                    {{"provider", provider_label(r.provider)}})
+                             : r.is_automatic ? text(r.reason)
+                                              : r.reason;
+            add(r.decided_at,
+                text(why.empty() ? say("Refund of {total} started") : say("Refund of {total} started: {why}"),
+                    {{"total", money_text(r.amount)}, {"why", why}}));
             add(r.returned_at,
                 text(r.detail == never_arrived ? say("{total} was recorded by mistake and never arrived")
                                                : say("{total} refunded to the buyer"),
