@@ -34,6 +34,17 @@ constexpr db::statement select_content_views{"billing.select_content_views", R"(
     order by c.product_id, c.course_id, c.item_id nulls first, c.module_id nulls first, c.lesson_id nulls first)",
     db::keep_plan()};
 
+constexpr db::statement select_order_contents{"billing.select_order_contents", R"(
+    select c.course_id, coalesce(c.lesson_id, 0) as lesson_id, c.item_id is null as is_lessons,
+      coalesce(g.title, '') as title, coalesce(g.path, '') as path, coalesce(d.confirmation_path, '') as confirmation_path,
+      coalesce((select a.action_label from billing.v_goods_actions a
+        where a.item_id = g.item_id and a.slice = g.slice limit 1), '') as action_label
+    from billing.orders o cross join jsonb_to_recordset(o.contents) as c(course_id bigint, lesson_id bigint, item_id uuid)
+    left join billing.v_goods g on g.item_id = c.item_id
+    left join billing.v_goods_displays d on d.item_id = c.item_id and d.slice = g.slice
+    where o.order_id = $1 order by c.course_id, c.item_id)",
+    db::keep_plan()};
+
 constexpr db::statement select_module_views{"billing.select_module_views", R"(
     select s.module_title as title, array_agg(s.lesson_title order by s.lesson_position, s.lesson_id) as lessons,
       array_agg(case when f.lesson_id is not null then '/free/' || s.course_id || '/' || s.lesson_id
@@ -125,6 +136,24 @@ constexpr db::statement select_subscription_prices{"billing.select_subscription_
     "select product_id, currency from billing.subscription_prices where product_id = any ($1)"};
 
 } // namespace
+
+order_contents load_order_contents(db::transaction& tx, const base::uuid& order_id)
+{
+    order_contents out;
+    for (const auto& r : tx.exec(select_order_contents, order_id)) {
+        if (db::get<bool>(r, "is_lessons")) {
+            out.lessons.push_back({.course_id = db::get<std::int64_t>(r, "course_id"),
+                .lesson_id = db::get<std::int64_t>(r, "lesson_id")});
+            continue;
+        }
+        auto& item = out.goods.emplace_back();
+        item.part = db::get<std::string>(r, "title");
+        item.path = db::get<std::string>(r, "path");
+        item.action_label = db::get<std::string>(r, "action_label");
+        item.confirmation_path = db::get<std::string>(r, "confirmation_path");
+    }
+    return out;
+}
 
 std::vector<content_view> load_product_contents(db::transaction& tx, const std::vector<base::uuid>& products)
 {

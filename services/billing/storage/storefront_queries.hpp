@@ -2,6 +2,7 @@
 #pragma once
 
 #include "domain/product_gain.hpp"
+#include "storage/products.hpp"
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
@@ -31,6 +32,14 @@ struct content_view
     std::string confirmation_path; // of the fragment that shows the purchased item; empty: none
 };
 std::vector<content_view> load_product_contents(db::transaction& tx, const std::vector<base::uuid>& products);
+
+// What an order has bought, whatever the seller has since made of its product.
+struct order_contents
+{
+    std::vector<content> lessons;
+    std::vector<content_view> goods; // with their titles, paths and labels only
+};
+order_contents load_order_contents(db::transaction& tx, const base::uuid& order_id);
 
 // What another daemon says of an item that is sold per unit. Both members are catalogue texts.
 struct item_description

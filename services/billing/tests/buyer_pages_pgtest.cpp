@@ -417,9 +417,11 @@ TEST_CASE("a used attempt has no refund button, and a declined request notifies 
       select gen_random_uuid(), package_id, order_id, user_id, current_date from fulfilment.packages, billing.orders;
     update billing.orders set contents = contents || (select jsonb_build_object('course_id', 5, 'item_id', package_id)
       from fulfilment.packages))");
-    CHECK(has_button()); // the order has lessons, too
+    CHECK(has_button());                                            // the order has lessons, too
+    CHECK(page_contains(s.get_page(purchase), "Go to “Homework”")); // which the product does not include
     s.sql("update billing.orders set contents = contents - 0");
     CHECK(!has_button());
+    CHECK(s.get_page(purchase).find("Go to videos") == std::string::npos);
     CHECK(asks() == 422);
     s.sql("update fulfilment.tasks set state = 'cancelled', ended_at = now()");
     CHECK(has_button());

@@ -63,7 +63,7 @@ struct purchase_view
     std::vector<currency_option> in_other_currencies;
     checkout_return came = checkout_return::other;
     std::optional<product> what;
-    std::vector<content_view> parts; // of the product
+    order_contents bought;
     std::vector<item_description> items;
     std::optional<seller> sold_by;
     std::string stream_path; // of the stream whose offer led here
@@ -136,7 +136,7 @@ purchase_view load_purchase_view(db::transaction& tx, const visitor& who, const 
     out.what = find_product(tx, out.order.product_id);
     if (out.what && !out.what->listing_path.empty() && !out.what->event_starts_at)
         out.is_event_cancelled = is_event_cancelled(tx, out.order.product_id);
-    out.parts = load_product_contents(tx, {out.order.product_id});
+    out.bought = load_order_contents(tx, order_id);
     if (out.what && out.what->is_sold_per_unit)
         out.items = load_item_descriptions(tx, out.order.product_id, who.user_id);
     if (requires_passed_lessons(out.order.opens))
@@ -227,7 +227,7 @@ std::string access_instructions(const site::page_translator& tr, const purchase_
     if (v.order.opens != unlock_mode::no_videos)
         return unlock_mode_text(tr, v.order.opens);
     const auto is_shown_below = [](const content_view& p) { return !p.confirmation_path.empty(); };
-    if (!v.parts.empty() && std::ranges::all_of(v.parts, is_shown_below))
+    if (!v.bought.goods.empty() && std::ranges::all_of(v.bought.goods, is_shown_below))
         return {};
     if (v.items.empty())
         return tr.text(say("Your purchase is ready to use."));
@@ -456,10 +456,10 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
     if (v.allows_custom_amount())
         data["back"] = {{"action_path", v.what->listing_path}, {"what", v.what->listing_title}};
     else if (stage == purchase_status::active || stage == purchase_status::already_owned) {
-        if (!v.what || v.what->unlocks_lessons())
-            data["to_videos"] = v.what ? path_to_videos(*v.what) : "/dashboard";
+        if (!v.bought.lessons.empty())
+            data["to_videos"] = path_to_videos(v.bought.lessons);
         data["order_id"] = base::to_string(v.order.order_id);
-        data["goods"] = item_links_json(tr, v.parts);
+        data["goods"] = item_links_json(tr, v.bought.goods);
     }
     data["stream_path"] = v.stream_path;
     if (v.to_enrol)

@@ -142,14 +142,14 @@ nlohmann::json product_card_json(const site::page_translator& tr, const product&
         {"price", price ? format_price(tr, *price) : std::string()}};
 }
 
-std::string path_to_videos(const product& p)
+std::string path_to_videos(const std::vector<content>& contents)
 {
-    if (p.contents.empty())
+    const auto first = std::ranges::find(contents, base::uuid{}, &content::item_id);
+    if (first == contents.end())
         return "/dashboard";
-    const auto& first = p.contents.front();
-    if (first.lesson_id != 0 && p.contents.size() == 1)
-        return "/lessons/" + std::to_string(first.lesson_id) + "?course=" + std::to_string(first.course_id);
-    return "/dashboard?course=" + std::to_string(first.course_id);
+    if (first->lesson_id != 0 && contents.size() == 1)
+        return "/lessons/" + std::to_string(first->lesson_id) + "?course=" + std::to_string(first->course_id);
+    return "/dashboard?course=" + std::to_string(first->course_id);
 }
 
 nlohmann::json item_links_json(const site::page_translator& tr, const std::vector<content_view>& parts)

@@ -42,8 +42,8 @@ std::string path_of_product(const base::uuid& product_id);
 nlohmann::json product_card_json(const site::page_translator& tr, const product& p,
     const std::vector<content_view>& parts, const site::visitor& who);
 
-// The path at which an owner finds the product's videos. Only for a product that unlocks lessons.
-std::string path_to_videos(const product& p);
+// The path at which an owner finds the videos among these contents.
+std::string path_to_videos(const std::vector<content>& contents);
 // The product's other goods, each with the path at which an owner uses it.
 nlohmann::json item_links_json(const site::page_translator& tr, const std::vector<content_view>& parts);
 

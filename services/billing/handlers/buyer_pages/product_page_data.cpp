@@ -298,7 +298,7 @@ nlohmann::json product_page_data(const context& ctx, const site::page_translator
         {"action", path_of_product(v.what.product_id) + "/order"},
         {"once", base::to_string(base::new_uuid())}, {"in_app", is_in_mini_app(who)}};
     if (v.what.unlocks_lessons())
-        data["to_videos"] = path_to_videos(v.what);
+        data["to_videos"] = path_to_videos(v.what.contents);
     if (v.may_have_bought_in_telegram)
         data["link_telegram"] = link_telegram_path(path_of_product(v.what.product_id));
     data["unlock_mode"] = base::name_of(v.what.opens);
