@@ -411,6 +411,17 @@ TEST_CASE("the seller refunds the rest after a partial refund that revoked acces
     CHECK(shop.ledger_balance("sales") == "0");
 }
 
+TEST_CASE("a product that has ended is not offered as a gift", "[seller]")
+{
+    seller_fixture shop;
+    const auto is_offered = [&] {
+        return shop.get_page(shop.author, "/orders").find("name=\"product\"") != std::string::npos;
+    };
+    CHECK(is_offered());
+    shop.sql("update billing.products set term = 'until', days = null, until = now()");
+    CHECK(!is_offered());
+}
+
 TEST_CASE("the seller records the rest of a short transfer, once", "[seller]")
 {
     seller_fixture shop;

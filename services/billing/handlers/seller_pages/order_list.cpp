@@ -110,8 +110,12 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
     if (more)
         data["older"] = std::string(sales_path) + "/orders" + seller + product_filter +
                         state_parameter(params.state) + "&before=" + std::to_string(found.back().number);
+    const auto has_ended = [&](const product& p) { // gift_product() refuses these
+        return (p.until && *p.until <= tr.now()) ||
+               (!p.listing_path.empty() && p.state != product_state::on_sale);
+    };
     for (const auto& p : products)
-        if (!p.contents.empty() && can_grant_free_access(who, p))
+        if (!p.contents.empty() && !has_ended(p) && can_grant_free_access(who, p))
             data["products"].push_back({{"value", base::to_string(p.product_id)}, {"text", p.title},
                 {"chosen", params.given == base::to_string(p.product_id)}});
     data["may_give"] = !data["products"].empty();
