@@ -451,7 +451,8 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
         {"number", std::to_string(v.order.number)}, {"left", format_money(v.left, tr.language())},
         {"price", format_price(tr, v.order.total)}, {"waits", is_awaiting_provider(stage)},
         {"is_open", stage == purchase_status::active && !v.is_event_cancelled},
-        {"is_complimentary", v.order.is_complimentary}, {"is_test", v.order.is_test}};
+        {"is_complimentary", v.order.is_complimentary}, {"is_test", v.order.is_test},
+        {"is_tip", v.allows_custom_amount()}};
     add_payment_data(data, tr, v, leads_on);
     if (v.allows_custom_amount())
         data["back"] = {{"action_path", v.what->listing_path}, {"what", v.what->listing_title}};
