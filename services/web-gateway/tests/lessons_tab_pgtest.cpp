@@ -108,6 +108,27 @@ TEST_CASE("a long course has pages, and a link or the filter finds a lesson on a
     CHECK(c.row_of(501, "?show=problems").empty());
 }
 
+TEST_CASE("moving a video asks first if more students would get it")
+{
+    lessons_tab_fixture c;
+    c.g.sql(
+        "delete from catalog.lesson_media where lesson_id = 502;"
+        "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail, is_undeliverable)"
+        " values ('" +
+        c.anna + "', 5, 502, false, 'no_video', '', true)");
+    const auto move = [&](const char* from, const char* to, const char* confirmed) {
+        return c.author.post(
+            "/admin/courses/5/media/remedy", {{"csrf", c.author.csrf()}, {"action", "move"}, {"lesson", from},
+                                                 {"to_lesson", to}, {"students_losing_access", confirmed}});
+    };
+    CHECK(move("504", "502", "0").contains("1 more student will get this video"));
+    CHECK(c.g.count_rows("catalog.video_moves") == 0);
+    CHECK(move("504", "502", "1").status == 303);
+    CHECK(move("502", "504", "0").status == 303);
+    c.set_grant(501, "confirmed", "now()");
+    CHECK(move("501", "502", "0").status == 303); // Anna has this video already
+}
+
 TEST_CASE("making one lesson free, or no longer free, leaves the others as they are")
 {
     lessons_tab_fixture c;

@@ -109,7 +109,11 @@ def move_video(school, lesson, target):
     require_listed(target)
     require(not lesson.video.cause())  # a replacement has to be ready first
     school.submit(
-        f"/admin/courses/{lesson.course.id}/media/remedy", action="move", lesson=lesson.id, to_lesson=target.id
+        f"/admin/courses/{lesson.course.id}/media/remedy",
+        action="move",
+        lesson=lesson.id,
+        to_lesson=target.id,
+        students_losing_access=10**6,
     )
     for student in school.accounts():
         old, new = school.access[student, lesson], school.access[student, target]

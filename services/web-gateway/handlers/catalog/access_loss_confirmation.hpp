@@ -1,5 +1,5 @@
-// The question before a form takes videos from students. The answer sends the same form again, with the number of
-// students that was shown. If more are affected by then, the handler asks again.
+// The question before a form takes videos from students, or gives them one for good. The answer sends the same form again,
+// with the number of students that was shown. If more are affected by then, the handler asks again.
 #pragma once
 
 #include "domain/course.hpp"

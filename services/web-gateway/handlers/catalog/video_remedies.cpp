@@ -6,10 +6,12 @@
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/text_validation.hpp"
 #include "coursegate/site/validation.hpp"
+#include "handlers/catalog/access_loss_confirmation.hpp"
 #include "handlers/catalog/boomstream_lookup.hpp"
 #include "handlers/catalog/lessons_tab.hpp"
 #include "handlers/middleware/staff_auth.hpp"
 #include "storage/catalog/media.hpp"
+#include "storage/catalog/video_holders.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -43,6 +45,15 @@ std::vector<std::int64_t> named_lessons(form& sent)
     return out.empty() ? std::vector{sent.id("lesson")} : out;
 }
 
+access_loss_question move_question(const page_translator& tr, int students, std::string back_path)
+{
+    return {students, tr.text(say("Move the video to a lesson that students have already earned?")),
+        tr.plural(say("{n} more student will get this video, and will keep it even if you move it back."),
+            say("{n} more students will get this video, and will keep it even if you move it back."),
+            students),
+        tr.text(say("Move video")), std::move(back_path)};
+}
+
 } // namespace
 
 async::task<http::response> video_remedy_form(gateway& g, http::request& request, const visitor& who)
@@ -57,21 +68,28 @@ async::task<http::response> video_remedy_form(gateway& g, http::request& request
     const auto lessons = adds ? std::vector<std::int64_t>{0} : named_lessons(f);
     const auto lesson_id = lessons.front();
     const auto target_id = moves ? f.id("to_lesson") : 0;
+    const int confirmed = moves ? read_confirmed_loss(f) : 0;
     f.reject_unread_fields();
 
     const auto v =
         co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, course_id); });
     const auto by = who.as_actor(request);
+    int gaining = 0;
     auto save = [&](db::transaction& tx) {
-        if (moves)
+        if (!moves)
+            return mark_as_needing_no_video(tx, by, course_id, lessons);
+        gaining = count_students_gaining_by_move(tx, course_id, lesson_id, target_id);
+        if (gaining <= confirmed)
             move_videos(tx, by, v.course, lesson_id, target_id);
-        else
-            mark_as_needing_no_video(tx, by, course_id, lessons);
     };
     auto error = co_await catch_form_error_text(
         g.pages, who, adds ? add_to_subscription(g, by, v, video) : g.db.transact(save));
     if (!error.empty())
         co_return co_await render_lessons_tab(g, request, who, std::move(error));
+    if (gaining > confirmed)
+        co_return confirm_access_loss(g, request, who, v.course, f,
+            move_question(
+                page_translator(g.pages, who), gaining, "/admin/courses/" + std::to_string(course_id)));
     const auto shown = adds ? std::ranges::find(v.media.existing, video, &media_part::boom_media)->lesson_id
                        : moves ? target_id
                                : lesson_id;
