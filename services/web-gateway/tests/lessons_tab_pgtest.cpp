@@ -144,6 +144,12 @@ TEST_CASE("making one lesson free, or no longer free, leaves the others as they 
     CHECK(set_free("501", "on") == "{501,504}");
     CHECK(set_free("504", "off") == "{501,504}"); // Anna has not unlocked it, so the page asks first
     CHECK(set_free("504", "off", "1") == "{501}");
+
+    c.g.sql(
+        "insert into catalog.access_rules (course_id, scope, scope_id, rule) values (5, 'lesson', 504, 'on_enrollment');"
+        "insert into catalog.unlock_dates values (5, 'lesson', 504, '2090-01-01', 'UTC')");
+    CHECK(set_free("504", "on") == "{501}"); // Anna waits only for the date, and would keep the video
+    CHECK(set_free("504", "on", "1") == "{501,504}");
 }
 
 TEST_CASE("a preview shows its code only while it lasts, and only to those who may change the course")

@@ -7,8 +7,10 @@
 #include "storage/catalog/courses.hpp"
 #include "storage/catalog/free_lessons.hpp"
 #include "storage/catalog/media.hpp"
+#include "storage/catalog/rule_impact.hpp"
 #include "storage/catalog/video_holders.hpp"
 
+#include "coursegate/courses/syllabus.hpp"
 #include "coursegate/faults/boomstream_errors.hpp"
 #include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -101,6 +103,31 @@ access_loss_question free_lesson_end_question(
         tr.text(say("Stop offering for free")), back_path};
 }
 
+// A free lesson has no date, so those who wait only for that unlock it for good.
+int count_students_gaining_if_free(db::transaction& tx, const course& c, std::int64_t lesson_id)
+{
+    const auto media = load_media_catalog(tx, c);
+    auto lessons = media.structure;
+    const auto freed = std::ranges::find(lessons, lesson_id, &lesson::id);
+    if (freed == lessons.end() || freed->not_before() <= base::now())
+        return 0;
+    freed->is_free = true;
+    const auto rules = load_access_rules(tx, c.id);
+    return compute_rule_impact(tx, c, media, rules, rules, /*sees_everybody=*/false, /*limit=*/0, &lessons)
+        .people_count;
+}
+
+access_loss_question early_free_lesson_question(
+    const page_translator& tr, int students, const std::string& back_path)
+{
+    return {students, tr.text(say("Make this lesson free before its unlock date?")),
+        tr.plural(
+            say("{n} student who is waiting for that date will get the video now, and will keep it even if the lesson stops being free."),
+            say("{n} students who are waiting for that date will get the video now, and will keep it even if the lesson stops being free."),
+            students),
+        tr.text(say("Make free")), back_path};
+}
+
 } // namespace
 
 std::string free_lesson_blocker(
@@ -145,7 +172,7 @@ async::task<http::response> free_lesson_form(gateway& g, http::request& request,
     const int confirmed = read_confirmed_loss(f);
     f.reject_unread_fields();
     course edited;
-    int losing = 0;
+    int affected = 0;
     const auto by = who.as_actor(request);
     const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
         std::optional<std::string> code;
@@ -154,17 +181,20 @@ async::task<http::response> free_lesson_form(gateway& g, http::request& request,
         edited = require_course(tx, id, "course");
         lock_course(tx, id);
         auto lessons = free_lesson_status_of(tx, id).ticked;
-        if (std::erase(lessons, lesson_id) > 0 && !is_free)
-            losing = count_free_viewers(tx, id, lesson_id);
-        if (losing > confirmed)
+        if (const bool was_free = std::erase(lessons, lesson_id) > 0; was_free != is_free)
+            affected = is_free ? count_students_gaining_if_free(tx, edited, lesson_id)
+                               : count_free_viewers(tx, id, lesson_id);
+        if (affected > confirmed)
             return;
         if (is_free)
             lessons.push_back(lesson_id);
         put_free_lessons(tx, by, id, lessons, code, "lesson");
     }));
-    if (losing > confirmed)
-        co_return confirm_access_loss(g, request, who, edited, f,
-            free_lesson_end_question(page_translator(g.pages, who), losing, request.path));
+    if (affected > confirmed) {
+        const auto question = is_free ? early_free_lesson_question : free_lesson_end_question;
+        co_return confirm_access_loss(
+            g, request, who, edited, f, question(page_translator(g.pages, who), affected, request.path));
+    }
     if (!error.empty())
         co_return co_await render_free_lesson_form(g, request, who, entered, error);
     co_return http::response::redirect(
