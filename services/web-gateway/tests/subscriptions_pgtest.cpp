@@ -120,6 +120,20 @@ TEST_CASE("the author is asked for a type that Boomstream does not report")
     CHECK(c.author.get("/admin/courses/5/settings").contains("<legend>SILENT</legend>")); // to correct it
 }
 
+TEST_CASE("a subscription that was deleted in Boomstream can be replaced in the settings")
+{
+    grouped_course c;
+    c.g.sql("update catalog.subscriptions set kind = 'single' where subscription_code = 'GROUP'");
+    CHECK_FALSE(c.author.get("/admin/courses/5/settings").contains("New subscription code"));
+    c.g.sql(
+        "insert into fixture.v_audit_findings (course_id, kind, subscription_code) values (5, 'subscription_gone', 'GROUP')");
+    CHECK(c.author.get("/admin/courses/5").contains("Subscription: not found in Boomstream"));
+    CHECK(c.author.get("/admin/courses/5/settings").contains("New subscription code"));
+    REQUIRE(c.switch_subscription("SINGLE").status == 303);
+    CHECK(c.g.count_rows("catalog.v_lesson_media where effective_subscription = 'SINGLE'") == 4);
+    CHECK_FALSE(c.author.get("/admin/courses/5/settings").contains("New subscription code"));
+}
+
 TEST_CASE("a course changes only to a single subscription that has all its videos")
 {
     grouped_course c;

@@ -57,11 +57,19 @@ subscription_change plan_change(
     return plan_subscription_change(media, code, reported.kind, listed);
 }
 
+// The videos of a deleted subscription move to the new one, even if it was single.
+void forget_missing_subscriptions(media_catalog& media, const std::vector<std::string>& missing)
+{
+    for (const auto& code : missing)
+        media.kinds.erase(code);
+}
+
 // Sets `asked.reported`. Throws `request_error` if Boomstream can't be asked or has no such subscription.
 async::task<media_view> look_up_subscription(gateway& g, change_request& asked)
 {
     auto v =
         co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, asked.course_id); });
+    forget_missing_subscriptions(v.media, v.missing_subscriptions);
     if (!v.api_key)
         throw unsuitable_subscription_error(say("The Boomstream API key is missing"));
     asked.reported = co_await g.checks.boomstream.describe_subscription(*v.api_key, asked.code);
@@ -75,7 +83,9 @@ void change_subscription(db::transaction& tx, const gateway& g, const actor& by,
 {
     lock_course(tx, asked.course_id);
     auto c = require_course(tx, asked.course_id, "course_id");
-    const auto change = plan_change(load_media_catalog(tx, c), asked.code, asked.reported);
+    auto media = load_media_catalog(tx, c);
+    forget_missing_subscriptions(media, list_missing_subscriptions(tx, c.id));
+    const auto change = plan_change(media, asked.code, asked.reported);
     if (const auto obstacle = subscription_change_error(change, c, asked.is_confirmed); !obstacle.empty())
         throw unsuitable_subscription_error(obstacle);
     // A default that the environment gives would come back at the next start.
@@ -130,7 +140,7 @@ nlohmann::json subscription_card_json(db::transaction& tx, const page_translator
     data["sentence"] = subscription_summary(tr, status);
     data["lacks_key"] = !c.has_boomstream_key;
     data["is_exposed"] = status.exposed_video_count > 0;
-    data["offers_change"] = status.exposed_video_count > 0 || status.lacks_subscription();
+    data["offers_change"] = status.exposed_video_count > 0 || status.lacks_subscription() || status.is_gone;
     data["lacks_subscription"] = status.lacks_subscription();
     data["default_subscription"] = c.default_subscription.value_or("");
     data["subscription_code"] = "";
@@ -146,6 +156,8 @@ nlohmann::json subscription_card_json(db::transaction& tx, const page_translator
 
 std::string subscription_summary(const page_translator& tr, const subscription_status& status)
 {
+    if (status.is_gone)
+        return tr.text(say("Subscription: not found in Boomstream"));
     if (!status.subscriptions_of_unknown_kind.empty())
         return tr.text(say("Subscription: type unknown"));
     if (status.videos_without_subscription_count > 0)

@@ -10,7 +10,8 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(subscription_status, (),
-    (subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count, is_pending))
+    (subscriptions_of_unknown_kind, videos_without_subscription_count, exposed_video_count, is_pending,
+        is_gone))
 BOOST_DESCRIBE_STRUCT(subscription_dependents, (), (code, has_free_lessons, has_other_courses, has_students))
 
 namespace {
@@ -23,7 +24,9 @@ constexpr db::statement select_subscription_status{"catalog.select_subscription_
       (select coalesce(max(videos), 0) from catalog.used_subscriptions where course_id = $1 and kind = 'group'
         and lessons > 1) as exposed_video_count,
       exists (select from catalog.open_subscription_requests where (course_id, audience) = ($1, 'students') and not has_failed)
-        as is_pending
+        as is_pending,
+      exists (select from access.v_audit_findings f join catalog.used_subscriptions u using (course_id, subscription_code)
+        where course_id = $1 and f.kind = 'subscription_gone' and u.videos > 0) as is_gone
     from catalog.courses c where c.course_id = $1)"};
 
 constexpr db::statement assign_videos{"catalog.assign_videos", R"(

@@ -20,11 +20,13 @@ struct subscription_status
     int videos_without_subscription_count = 0; // videos without any subscription
     int exposed_video_count = 0; // the most videos of several lessons that a new student's code would unlock
     bool is_pending = false;     // we are creating the subscription of the videos that have none
+    bool is_gone = false;        // Boomstream no longer has a subscription that some videos are in
 
     bool lacks_subscription() const { return videos_without_subscription_count > 0 && !is_pending; }
     bool needs_attention() const
     {
-        return !subscriptions_of_unknown_kind.empty() || lacks_subscription() || exposed_video_count > 0;
+        return !subscriptions_of_unknown_kind.empty() || lacks_subscription() || exposed_video_count > 0 ||
+               is_gone;
     }
 };
 
