@@ -142,6 +142,11 @@ TEST_CASE("the files of all folders are offered, and only a suitable subscriptio
     const auto preview = course.submit("media/select", {{"lesson-501", "FILE1100"}});
     CHECK(preview.contains("File FILE1100"));
     CHECK(preview.contains("They will then need an access code"));
+    course.videos["OWN"].insert("FILE1003");
+    const auto shared =
+        course.submit("media/select", {{"lesson-501", "FILE1002 OWN"}, {"lesson-502", "FILE1003 OWN"}});
+    CHECK(shared.contains("File FILE1003"));
+    CHECK_FALSE(shared.contains("will share the subscription"));
     REQUIRE(course.g
                 .call("POST", "/v1/courses/5/media",
                     R"({"dry_run": true, "rows": [{"lesson_id": 501, "part": 1, "boom_media": "AAAAAAAA"}]})")

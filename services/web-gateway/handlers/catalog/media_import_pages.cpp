@@ -131,10 +131,15 @@ std::string format_video(const media_view& v, const subscription_lookup& at_boom
     return out;
 }
 
-nlohmann::json exposure_warnings(const page_translator& tr, const media_view& v, const media_import_plan& p)
+nlohmann::json exposure_warnings(const page_translator& tr, const media_view& v, const media_import_plan& p,
+    const subscription_lookup& at_boomstream)
 {
+    auto media = v.media; // the type of a subscription that is new to the course is not stored yet
+    for (const auto& [code, reported] : at_boomstream.subscriptions)
+        if (!reported.kind.empty())
+            media.kinds[code] = reported.kind;
     auto out = nlohmann::json::array();
-    for (const auto& u : subscriptions_exposed_by(v.media, p.plan))
+    for (const auto& u : subscriptions_exposed_by(media, p.plan))
         out.push_back({{"sentence",
             tr.plural(
                 say("{n} lesson will share the subscription {code}: anyone who passes one can also watch the "
@@ -272,7 +277,7 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
     data["may_add"] = p.may_add && gone > 0;
     data["not_added"] =
         p.add_error.empty() ? std::string() : translate_error(g.pages, who.language, p.add_error);
-    data["exposing"] = exposure_warnings(tr, v, p);
+    data["exposing"] = exposure_warnings(tr, v, p, at_boomstream);
     for (const auto effect : adding_effects)
         data["exposing"].push_back({{"sentence", tr.text(effect)}});
     data["adds_to_subscription"] = !adding_effects.empty();
@@ -370,7 +375,14 @@ async::task<http::response> preview_media_changes(
         p.students_losing = count_video_holders(tx, course_id, loss.removed);
         p.students_switching = count_video_holders(tx, course_id, loss.replaced);
     });
-    const auto at_boomstream = co_await fetch_used_subscriptions(g, v, p.plan.to_write);
+    auto at_boomstream = co_await fetch_used_subscriptions(g, v, p.plan.to_write);
+    if (v.api_key && !subscriptions_exposed_by(v.media, p.plan).empty())
+    { // only that warning needs the types
+        const auto all = co_await g.checks.boomstream.list_subscriptions(*v.api_key);
+        for (const auto& listed : all.subscriptions)
+            if (at_boomstream.subscriptions.contains(listed.code))
+                at_boomstream.subscriptions.at(listed.code).kind = listed.type;
+    }
     auto show = [&] { return render_media_diff(g, who, v, text, table, p, at_boomstream, unlisted); };
     co_return co_await g.user_limits.offload_if_large(text.size(), show);
 }
