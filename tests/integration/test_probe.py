@@ -274,7 +274,7 @@ def test_three_keys_give_a_course_its_subscription_and_one_test(world, probe):
     author, page, form = world.visitor("author@example.org"), f"/admin/courses/{COURSE}", "/admin/courses/connect"
     keys = {"client_id": "sandbox-client", "client_secret": "sandbox-secret", "api_key": "sandbox-key"}
     author.send(f"{form}?course={COURSE}", form, test_connection="on", **keys)
-    eventually(60, "the test waits for videos", lambda: "once the course has two videos" in author.get(page))
+    eventually(60, "the test waits for videos", lambda: "once two videos of the course are ready" in author.get(page))
 
     def attach(videos):
         rows = [{"lesson_id": video["lesson"], "part": 1, "boom_media": video["media"]} for video in videos]

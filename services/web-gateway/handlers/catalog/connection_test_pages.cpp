@@ -91,7 +91,7 @@ std::string probe_status_text(const page_translator& tr, const probe_status& sta
         return tr.text(say("The connection to Stepik and Boomstream has not been tested yet"));
     const auto& s = status.summary;
     if (status.awaits_videos && s.is_good() && !s.is_passed())
-        return tr.text(say("The keys work. We will test playback once the course has two videos."));
+        return tr.text(say("The keys work. We will test playback once two videos of the course are ready."));
     auto text = say("Connection test on {day}: passed");
     if (!s.blockers().empty())
         text = say("Connection test on {day}: failed");
