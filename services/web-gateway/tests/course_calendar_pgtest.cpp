@@ -59,6 +59,9 @@ TEST_CASE("an author dates one module each week, and students read the date in t
     REQUIRE(c.submit("save", "course", "2037-03-23T09:00", "7").status == 303);
     CHECK(c.stored_dates() == "50 03-23 08, 51 03-30 07"); // the clocks go forward in between
     CHECK(c.g.last_audit().at("/action") == "course.unlock_dates");
+    const fields rule{
+        {"csrf", c.author.csrf()}, {"step", "look"}, {"place", "course"}, {"rule", "always"}, {"days", ""}};
+    CHECK(c.author.post("/admin/courses/5/rules", rule).contains("unlock date are not counted here"));
 
     CHECK(c.explain(501).at("/stage") == "open");
     CHECK(has(c.explain(504).at("/student/sentence"), "will not unlock before 30 March 2037 at 16:00"));

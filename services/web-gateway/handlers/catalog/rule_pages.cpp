@@ -123,6 +123,8 @@ http::response render_rule_impact(gateway& g, const visitor& who, const rules_vi
                                    : tr.text(say("use the inherited rule"));
     data["change"] = tr.text(say("{where}: {rule}"),
         {{"where", scope_label(tr, v.media, entered.scope, entered.scope_id)}, {"rule", what}});
+    data["has_future_dates"] = std::ranges::any_of(
+        v.media.structure, [](const lesson& listed) { return listed.not_before() > base::now(); });
     add_lock_offer(data, tr, who, v.course.id, gains);
     add_impact_data(data, tr, v.media, gains, links, visible_names_limit(who, v.course.id) > 0);
     return render_admin_page(g, who, courses_path, "rule_impact", std::move(data));
