@@ -9,7 +9,7 @@ import signal
 import pytest
 
 from support.probe import NO_STEPIK, Probe, intercepting_proxy
-from support.world import COURSE, World, call, eventually
+from support.world import COURSE, World, eventually
 
 pytestmark = pytest.mark.modules()
 
@@ -262,36 +262,6 @@ def test_the_button_survives_a_crash_and_the_last_result_is_shown(world, probe):
     assert re.search(r"^S13 .*Requires a manual test", probe.output, re.M)
     assert ": passed" in author.get(page)
     assert f"ok      probe\n        course {COURSE}: 26 passed, 0 failed" in world.ctl("doctor", check=False).stdout
-
-
-def test_three_keys_give_a_course_its_subscription_and_one_test(world, probe):
-    world.start("stepik-sync")
-    user = world.gateway("POST", "/v1/users", {"email": "author@example.org", "locale": "en"})["id"]
-    world.gateway("PUT", f"/v1/users/{user}/roles", {"role": "author", "course_id": COURSE})
-    listed = world.control("GET", "/subscriptions")
-    for subscription in listed["subscriptions"]:
-        call(world.sandbox_url, "POST", "/api/ppv/delete", {"code": subscription["subscription"]}, "sandbox-key")
-    author, page, form = world.visitor("author@example.org"), f"/admin/courses/{COURSE}", "/admin/courses/connect"
-    keys = {"client_id": "sandbox-client", "client_secret": "sandbox-secret", "api_key": "sandbox-key"}
-    author.send(f"{form}?course={COURSE}", form, test_connection="on", **keys)
-    eventually(60, "the test waits for videos", lambda: "once two videos of the course are ready" in author.get(page))
-
-    def attach(videos):
-        rows = [{"lesson_id": video["lesson"], "part": 1, "boom_media": video["media"]} for video in videos]
-        world.gateway("POST", f"/v1/courses/{COURSE}/media", {"rows": rows})
-
-    eventually(60, "the lessons are synced", lambda: world.gateway("GET", f"/v1/courses/{COURSE}")["modules"])
-    attach(listed["lessons"][:2])
-    eventually(60, "the test has passed by itself", lambda: ": passed" in author.get(page), every=0.5)
-    attach(listed["lessons"][2:3])
-    (ours,) = world.control("GET", "/subscriptions")["subscriptions"]
-    assert (ours["kind"], ours["media"]) == ("single", [video["media"] for video in listed["lessons"][:3]])
-
-    world.control("POST", "/courses", {"course": 300001, "copy_of": COURSE})
-    author.send(f"{form}?course=300001", form, test_connection="on", copy_from=COURSE)
-    assert ": passed" in author.get("/admin/courses/300001")
-    assert world.sql("select count(*) from catalog.probes") == [(1,)]
-    assert world.gateway("GET", "/v1/courses/300001")["default_subscription"] == ours["subscription"]
 
 
 def test_the_key_check_is_not_good_if_a_needed_call_is_refused(world, probe):

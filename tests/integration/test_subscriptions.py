@@ -257,3 +257,37 @@ def test_an_author_previews_a_video_with_a_buyer_that_nothing_counts(world, less
     eventually(60, "both buyers are forgotten", lambda: not world.sql("select 1 from access.preview_buyers"))
     assert not any(b["live"] for b in world.buyers())
     assert not any(plays(world, lesson, code) for lesson, code in zip(lessons, codes))
+
+
+def test_three_keys_give_a_course_its_subscription_and_one_test(world):
+    world.start("sandbox")
+    world.start("web-gateway", STEPIK_URL=world.sandbox_url, BOOMSTREAM_URL=world.sandbox_url)
+    world.start("stepik-sync")
+    user = world.gateway("POST", "/v1/users", {"email": "author@example.org", "locale": "en"})["id"]
+    world.gateway("PUT", f"/v1/users/{user}/roles", {"role": "author", "course_id": COURSE})
+    listed = world.control("GET", "/subscriptions")
+    for video in listed["lessons"][3:]:  # the test reads Stepik slowly
+        world.control("POST", "/course/remove-lesson", {"lesson": video["lesson"]})
+    for subscription in listed["subscriptions"]:
+        call(world.sandbox_url, "POST", "/api/ppv/delete", {"code": subscription["subscription"]}, "sandbox-key")
+    author, page, form = world.visitor("author@example.org"), f"/admin/courses/{COURSE}", "/admin/courses/connect"
+    keys = {"client_id": "sandbox-client", "client_secret": "sandbox-secret", "api_key": "sandbox-key"}
+    author.send(f"{form}?course={COURSE}", form, test_connection="on", **keys)
+    eventually(60, "the test waits for videos", lambda: "once two videos of the course are ready" in author.get(page))
+
+    def attach(videos):
+        rows = [{"lesson_id": video["lesson"], "part": 1, "boom_media": video["media"]} for video in videos]
+        world.gateway("POST", f"/v1/courses/{COURSE}/media", {"rows": rows})
+
+    eventually(60, "the lessons are synced", lambda: world.gateway("GET", f"/v1/courses/{COURSE}")["modules"])
+    attach(listed["lessons"][:2])
+    eventually(60, "the test has passed by itself", lambda: ": passed" in author.get(page), every=0.5)
+    attach(listed["lessons"][2:3])
+    (ours,) = world.control("GET", "/subscriptions")["subscriptions"]
+    assert (ours["kind"], ours["media"]) == ("single", [video["media"] for video in listed["lessons"][:3]])
+
+    world.control("POST", "/courses", {"course": 300001, "copy_of": COURSE})
+    author.send(f"{form}?course=300001", form, test_connection="on", copy_from=COURSE)
+    assert ": passed" in author.get("/admin/courses/300001")
+    assert world.sql("select count(*) from catalog.probes") == [(1,)]
+    assert world.gateway("GET", "/v1/courses/300001")["default_subscription"] == ours["subscription"]
