@@ -56,8 +56,8 @@ async function openOfferAsRecipient(page) {
   await page.goto(offer);
 }
 
-// The steps of these sections happen on other sites.
-const elsewhere = ['getting-started: Prepare your accounts'];
+// These sections begin on other sites. course.mjs switches to a single subscription.
+const elsewhere = ['getting-started: Prepare your accounts', 'running-course: Switch to a single subscription'];
 
 const plans = {
   'getting-started': {
@@ -155,7 +155,7 @@ const plans = {
   },
   messages: {
     'Send a broadcast': {
-      Message: [otherCase], 'All contacts': see, Subject: 'News', 'Message text': 'A new module is out.', 'Edit message': otherCase,
+      Message: [otherCase], 'All contacts': see, Subject: 'News', 'Message text': 'A new module is out.', 'Edit message': otherCase, 'Invite students': otherCase,
       4: inTurn(press(/^Send to/), (page) => page.waitForURL(/\/admin\/messages\//)),
     },
     'Combine filters': {
@@ -189,12 +189,12 @@ const later = {
     'Replace a video': {
       0: inTurn(cast('upload_video'), openCourse), 1: (page) => page.locator('[name=video-1]').fill('NEWVIDEO'), 2: shows('Videos saved.'),
     },
-    'Move a video': { 0: inTurn(cast('add_lesson'), openCourse, soonShows('A new lesson')), 1: openRowMenu('Move video'), 3: shows('Videos saved.') },
+    'Move a video': { 0: inTurn(cast('add_lesson'), openCourse, soonShows('A new lesson'), soonShows(/^51 of \d+ videos are ready/)), 1: openRowMenu('Move video'), 3: shows('Videos saved.') },
     'Change when videos unlock': { 0: openCourse, 'Module rule': otherCase, 'Course actions': otherCase, Unlocks: 'when the lesson is passed' },
     'Unlock modules on dates': {
       0: openCourse, Lessons: inTurn(link('Lessons'), (page) => page.locator('summary', { hasText: 'Course actions' }).click()),
       2: (page) => page.locator('#not_before').fill(inMinutes(-60 * 24 * 60)), // they are past, so the next sections can unlock lessons
-      3: shows('Dates saved.'),
+      'Preview who gets access': inTurn(press('Preview who gets access'), shows('have already passed')), 3: shows('Dates saved.'),
     },
     'Take back a rule': {
       0: inTurn(cast('unlock_too_much'), openCourse), 1: openRowMenu('Everyone enrolled'), Unlocks: (page) => page.getByLabel('Unlocks').selectOption('on_pass'),
