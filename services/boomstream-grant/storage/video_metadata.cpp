@@ -1,6 +1,7 @@
 #include "storage/video_metadata.hpp"
 #include "storage/dirty_students.hpp"
 
+#include "coursegate/boomstream/boomstream_client.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "storage/course_settings.hpp"
@@ -14,7 +15,7 @@ BOOST_DESCRIBE_STRUCT(due_video, (), (boom_media, subscription_code, poster_url,
 
 namespace {
 
-constexpr int video_batch_size = 20;
+constexpr int video_batch_size = boomstream::max_videos_per_lookup;
 
 constexpr db::statement add_attached{"access.add_attached", R"(
     insert into media (course_id, boom_media, subscription_code)
