@@ -73,7 +73,8 @@ TEST_CASE("a refresh that finds nothing says so, and what is still missing", "[t
                  "The video unlocks when you solve all tasks in “Tasks &amp; more”: 1 of 2 so far."));
 }
 
-TEST_CASE("a refresh names the date for which a passed lesson waits, whoever found the pass", "[telegram]")
+TEST_CASE(
+    "a refresh names the date for which a passed lesson waits, also if polling found the pass", "[telegram]")
 {
     student_fixture s;
     s.sql("insert into catalog.unlock_dates values (5, 'lesson', 504, '2037-03-23 12:00Z', 'UTC')");

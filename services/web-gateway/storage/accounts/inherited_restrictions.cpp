@@ -26,7 +26,7 @@ constexpr db::statement insert_unverified_id{"accounts.insert_unverified_id", R"
 
 // An account is superseded when its heir has given up the same identity since. The heir then passes on what is left of
 // the account's expiries and closures. The heir of an unverified Stepik ID gives it up under another HMAC.
-// An unverified address inherits nothing, because whoever typed it would learn of a stranger's restrictions.
+// An unverified address inherits nothing, because it would reveal another person's restrictions to the user who typed it.
 constexpr db::statement claim_former_accounts{"accounts.claim_former_accounts", R"(
     with claimed as (update accounts.former_identities f set inherited_by = $1 from accounts.former_identities before
       where (before.user_id, before.identity_hmac) = (f.user_id, f.identity_hmac)
