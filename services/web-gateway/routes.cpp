@@ -32,6 +32,7 @@
 #include "handlers/help/help_api.hpp"
 #include "handlers/help/help_pages.hpp"
 #include "handlers/help/question_pages.hpp"
+#include "handlers/middleware/database_share.hpp"
 #include "handlers/middleware/error_pages.hpp"
 #include "handlers/middleware/public_routes.hpp"
 #include "handlers/middleware/request_body_limits.hpp"
@@ -155,13 +156,27 @@ struct route_entry
 
 using public_page_handler = async::task<http::response> (*)(gateway&, http::request&);
 
-async::task<http::response> run_public_page_handler(
-    gateway& g, http::request& request, public_page_handler page)
+async::task<http::response> with_own_not_found_page(
+    gateway& site, http::request& request, async::task<http::response> page)
 {
-    auto out = co_await page(g, request);
-    if (out.status == 404)
-        co_await personalize_not_found_page(g, request, out);
-    co_return out;
+    auto response = co_await std::move(page);
+    if (response.status == 404)
+        co_await personalize_not_found_page(site, request, response);
+    co_return response;
+}
+
+async::task<http::response> run_public_page_handler(
+    gateway& site, http::request& request, public_page_handler page)
+{
+    const user_limits::work render = [&site, &request, page] { return page(site, request); };
+    return with_own_not_found_page(site, request, run_in_database_share(site, request, render));
+}
+
+// Only the deep check reads the database. A platform's probe of the process must not wait for a turn.
+async::task<http::response> run_health_check(gateway& site, http::request& request)
+{
+    return request.query.get("deep") ? run_public_page_handler(site, request, health_check)
+                                     : health_check(site, request);
 }
 
 template <sign_in_start Start, public_page_handler Page>
@@ -196,8 +211,16 @@ std::vector<http::route> routes(gateway& g)
             anonymous_body_limit);
     };
     const auto guessed = [&g](public_page_handler page) {
-        return route_target([&g, page](http::request& request) { return page(g, request); },
+        return route_target(
+            [&g, page](http::request& request) { return run_public_page_handler(g, request, page); },
             anonymous_body_limit, sign_in_deadline);
+    };
+    // Takes no turn, so it is served also while the database is slow.
+    const auto from_memory = [&g](public_page_handler page) {
+        return route_target(
+            [&g, page](
+                http::request& request) { return with_own_not_found_page(g, request, page(g, request)); },
+            anonymous_body_limit);
     };
     const std::vector<route_entry> table = {
         // People
@@ -405,10 +428,10 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/dashboard/check", with_session_auth(g, refresh_progress_form)},
         {"GET", "/finished/{course_id}", with_session_auth(g, completion_page)},
         {"GET", "/me", with_session_auth(g, me_page)},
-        {"GET", "/assets/{file}", open(asset_route)},
+        {"GET", "/assets/{file}", from_memory(asset_route)},
         {"GET", "/school/{file}", open(branding_asset_route)},
-        {"GET", "/openapi.yaml", open(api_description_route)},
-        {"POST", "/language", open(language_route)},
+        {"GET", "/openapi.yaml", from_memory(api_description_route)},
+        {"POST", "/language", from_memory(language_route)},
 
         // The FAQ, and support questions
         {"GET", "/help", {with_optional_auth(g, help_page), anonymous_body_limit}},
@@ -416,9 +439,9 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/help/ask", with_session_auth(g, ask_form), text_limit},
         {"GET", "/help/questions/{id}", with_session_auth(g, own_question_page)},
         {"POST", "/help/questions/{id}", with_session_auth(g, follow_up_form), text_limit},
-        {"GET", "/app/help", open(app_shell)},
-        {"GET", "/app/help/ask", open(app_shell)},
-        {"GET", "/app/help/questions/{id}", open(app_shell)},
+        {"GET", "/app/help", from_memory(app_shell)},
+        {"GET", "/app/help/ask", from_memory(app_shell)},
+        {"GET", "/app/help/questions/{id}", from_memory(app_shell)},
         {"GET", "/app/parts/help", with_mini_app_auth(g, help_page)},
         {"GET", "/app/parts/help/ask", with_mini_app_auth(g, ask_page)},
         {"POST", "/app/help/ask", with_mini_app_auth(g, ask_form), text_limit},
@@ -538,14 +561,14 @@ std::vector<http::route> routes(gateway& g)
         {"GET", "/admin/problems/redrives/{redrive_id}", with_staff_auth(g, right::owner, redrive_page)},
 
         // The Mini App: a shell inside Telegram, and the parts it shows
-        {"GET", "/app", open(app_shell)},
-        {"GET", "/app/lessons", open(app_shell)},
-        {"GET", "/app/lessons/{id}", open(app_shell)},
-        {"GET", "/app/watch/{id}/{part}", open(app_shell)},
-        {"GET", "/app/finished/{course_id}", open(app_shell)},
-        {"GET", "/app/free/{course_id}/{lesson_id}", open(app_shell)},
-        {"GET", "/app/library", open(app_shell)},
-        {"GET", "/app/profile", open(app_shell)},
+        {"GET", "/app", from_memory(app_shell)},
+        {"GET", "/app/lessons", from_memory(app_shell)},
+        {"GET", "/app/lessons/{id}", from_memory(app_shell)},
+        {"GET", "/app/watch/{id}/{part}", from_memory(app_shell)},
+        {"GET", "/app/finished/{course_id}", from_memory(app_shell)},
+        {"GET", "/app/free/{course_id}/{lesson_id}", from_memory(app_shell)},
+        {"GET", "/app/library", from_memory(app_shell)},
+        {"GET", "/app/profile", from_memory(app_shell)},
         {"POST", "/app/session", open(app_session_route)},
         {"POST", "/app/session/end", with_mini_app_auth(g, app_sign_out_form)},
         {"GET", "/app/parts/dashboard", with_mini_app_auth(g, app_courses_fragment)},
@@ -710,7 +733,7 @@ std::vector<http::route> routes(gateway& g)
         {"POST", "/v1/sign-in-links", admin(create_sign_in_link_route)},
 
         // Open to anybody
-        {"GET", "/healthz", {[&g](http::request& r) { return health_check(g, r); }, anonymous_body_limit}},
+        {"GET", "/healthz", from_memory(run_health_check)},
     };
     std::vector<http::route> out;
     for (const auto& [method, pattern, target, body_limit] : table)

@@ -215,8 +215,12 @@ async::task<http::response> authenticate_and_run(gateway& g, http::request& requ
     add_caller_to_log(request, c.by.through ? c.by.who + " by " + *c.by.through : c.by.who);
     authorize_call(n, c, key);
     const user_limits::work respond = [&] { return run_with_dry_run_support(g, c, n, u); };
-    co_return co_await g.user_limits.run_for_user(
-        u.limit_key(caller_limit_key(c)), request, respond, u.is_long_poll());
+    if (c.user_id)
+        co_return co_await g.user_limits.run_for_user(
+            u.limit_key(caller_limit_key(c)), request, respond, u.is_long_poll());
+    if (u.is_long_poll()) // its daemon limits how many wait
+        co_return co_await respond();
+    co_return co_await g.user_limits.run_for_program(u.limit_key(c.by.who), respond);
 }
 
 async::task<std::optional<body_sender>> find_api_sender(gateway& g, http::request& request, route_policy n)

@@ -1,6 +1,7 @@
 #include "handlers/middleware/daemon_caller.hpp"
 
 #include "domain/errors.hpp"
+#include "handlers/middleware/user_concurrency_limits.hpp"
 
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
@@ -104,6 +105,7 @@ async::task<std::optional<key_caller>> find_daemon_caller(
     const auto id = base::parse_uuid(*actor);
     std::optional<authenticated_user> person;
     if (id.has_value()) {
+        const auto slot = co_await g.user_limits.key_lookups.acquire(base::to_string(*id));
         person =
             co_await g.db.read_once([&](db::transaction& tx) { return find_authenticated_user(tx, *id); });
     }

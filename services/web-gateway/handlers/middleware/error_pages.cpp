@@ -119,8 +119,12 @@ async::task<void> personalize_not_found_page(gateway& g, http::request& request,
         co_return;
     try {
         const auto who = co_await find_visitor(g, request);
-        if (who)
-            response = co_await enrich_error_page(g, request, *who, g.pages.error_page(404, reader_of(*who)));
+        if (!who)
+            co_return;
+        const user_limits::work render = [&] {
+            return enrich_error_page(g, request, *who, g.pages.error_page(404, reader_of(*who)));
+        };
+        response = co_await g.user_limits.run_in_share_of(base::to_string(who->user_id), render);
     }
     catch (const std::exception& e) {
         request.log.warning("rendering the 404 page without the site layout", {{"detail", e.what()}});

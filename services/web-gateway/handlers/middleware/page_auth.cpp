@@ -81,6 +81,9 @@ struct page_audience
 async::task<http::response> authorize_and_render(gateway& g, http::request& request, const page_handler& u,
     const request_session& session, const page_audience& of)
 {
+    if (!of.admits(session.who))
+        co_return co_await enrich_error_page(
+            g, request, session.who, g.pages.error_page(403, reader_of(session.who)));
     auto load = [&] { return has_valid_csrf(request, session.who.csrf); };
     const bool is_ours = co_await g.user_limits.parse_body(request, load);
     if (!is_ours)
@@ -127,7 +130,8 @@ async::task<http::response> serve_public_page(gateway& g, http::request& request
         anonymous.language = reader_of(request).language;
         anonymous.time_zone = browser_time_zone(request);
         const user_limits::work open_page = [&] { return u(g, request, anonymous); };
-        co_return co_await g.user_limits.run_for_anonymous(u.daemon(), caller_network(request), open_page);
+        co_return co_await g.user_limits.run_for_anonymous(
+            u.daemon(), caller_network(request), request, open_page);
     }
     add_caller_to_log(request, who->name());
     const user_limits::work page = [&] { return u(g, request, *who); };
@@ -151,8 +155,6 @@ async::task<http::response> serve_page(
         session->who.path = request.path;
         seen_by = reader_of(session->who);
         add_caller_to_log(request, audit_user_name(session->who.user_id));
-        if (!of.admits(session->who))
-            co_return co_await enrich_error_page(g, request, session->who, g.pages.error_page(403, seen_by));
         const user_limits::work page = [&] { return authorize_and_render(g, request, u, *session, of); };
         co_return co_await g.user_limits.run_for_user(
             u.limit_key(base::to_string(session->who.user_id)), request, page);

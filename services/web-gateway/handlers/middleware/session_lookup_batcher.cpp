@@ -9,23 +9,22 @@ constexpr std::size_t max_sessions_per_statement = 200;
 
 } // namespace
 
-session_lookups::session_lookups(async::executor ex, db::pool& db)
+session_lookups::session_lookups(async::executor ex, db::pool& db, finder find_all)
     : lookups_(std::move(ex), max_sessions_per_statement,
-          [&db](std::vector<std::shared_ptr<lookup>> batch) -> async::task<void> {
+          [&db, find_all](std::vector<std::shared_ptr<lookup>> batch) -> async::task<void> {
               std::vector<std::string> hashes;
               for (const auto& one : batch)
-                  hashes.push_back(one->token_hash);
-              auto found =
-                  co_await db.read_once([&hashes](db::transaction& tx) { return find_sessions(tx, hashes); });
+                  hashes.push_back(one->hash);
+              auto found = co_await db.read_once([&](db::transaction& tx) { return find_all(tx, hashes); });
               for (std::size_t i = 0; i < batch.size(); ++i)
                   batch[i]->found = std::move(found[i]);
           })
 {}
 
-async::task<std::optional<active_session>> session_lookups::find(std::string token_hash)
+async::task<std::optional<active_session>> session_lookups::find(std::string hash)
 {
     const auto mine = std::make_shared<lookup>();
-    mine->token_hash = std::move(token_hash);
+    mine->hash = std::move(hash);
     co_await lookups_.add(mine);
     co_return std::move(mine->found);
 }

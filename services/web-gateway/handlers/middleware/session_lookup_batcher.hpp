@@ -16,16 +16,17 @@ namespace coursegate::web_gateway {
 class session_lookups
 {
 public:
-    session_lookups(async::executor ex, db::pool& db);
+    using finder = decltype(&find_sessions);
+    session_lookups(async::executor ex, db::pool& db, finder find_all);
 
-    // Returns what find_session() returns. Nothing is cached: the statement starts after this call, so it
+    // Returns what `find_all` finds for this hash. Nothing is cached: the statement starts after this call, so it
     // never finds a session that has ended before. Throws base::dependency_down.
-    async::task<std::optional<active_session>> find(std::string token_hash);
+    async::task<std::optional<active_session>> find(std::string hash);
 
 private:
     struct lookup
     {
-        std::string token_hash;
+        std::string hash;
         std::optional<active_session> found{};
     };
     async::batcher<std::shared_ptr<lookup>> lookups_; // shared: the entry outlives a cancelled caller

@@ -22,7 +22,8 @@ struct student_services
     student_services(async::executor ex, db::pool& db, const base::keyring& keys)
         : course_reads(ex, db, query_batch_size, max_concurrent_queries, false),
           home_reads(ex, db, query_batch_size, max_concurrent_queries), live(ex, db),
-          heartbeats(ex, db, keys), sessions(ex, db)
+          heartbeats(ex, db, keys), sessions(ex, db, find_sessions),
+          sessions_of_play_links(ex, db, find_sessions_of_play_links)
     {}
 
     courses::snapshot_loader course_reads; // batches students' reads of their courses
@@ -30,6 +31,7 @@ struct student_services
     live_pages live;                       // the open pages
     heartbeat_batcher heartbeats;          // batches the reports of video players
     session_lookups sessions;              // batches the look-ups of all sessions, including those of staff
+    session_lookups sessions_of_play_links;
 };
 
 } // namespace coursegate::web_gateway

@@ -98,6 +98,7 @@ user_limits::user_limits()
       requests_(queue_limits(2, 0, 100, std::chrono::seconds(20))),
       // A long poll takes up to 25 s of the handler's 30 s.
       long_polls_(queue_limits(8, 0, 100, std::chrono::seconds(4))),
+      programs_(queue_limits(4, 0, 2000, std::chrono::seconds(20))),
       files_(queue_limits(2, 0, 10, std::chrono::seconds(6))),
       heavy_work_(queue_limits(1, 2, 100, std::chrono::seconds(20))), parsers_({"reading", 1, 64, true}),
       streams_(std::make_shared<stream_registry>())
@@ -106,8 +107,6 @@ user_limits::user_limits()
 async::task<http::response> user_limits::run_for_user(
     std::string person, const http::request& request, work w, bool waits)
 {
-    if (person.empty())
-        co_return co_await w();
     auto& queue = waits ? long_polls_ : requests_;
     const auto slot = co_await queue.acquire(person);
     const auto account = person.substr(0, person.find(' ')); // without the daemon
@@ -128,13 +127,29 @@ async::task<http::response> user_limits::run_for_user(
     co_return out;
 }
 
-async::task<http::response> user_limits::run_for_anonymous(std::string daemon, std::string network, work w)
+async::task<http::response> user_limits::run_in_share_of(std::string person, work respond)
+{
+    const auto slot = co_await requests_.acquire(person);
+    co_return co_await run_within_time_budget(person, respond);
+}
+
+async::task<http::response> user_limits::run_for_program(std::string program, work respond)
+{
+    const auto slot = co_await programs_.acquire(std::move(program));
+    co_return co_await respond();
+}
+
+async::task<http::response> user_limits::run_for_anonymous(
+    std::string daemon, std::string network, const http::request& request, work respond)
 {
     auto at = anonymous_.find(daemon);
     if (at == anonymous_.end())
         at = anonymous_.emplace(daemon, queue_limits(2, 8, 2000, std::chrono::seconds(20))).first;
-    const auto slot = co_await at->second.acquire(network);
-    auto out = co_await w();
+    anonymous_share share{at->second, network, {}};
+    share.permit = co_await share.queue.acquire(network);
+    anonymous_shares_[&request] = &share;
+    const std::shared_ptr<void> unregister(nullptr, [&](void*) { anonymous_shares_.erase(&request); });
+    auto out = co_await respond();
     if (!out.stream || is_event_stream(out))
         co_return out;
     co_return co_await with_download_slot(network, std::move(out));

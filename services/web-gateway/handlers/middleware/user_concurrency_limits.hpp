@@ -35,14 +35,36 @@ public:
     // Runs `w` once fewer than two other requests of this person are in progress, and returns its response. A person
     // has at most ten live streams per path: the eleventh ends the oldest. A person has two file downloads; a third
     // waits briefly before its first byte, and keeps its request's permit meanwhile. So a person's slow readers hold
-    // four connections to a daemon at most. Long polls (`waits`) have eight permits of their own. `person` is empty
-    // for API clients with the admin token, which have no limit. Throws busy.
+    // four connections to a daemon at most. Long polls (`waits`) have eight permits of their own. Throws busy.
     async::task<http::response> run_for_user(
         std::string person, const http::request& request, work w, bool waits = false);
 
-    // The same for an anonymous visitor's request to `daemon`: two at a time of one `network`, and eight of all
-    // anonymous visitors, which leaves most connections to the daemon for people. Throws busy.
-    async::task<http::response> run_for_anonymous(std::string daemon, std::string network, work w);
+    // Only takes one of the person's two permits, for a request that is no change of theirs and has no stream.
+    async::task<http::response> run_in_share_of(std::string person, work respond);
+
+    // For the admin token, and for a daemon that acts as itself: four requests of `program` at a time. Throws busy.
+    async::task<http::response> run_for_program(std::string program, work respond);
+
+    // For an anonymous visitor's request to `daemon`, which is empty for web-gateway: two at a time of one `network`,
+    // and eight of all anonymous visitors, which leaves most of the daemon for people. A whole class may wait behind
+    // one address. Throws busy.
+    async::task<http::response> run_for_anonymous(
+        std::string daemon, std::string network, const http::request& request, work respond);
+
+    // Lets other anonymous requests run while this one awaits something that is not the database, such as an identity
+    // provider. Afterwards the request goes before those that have not begun. Throws busy, or what `wait` throws.
+    template <class Result>
+    async::task<Result> yield_share_during(const http::request& request, async::task<Result> wait)
+    {
+        const auto found = anonymous_shares_.find(&request);
+        auto* const share = found == anonymous_shares_.end() ? nullptr : found->second;
+        if (share)
+            share->permit = {};
+        auto result = co_await std::move(wait);
+        if (share)
+            share->permit = co_await share->queue.acquire(share->network, true);
+        co_return result;
+    }
 
     // A slot for a search or an import, held until the result is destroyed. One slot per person and two in
     // all, which leaves database connections for other work. Throws busy.
@@ -69,10 +91,8 @@ public:
     // Queues requests of people who are not signed in, per network.
     fair_queue sign_in_attempts;
     sign_in_throttle throttle;
-    // Requests for a code and for its page leave database connections to others. A whole class may wait here.
-    fair_queue email_codes{{.per_caller = 2, .total = 2, .max_waiting = 2000}};
 
-    fair_queue key_lookups; // per network
+    fair_queue key_lookups; // per network, or per user for whom a daemon acts
     body_budget bodies;
     body_budget staff_bodies{staff_body_limits}; // apart, because anybody can have many student accounts
     bandwidth_limiter downloads;                 // of daemons' files
@@ -83,6 +103,12 @@ public:
 private:
     static constexpr std::size_t max_inline_parse_bytes = 16 * 1024;
     struct stream_registry;
+    struct anonymous_share
+    {
+        fair_queue& queue;
+        std::string network;
+        fair_queue::permit permit;
+    };
 
     async::task<http::response> with_download_slot(std::string caller, http::response file);
 
@@ -92,7 +118,9 @@ private:
     time_budget request_time_{std::chrono::milliseconds(500), std::chrono::milliseconds(500)};
     fair_queue requests_;
     fair_queue long_polls_;
-    std::map<std::string, fair_queue> anonymous_; // by daemon
+    fair_queue programs_;
+    std::map<std::string, fair_queue> anonymous_;                       // by daemon
+    std::map<const http::request*, anonymous_share*> anonymous_shares_; // of the requests in progress
     fair_queue files_;
     fair_queue heavy_work_;
     async::thread_pool parsers_;

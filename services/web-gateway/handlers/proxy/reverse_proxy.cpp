@@ -4,6 +4,7 @@
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/middleware/api_auth.hpp"
 #include "handlers/middleware/browser_time_zone.hpp"
+#include "handlers/middleware/database_share.hpp"
 #include "handlers/middleware/error_pages.hpp"
 #include "handlers/middleware/legacy_errors.hpp"
 #include "handlers/middleware/page_auth.hpp"
@@ -190,7 +191,8 @@ async::task<http::response> home_page_with_storefront(
     if (!signed_in) {
         const user_limits::work probe = [&] { return fetch_storefront(g, request, *shop, shelf); };
         try {
-            co_await g.user_limits.run_for_anonymous(shop->daemon.name, caller_network(request), probe);
+            co_await g.user_limits.run_for_anonymous(
+                shop->daemon.name, caller_network(request), request, probe);
         }
         catch (const std::runtime_error& no) { // down, slow, busy or broken
             request.log.warning("rendering the home page without the storefront", {{"detail", no.what()}});
@@ -198,7 +200,8 @@ async::task<http::response> home_page_with_storefront(
     }
     if (!shelf)
         co_return co_await plain(request);
-    co_return co_await storefront_page(g, request, shelf->body);
+    const user_limits::work render = [&] { return storefront_page(g, request, shelf->body); };
+    co_return co_await run_in_database_share(g, request, render);
 }
 
 // ---- The Mini App: the same fragments, without a frame ----
@@ -262,7 +265,8 @@ async::task<http::response> proxy_webhook_throttled(
 {
     const visitor nobody;
     const user_limits::work respond = [&] { return proxy_api_call(g, request, nobody, to); };
-    co_return co_await g.user_limits.run_for_anonymous(to.daemon.name, provider_limit_key(request), respond);
+    co_return co_await g.user_limits.run_for_anonymous(
+        to.daemon.name, provider_limit_key(request), request, respond);
 }
 
 // The daemon itself authenticates a provider, by the request's signature.

@@ -122,7 +122,6 @@ async::task<http::response> request_email_code(gateway& g, http::request& reques
     auto mine = co_await begin_throttled_attempt(g, request, keys, attempt_kind::email);
     auto wait = mine.wait;
     if (!wait) {
-        const auto turn = co_await g.user_limits.email_codes.acquire(caller_network(request));
         wait = co_await g.db.transact(
             [&](db::transaction& tx) { return queue_code_email(tx, g, request, keys, pending); });
         mine.record_failure();
@@ -229,7 +228,6 @@ async::task<http::response> handle_expired_code(gateway& g, const http::request&
 
 async::task<http::response> handle_code_page(gateway& g, http::request& request, const email_form& f)
 {
-    const auto turn = co_await g.user_limits.email_codes.acquire(caller_network(request));
     const auto pending = co_await find_pending_sign_in(g, request, f.id);
     if (!pending)
         co_return uncached_redirect(with_next_param("/login", f.next));

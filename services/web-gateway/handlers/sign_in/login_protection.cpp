@@ -204,17 +204,20 @@ async::task<throttled_attempt> begin_throttled_attempt(
                                ? sign_in_throttle::network{"letters to " + n.name, emails * free}
                                : sign_in_throttle::network{n.name, free});
     }
-    if (!out.is_known) {
-        const auto wait = out.throttle->reserve_slot(out.from, out.account, sign_in_throttle::clock::now());
-        if (wait > sign_in_throttle::max_delay) {
-            out.wait = std::chrono::ceil<std::chrono::seconds>(wait);
-            co_return out;
-        }
-        if (wait.count() > 0)
-            co_await async::sleep_for(std::chrono::ceil<std::chrono::microseconds>(wait));
+    sign_in_throttle::clock::duration delay{};
+    if (!out.is_known)
+        delay = out.throttle->reserve_slot(out.from, out.account, sign_in_throttle::clock::now());
+    if (delay > sign_in_throttle::max_delay) {
+        out.wait = std::chrono::ceil<std::chrono::seconds>(delay);
+        co_return out;
     }
+    const auto wait_for_slot = [&]() -> async::task<fair_queue::permit> {
+        if (delay.count() > 0)
+            co_await async::sleep_for(std::chrono::ceil<std::chrono::microseconds>(delay));
+        co_return co_await g.user_limits.sign_in_attempts.acquire(out.network, out.is_known);
+    };
     try {
-        out.slot = co_await g.user_limits.sign_in_attempts.acquire(out.network, out.is_known);
+        out.slot = co_await g.user_limits.yield_share_during(request, wait_for_slot());
     }
     catch (const async::busy&) {
         out.wait = std::chrono::seconds(10);

@@ -4,6 +4,7 @@
 #include "domain/sign_in/session.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
 #include "handlers/middleware/step_up_auth.hpp"
+#include "handlers/middleware/user_concurrency_limits.hpp"
 #include "handlers/sign_in/duplicate_account_prompt.hpp"
 #include "handlers/sign_in/linking_texts.hpp"
 #include "handlers/sign_in/merge_offer.hpp"
@@ -153,7 +154,8 @@ async::task<http::response> redirect_to_provider(
     const auto cookie = generate_token();
     a.cookie_hash = base::sha256(cookie);
     a.provider = provider;
-    const auto address = co_await provider_redirect_url(g, provider, cookie, a.session_id.has_value());
+    const auto address = co_await g.user_limits.yield_share_during(
+        request, provider_redirect_url(g, provider, cookie, a.session_id.has_value()));
     if (!address.has_value()) {
         request.log.warning(
             "could not start sign-in", {{"method", name_of(provider)}, {"detail", address.error().detail}});

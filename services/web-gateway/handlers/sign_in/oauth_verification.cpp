@@ -3,6 +3,7 @@
 #include "domain/errors.hpp"
 #include "domain/sign_in/session.hpp"
 #include "domain/sign_in/telegram_widget.hpp"
+#include "handlers/middleware/user_concurrency_limits.hpp"
 #include "storage/accounts/stepik_account_lookup.hpp"
 #include "storage/accounts/stepik_tokens.hpp"
 #include "storage/sign_in/one_time_sign_in_tokens.hpp"
@@ -164,8 +165,9 @@ async::task<base::result<stepik_visitor>> verify_stepik_callback(
     const auto code = authorization_code_of(request);
     if (!code.has_value())
         co_return code.error();
-    auto session = co_await g.providers.stepik->exchange_code(
-        *code, g.providers.callback_url(identity_provider::stepik), derive_pkce_verifier(g, cookie));
+    auto session = co_await g.user_limits.yield_share_during(
+        request, g.providers.stepik->exchange_code(*code, g.providers.callback_url(identity_provider::stepik),
+                     derive_pkce_verifier(g, cookie)));
     if (!session.has_value())
         co_return session;
     // The tokens are stored before the account is linked, so a crash can't leave a new link without them.
@@ -185,8 +187,8 @@ async::task<base::result<identity>> verify_provider_callback(
             co_return session.error();
         const auto course_ids =
             co_await g.db.transact([](db::transaction& tx) { return courses_using_student_tokens(tx); });
-        const auto with_emails =
-            co_await g.providers.stepik->load_account_details(std::move(*session), course_ids);
+        const auto with_emails = co_await g.user_limits.yield_share_during(
+            request, g.providers.stepik->load_account_details(std::move(*session), course_ids));
         co_return identity_of(with_emails);
     }
     const auto code = authorization_code_of(request);
@@ -199,7 +201,7 @@ async::task<base::result<identity>> verify_provider_callback(
     back.nonce = derive_nonce(g, cookie);
     back.verifier = derive_pkce_verifier(g, cookie);
     auto& provider = idp == identity_provider::google ? *g.providers.google : *g.providers.telegram;
-    const auto claims = co_await provider.exchange_code(back);
+    const auto claims = co_await g.user_limits.yield_share_during(request, provider.exchange_code(back));
     if (!claims.has_value())
         co_return claims.error();
     if (idp == identity_provider::google)

@@ -3,6 +3,7 @@
 #include "domain/sign_in/account_lockout.hpp"
 #include "domain/sign_in/session.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
+#include "handlers/middleware/user_concurrency_limits.hpp"
 #include "handlers/sign_in/email_delay.hpp"
 #include "handlers/sign_in/login_protection.hpp"
 #include "handlers/sign_in/oauth_sign_in.hpp"
@@ -212,8 +213,8 @@ async::task<http::response> sign_in_with_password(gateway& g, http::request& req
     who.passwords.resize(std::max(who.passwords.size(), hashes));
     const base::secret password(s.password);
     for (const auto& kept : who.passwords) {
-        const bool fits =
-            co_await verify_password(g.passwords, password, kept.hash, mine.network, mine.is_known);
+        const bool fits = co_await g.user_limits.yield_share_during(
+            request, verify_password(g.passwords, password, kept.hash, mine.network, mine.is_known));
         if (fits) {
             who.matching = kept;
             break;
@@ -331,7 +332,8 @@ async::task<http::response> set_password_by_link(gateway& g, http::request& requ
             g, request, set_purpose, "set_password", again, translate_for_request(g, request, error), 422);
     }
     const base::secret password(s.password);
-    const auto hash = co_await hash_password(g.passwords, password);
+    const auto hash =
+        co_await g.user_limits.yield_share_during(request, hash_password(g.passwords, password));
     const auto session = prepare_session(request, session_token, "password");
     const auto done = co_await g.db.transact(
         [&](db::transaction& tx) { return redeem_reset_link(tx, request, s, hash, session); });

@@ -4,6 +4,7 @@
 #include "domain/sign_in/session.hpp"
 #include "handlers/middleware/page_auth.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
+#include "handlers/middleware/user_concurrency_limits.hpp"
 #include "handlers/sign_in/duplicate_account_prompt.hpp"
 #include "handlers/sign_in/linking_texts.hpp"
 #include "handlers/sign_in/login_protection.hpp"
@@ -100,7 +101,8 @@ async::task<http::response> handle_stepik_sign_in(
     });
     auto who = v.who;
     if (!is_known || !courses.empty())
-        who = co_await g.providers.stepik->load_account_details(std::move(v), std::move(courses));
+        who = co_await g.user_limits.yield_share_during(
+            request, g.providers.stepik->load_account_details(std::move(v), std::move(courses)));
     co_return co_await complete_stepik_sign_in(g, request, std::move(who), std::move(next), false, is_new);
 }
 

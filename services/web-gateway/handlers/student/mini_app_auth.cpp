@@ -6,6 +6,7 @@
 #include "handlers/middleware/request_body_limits.hpp"
 #include "handlers/middleware/request_session.hpp"
 #include "handlers/middleware/sign_in_log.hpp"
+#include "handlers/middleware/student_services.hpp"
 #include "handlers/middleware/user_concurrency_limits.hpp"
 #include "handlers/student/mini_app.hpp"
 #include "storage/audit_log.hpp"
@@ -25,6 +26,14 @@ std::optional<std::string> app_bearer_token(const http::request& request)
     return bearer && is_well_formed_token(*bearer) ? bearer : std::nullopt;
 }
 
+async::task<http::response> touch_session_and_run(
+    gateway& site, http::request& request, const page_handler& handler, const request_session& session)
+{
+    if (session.needs_touch)
+        co_await site.db.transact([&](db::transaction& tx) { touch_session(tx, session.who.session_id); });
+    co_return co_await handler(site, request, session.who);
+}
+
 async::task<http::response> handle_app_request(gateway& g, http::request& request, const page_handler& u)
 {
     auto seen_by = reader_of(request);
@@ -36,10 +45,7 @@ async::task<http::response> handle_app_request(gateway& g, http::request& reques
             co_return http::response::text(401, "");
         seen_by = reader_of(came->who);
         add_caller_to_log(request, audit_user_name(came->who.user_id));
-        if (came->needs_touch) {
-            co_await g.db.transact([&](db::transaction& tx) { touch_session(tx, came->who.session_id); });
-        }
-        const user_limits::work part = [&] { return u(g, request, came->who); };
+        const user_limits::work part = [&] { return touch_session_and_run(g, request, u, *came); };
         co_return co_await g.user_limits.run_for_user(
             u.limit_key(base::to_string(came->who.user_id)), request, part);
     }
@@ -87,9 +93,8 @@ guarded_handler with_mini_app_auth(gateway& g, page_handler u)
 
 async::task<std::optional<visitor>> find_app_visitor_of_link(gateway& g, std::string link_hash)
 {
-    auto found =
-        co_await g.db.transact([&](db::transaction& tx) { return find_session_by_play_link(tx, link_hash); });
-    if (!found)
+    auto found = co_await g.students.sessions_of_play_links.find(std::move(link_hash));
+    if (!found || found->signed_in_by != "mini_app")
         co_return std::nullopt;
     co_return to_request_session(g, std::move(*found), "").who;
 }

@@ -1,11 +1,9 @@
 #include "handlers/student/posters_and_covers.hpp"
 
 #include "domain/student/playback_access.hpp"
+#include "handlers/middleware/poster_signature.hpp"
 #include "handlers/middleware/student_services.hpp"
 #include "storage/student/posters.hpp"
-
-#include "coursegate/base/encoding.hpp"
-#include "coursegate/base/secret.hpp"
 
 #include <algorithm>
 
@@ -57,12 +55,6 @@ async::task<http::response> serve_poster(
     co_return jpeg_response(std::move(found->jpeg), "private");
 }
 
-std::string poster_signature(const gateway& g, std::string_view poster_id, std::string_view user_id)
-{
-    return base::to_hex(g.keys.hmac("poster", std::string(poster_id) + "/" + std::string(user_id)))
-        .substr(0, 32);
-}
-
 } // namespace
 
 async::task<http::response> poster_route(gateway& g, http::request& request)
@@ -75,10 +67,8 @@ async::task<http::response> poster_route(gateway& g, http::request& request)
 
 async::task<http::response> app_poster_route(gateway& g, http::request& request)
 {
-    const auto& path = request.path_parameters;
-    const auto user_id = base::parse_uuid(path.at("user_id"));
-    const auto proof = poster_signature(g, path.at("poster_id"), path.at("user_id"));
-    if (!user_id || !base::equal_in_constant_time(proof, path.at("secret_proof")))
+    const auto user_id = user_of_poster_url(g, request);
+    if (!user_id)
         co_return image_not_found();
     co_return co_await serve_poster(g, request, *user_id, {});
 }

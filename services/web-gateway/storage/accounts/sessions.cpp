@@ -40,12 +40,10 @@ constexpr db::statement select_live{"accounts.select_live", R"(
       where s.expires_at > statement_timestamp() and s.token_hash = t.token_hash
         and (s.delegated_by is null or accounts.may_issue_sign_in(s.delegated_by, s.user_id)) limit 1) found)"};
 
-constexpr db::statement select_live_of_link{"accounts.select_live_of_link", R"(
-    select s.token_hash, s.session_id, s.signed_in_by, s.created_at, s.second_factor_verified_at, s.last_seen_at,
-      statement_timestamp() as now, u.*
-    from accounts.sessions s join accounts.known_people u using (user_id)
-    where s.expires_at > statement_timestamp() and s.signed_in_by = 'mini_app'
-      and s.session_id = (select session_id from accounts.play_links where id_hash = $1))"};
+constexpr db::statement select_tokens_of_links{"accounts.select_tokens_of_links", R"(
+    select l.ordinal, found.token_hash from unnest((select $1::bytea[])) with ordinality as l (id_hash, ordinal), lateral (
+      select s.token_hash from accounts.play_links p join accounts.sessions s using (session_id)
+      where p.id_hash = l.id_hash limit 1) found)"};
 
 constexpr db::statement update_seen{"accounts.update_seen", R"(
     update accounts.sessions set last_seen_at = now(), expires_at = least(now() +
@@ -143,10 +141,14 @@ std::vector<std::optional<active_session>> find_sessions(
     return out;
 }
 
-std::optional<active_session> find_session_by_play_link(db::transaction& tx, const std::string& link_hash)
+std::vector<std::optional<active_session>> find_sessions_of_play_links(
+    db::transaction& tx, const std::vector<std::string>& link_hashes)
 {
-    const auto rows = tx.exec(select_live_of_link, db::bytea_param(link_hash));
-    return rows.empty() ? std::nullopt : std::optional(read_active_session(rows[0]));
+    std::vector<std::string> token_hashes(link_hashes.size());
+    for (const auto& row : tx.exec(select_tokens_of_links, db::bytea_array_param(link_hashes)))
+        token_hashes.at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1)) =
+            db::get_bytes(row, "token_hash");
+    return find_sessions(tx, token_hashes);
 }
 
 void set_time_zone_if_missing(db::transaction& tx, const base::uuid& session_id, const std::string& time_zone)

@@ -60,8 +60,9 @@ std::optional<active_session> find_session(db::transaction& tx, const std::strin
 // The same for many tokens, in one statement. The result has one element for each hash, in their order.
 std::vector<std::optional<active_session>> find_sessions(
     db::transaction& tx, const std::vector<std::string>& token_hashes);
-// The Mini App session that asked for a video (storage/student/play_links), by the hash of the link's secret ID.
-std::optional<active_session> find_session_by_play_link(db::transaction& tx, const std::string& link_hash);
+// The same for the sessions that asked for videos (storage/student/play_links), by the hashes of the links' secret IDs.
+std::vector<std::optional<active_session>> find_sessions_of_play_links(
+    db::transaction& tx, const std::vector<std::string>& link_hashes);
 
 // Extends the session. Of several concurrent calls only one writes.
 void touch_session(db::transaction& tx, const base::uuid& session_id);
