@@ -53,6 +53,9 @@ class Target:
     rtmp_port: int = None
     edge_port: int = None
     media_paths: list = None  # with the student's playback token
+    # For FLOODS, with the course and the lesson.
+    play_link: str = None  # the secret ID of a link that the student has used
+    free_lesson: int = None
 
 
 answered = collections.Counter()  # by status; 0: cut
@@ -467,6 +470,34 @@ def post_subjects(target):
     return repeated_call(target, target.author_key, "GET", "/v1/post-subjects")
 
 
+def home_reloads(target):
+    """A student reloads Home."""
+    line = Connection(target)
+    return lambda: line.ask("GET", "/dashboard", Cookie=target.student_cookie)
+
+
+def stalled_players(target):
+    """A student keeps reporting that the player does not start."""
+    line = Connection(target)
+    return lambda: line.ask("POST", f"/play/{target.play_link}", "", Cookie=target.student_cookie)
+
+
+def free_lessons(target):
+    """An anonymous client reloads a free lesson."""
+    return repeated_call(target, None, "GET", f"/free/{target.course}/{target.free_lesson}")
+
+
+def deep_checks(target):
+    """An anonymous client repeats the outside check."""
+    return repeated_call(target, None, "GET", "/healthz?deep=1")
+
+
+def invented_play_links(target):
+    """An anonymous client opens links of the Mini App that do not exist."""
+    line = Connection(target)
+    return lambda: line.ask("GET", f"/app/play/{random.randbytes(32).hex()}")
+
+
 # By the daemon that they aim at. These need a large database, and no third party.
 SITE_ATTACKS = {
     "fulfilment": (
@@ -510,8 +541,10 @@ SCHOOL_ATTACKS = {
     "publisher": (post_subjects,),
     "media": MEDIA_ATTACKS,
 }
-ALL = {attack.__name__: attack for some in (SITE_ATTACKS | SCHOOL_ATTACKS).values() for attack in some}
-AIMS_AT = {attack.__name__: aim for aim, some in (SITE_ATTACKS | SCHOOL_ATTACKS).items() for attack in some}
+# These use hundreds of connections, and are compared with the first.
+FLOODS = {"database": (home_reloads, stalled_players, free_lessons, deep_checks, invented_play_links)}
+ALL = {attack.__name__: attack for some in (SITE_ATTACKS | SCHOOL_ATTACKS | FLOODS).values() for attack in some}
+AIMS_AT = {attack.__name__: aim for aim, some in (SITE_ATTACKS | SCHOOL_ATTACKS | FLOODS).items() for attack in some}
 
 
 def run(name, target, connections, seconds):
