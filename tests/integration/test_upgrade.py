@@ -129,6 +129,8 @@ def test_nothing_is_lost_in_an_upgrade_a_rollback_and_another_upgrade():
         contract, tables = SqlContract(world), lasting_tables(world)
         rows = primary_keys(world, tables)
         with Load(school) as load:
+            # The load has attached videos, which deletes their lessons' marks "needs no video".
+            rows &= primary_keys(world, tables)
             world.bin = newer
             schema = world.dump_schema()
             plan = world.ctl("upgrade", "--check", "--skip-backup-check").stdout
