@@ -156,6 +156,9 @@ def test_each_edge_serves_a_live_lesson(project):
     project.check_stream(*(inspect(edge, url) for edge in project.containers("edge")))
 
 
+@pytest.mark.long("idle-containers")
+@pytest.mark.optimised
+@pytest.mark.speed
 def test_an_idle_system_uses_little_processor_time(project):
     """The goal is 10 % of a core, with the engine. Machines differ, so only twice that fails."""
     running = run("docker", "ps", "-q", "--filter", f"label=com.docker.compose.project={project.name}").split()

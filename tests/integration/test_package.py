@@ -29,17 +29,28 @@ def assert_modules_are_switched(machine):
         assert ("coursegate_billing" in machine.run("rabbitmqctl -q list_users")) == (expected == "active")
 
 
-def test_installation_works_within_five_minutes_and_survives_a_reboot():
+def install_until_first_page(machine):
+    machine.install()
+    machine.start_sandbox()
+    assert "login/link?token=" in machine.set_up(modules="")
+    machine.wait_for("curl -fsS -o /dev/null http://127.0.0.1:8080/login")
+
+
+@pytest.mark.speed
+def test_installation_takes_less_than_five_minutes():
     with debian_machines() as boot:
         machine = boot("learn")
         started_at = time.monotonic()
-        machine.install()
-        machine.start_sandbox()
-        assert "login/link?token=" in machine.set_up(modules="")
-        machine.wait_for("curl -fsS -o /dev/null http://127.0.0.1:8080/login")
+        install_until_first_page(machine)
         seconds = time.monotonic() - started_at
         print(f"the first page came after {seconds:.0f} s")
         assert seconds < 300
+
+
+def test_installation_works_and_survives_a_reboot():
+    with debian_machines() as boot:
+        machine = boot("learn")
+        install_until_first_page(machine)
         machine.wait_ready()
         machine.assert_videos_open()
 
