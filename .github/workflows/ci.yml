@@ -11,7 +11,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 240 # It only ends a run that hangs. Two slow cores have needed 83.
     container:
       image: debian:12
       # The tests kill processes that need reaping, and keep their databases in /dev/shm.
@@ -21,12 +21,12 @@ jobs:
         run: |
           apt-get update && apt-get install -y --no-install-recommends ca-certificates git
           git config --system safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # clang-tidy checks the files that differ from main
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs
           include-hidden-files: true
