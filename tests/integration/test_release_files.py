@@ -1,4 +1,5 @@
-"""deploy/release builds what the docs name, and the workflow publishes all of it. Docker and GitHub are simulated."""
+"""deploy/release builds what the docs name, and the workflow publishes all of it, but only for a pushed tag.
+Docker and GitHub are simulated."""
 import os
 import re
 import shutil
@@ -6,11 +7,13 @@ import shutil
 import pytest
 import yaml
 
-from support.external_commands import run
+from support.external_commands import attempt, run
 from support.world import ROOT
 
 VERSION = "7.8.9"
 PACKAGES = re.findall(r"(?m)^package=(\S+)", (ROOT / "deploy/package/make").read_text())
+WORKFLOW = yaml.safe_load((ROOT / ".github/workflows/release.yml").read_text())
+STEPS = [step for job in WORKFLOW["jobs"].values() for step in job["steps"]]
 FAKE_TOOL = rf"""#!/bin/bash
 echo "$*" >>calls
 [[ $* =~ DEBIAN_RELEASE=([0-9]+).*--output\ (.+)\ \. ]] || exit 0
@@ -80,7 +83,7 @@ def test_the_compose_files_need_only_the_release(tree):
 
 
 def test_the_workflow_publishes_everything(tree):
-    for step in yaml.safe_load((ROOT / ".github/workflows/release.yml").read_text())["jobs"]["release"]["steps"]:
+    for step in STEPS:
         if re.search("docker push|gh release create", step.get("run", "")):
             run_with_fakes(tree, step["run"].replace("${{ github.token }}", "token"))
     calls = (tree / "calls").read_text().splitlines()
@@ -89,3 +92,23 @@ def test_the_workflow_publishes_everything(tree):
         address = image.replace("coursegate", "ghcr.io/owner/school")
         assert f"tag {image} {address}" in calls and f"push --all-tags {address.split(':')[0]}" in calls
         assert address in (tree / "notes.md").read_text()
+
+
+def test_only_a_pushed_tag_publishes():
+    """A run by hand can be on a tag, too. Without the guard, a step may use no action, and may only read releases."""
+    assert "workflow_dispatch" in WORKFLOW[True]  # YAML reads the key `on` as true
+    guard = "github.event_name == 'push' && github.ref_type == 'tag'"
+    checkout, *others = [step for step in STEPS if step.get("if") != guard]
+    assert checkout["with"] == {"persist-credentials": False}
+    for step in others:
+        assert "uses" not in step, step
+        commands = re.sub(r"gh api --paginate \S+ --jq|gh release download", "", step["run"])
+        assert not re.search(r"\b(gh|push|login|token|GH_TOKEN|secrets)\b", commands), step
+
+
+@pytest.mark.parametrize(
+    "kind, name, is_accepted", [("tag", f"v{VERSION}", True), ("tag", "v7.8.0", False), ("branch", "main", True)]
+)
+def test_the_workflow_checks_the_version_first(tree, kind, name, is_accepted):
+    env = {"PATH": os.defpath, "GITHUB_REF_TYPE": kind, "GITHUB_REF_NAME": name, "GITHUB_ENV": os.devnull}
+    assert (attempt("bash", "-ec", STEPS[1]["run"], cwd=tree, env=env).returncode == 0) == is_accepted
