@@ -141,14 +141,6 @@ tests:
       - {eval_time: 25m, expr: *ringing, exp_samples: [{labels: '{alertname="EmailBudgetUsed"}', value: 1}]}
       - {eval_time: 60m, expr: *ringing}
 
-  - name: no email is sent
-    interval: 1m
-    input_series:
-      - {series: 'coursegate_problems{kind="emails"}', values: '0x20 1x20'}
-    promql_expr_test:
-      - {eval_time: 20m, expr: *ringing}
-      - {eval_time: 30m, expr: *ringing, exp_samples: [{labels: '{alertname="EmailsFailing"}', value: 1}]}
-
   - name: the site can't be reached, and its certificate is old
     interval: 1m
     input_series:
@@ -239,43 +231,6 @@ tests:
     promql_expr_test:
       - {eval_time: 7m, expr: *ringing}
       - {eval_time: 9m, expr: *ringing, exp_samples: [{labels: '{alertname="CertificatesDelayed"}', value: 1}]}
-
-  - name: buyers wait for their tickets
-    interval: 1m
-    input_series:
-      - {series: 'coursegate_problems{kind="tickets_missing"}', values: '0 0 1 1 1'}
-    promql_expr_test:
-      - {eval_time: 2m, expr: *ringing}
-      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="TicketsMissing"}', value: 1}]}
-
-  - name: the disk stops a recording, and later another recording can't be joined
-    interval: 1m
-    input_series:
-      - {series: 'coursegate_problems{kind="recording_stopped"}', values: '0 0 1 1 1 0 0 0'}
-      - {series: 'coursegate_problems{kind="recording_failed"}', values: '0 0 0 0 0 1 1 1'}
-    promql_expr_test:
-      - {eval_time: 2m, expr: *ringing}
-      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="RecordingDiskLow"}', value: 1}]}
-      - {eval_time: 7m, expr: *ringing, exp_samples: [{labels: '{alertname="RecordingFailed"}', value: 1}]}
-
-  - name: the origin does not respond before a stream, and later a post is overdue
-    interval: 1m
-    input_series:
-      - {series: 'coursegate_problems{kind="origin_down"}', values: '0 0 1 1 1 0x10'}
-      - {series: 'coursegate_problems{kind="posts_overdue"}', values: '0x4 1x10'}
-    promql_expr_test:
-      - {eval_time: 2m, expr: *ringing}
-      - {eval_time: 4m, expr: *ringing, exp_samples: [{labels: '{alertname="OriginDown"}', value: 1}]}
-      - {eval_time: 8m, expr: *ringing}
-      - {eval_time: 11m, expr: *ringing, exp_samples: [{labels: '{alertname="PostsOverdue"}', value: 1}]}
-
-  - name: the origin has crashed
-    interval: 1m
-    input_series:
-      - {series: 'coursegate_problems{kind="origin_crashes"}', values: '0 0 1 1'}
-    promql_expr_test:
-      - {eval_time: 1m, expr: *ringing}
-      - {eval_time: 3m, expr: *ringing, exp_samples: [{labels: '{alertname="OriginCrashes"}', value: 1}]}
 
   - name: a night without a backup, and one whose backup was broken
     interval: 1m

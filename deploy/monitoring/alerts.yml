@@ -4,7 +4,8 @@
 #           ticket  it can wait until tomorrow morning
 #
 # Each alert has a section in docs/operations/runbook.md. Transient problems and those that only an author can fix are
-# not alerts; the bot notifies authors.
+# not alerts; the bot notifies authors. Nor are the problems on Health (coursegate_problems), which administrators get
+# as messages.
 groups:
   - name: people
     rules:
@@ -62,13 +63,6 @@ groups:
         annotations:
           summary: The bot is {{ $value | humanizeDuration }} behind
           runbook: docs/operations/runbook.md#botlagging
-      - alert: EmailsFailing # rejected addresses do not count
-        expr: max(coursegate_problems{kind="emails"}) > 0
-        for: 5m
-        labels: {severity: page}
-        annotations:
-          summary: The SMTP server refuses our email or cannot be reached
-          runbook: docs/operations/runbook.md#emailsfailing
       - alert: EmailBudgetUsed
         expr: sum(increase(coursegate_emails_deferred_total[30m])) > 0
         labels: {severity: ticket}
@@ -82,47 +76,6 @@ groups:
         annotations:
           summary: A certificate has been waiting to be issued for {{ $value | humanizeDuration }}
           runbook: docs/operations/runbook.md#certificatesdelayed
-      - alert: TicketsMissing
-        expr: max(coursegate_problems{kind="tickets_missing"}) > 0
-        for: 1m
-        labels: {severity: page}
-        annotations:
-          summary: Tickets have not been issued for paid orders
-          runbook: docs/operations/runbook.md#ticketsmissing
-      - alert: OriginDown # counts only the streams that are live or about to start
-        expr: max(coursegate_problems{kind="origin_down"}) > 0
-        for: 1m
-        labels: {severity: page}
-        annotations:
-          summary: The stream server is not responding, so nobody can go live
-          runbook: docs/operations/runbook.md#origindown
-      - alert: OriginCrashes
-        expr: max(coursegate_problems{kind="origin_crashes"}) > 0
-        labels: {severity: ticket}
-        annotations:
-          summary: The stream server has crashed, which interrupts all live streams
-          runbook: docs/operations/runbook.md#origincrashes
-      - alert: PostsOverdue # a channel accepts 20 posts a minute, so a large batch takes a while
-        expr: max(coursegate_problems{kind="posts_overdue"}) > 0
-        for: 5m
-        labels: {severity: ticket}
-        annotations:
-          summary: Telegram posts are overdue
-          runbook: docs/operations/runbook.md#postsoverdue
-      - alert: RecordingDiskLow
-        expr: max(coursegate_problems{kind=~"recording_disk|recording_stopped"}) > 0
-        for: 1m
-        labels: {severity: page}
-        annotations:
-          summary: Not enough disk space to record a live stream
-          runbook: docs/operations/runbook.md#recordingdisklow
-      - alert: RecordingFailed
-        expr: max(coursegate_problems{kind="recording_failed"}) > 0
-        for: 1m
-        labels: {severity: ticket}
-        annotations:
-          summary: A live stream recording could not be processed
-          runbook: docs/operations/runbook.md#recordingfailed
       - alert: SiteDown
         expr: probe_success{job="site"} == 0
         for: 2m
