@@ -4,9 +4,9 @@
 #   docker build -t coursegate-media --target media -f ../docker/Dockerfile ../..
 #
 # COURSEGATE_IMAGE and COURSEGATE_IMAGE_MEDIA in .env name other images than these. Encoders need port 1935 of this
-# machine. Caddy gets the certificates automatically. For nginx set COURSEGATE_PROXY=nginx, and put certificate and
-# key into ./certificates. Your own proxy (COURSEGATE_PROXY=none) must route to web-gateway:8080 in this network,
-# /media/ to edge:8105, and /telegram/ to telegram-bot:8443, where bots have webhooks.
+# machine. Caddy gets the certificates automatically. Your own proxy (COURSEGATE_PROXY=none) must route to
+# web-gateway:8080 in this network, /media/ to edge:8105, and /telegram/ to telegram-bot:8443, where bots have webhooks.
+# nginx.conf is an example.
 #
 # Only the core starts, until MODULES in .env names modules (without spaces). The last line of .env turns them into profiles, so do not pass
 # --profile, which would replace them. After a change of MODULES:
@@ -59,19 +59,6 @@ x-server: &server
   pids_limit: 1024
   ulimits: {core: 0}
   logging: *logging
-
-x-proxy: &proxy
-  restart: unless-stopped
-  read_only: true
-  cap_drop: [ALL]
-  cap_add: [CHOWN, NET_BIND_SERVICE, SETGID, SETUID]
-  security_opt: ["no-new-privileges:true"]
-  mem_limit: 512m
-  pids_limit: 256
-  ulimits: {core: 0}
-  logging: *logging
-  ports: ["${HTTP_PORT:-80}:80", "${HTTPS_PORT:-443}:443"]
-  depends_on: [web-gateway]
 
 # A server's health check tells `migrate` when to begin. Once it has passed, the next one sleeps for five minutes
 # first, because each check costs the engine 150 ms of processor time. A server that fails meanwhile makes every
@@ -628,18 +615,21 @@ services:
       <<: [*logins, *commands]
 
   caddy:
-    <<: *proxy
     profiles: [caddy]
     image: caddy:2.11
     environment: {APP_URL: "${APP_URL:?.env}"}
     volumes: ["./Caddyfile:/etc/caddy/Caddyfile:ro", "caddy:/data", "caddy-config:/config"]
-
-  nginx:
-    <<: *proxy
-    profiles: [nginx]
-    image: nginx:1.30
-    tmpfs: [/var/cache/nginx, /var/run, /tmp]
-    volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro", "./certificates:/etc/nginx/certificates:ro"]
+    restart: unless-stopped
+    read_only: true
+    cap_drop: [ALL]
+    cap_add: [CHOWN, NET_BIND_SERVICE, SETGID, SETUID]
+    security_opt: ["no-new-privileges:true"]
+    mem_limit: 512m
+    pids_limit: 256
+    ulimits: {core: 0}
+    logging: *logging
+    ports: ["${HTTP_PORT:-80}:80", "${HTTPS_PORT:-443}:443"]
+    depends_on: [web-gateway]
 
 volumes:
   postgres:

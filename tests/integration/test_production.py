@@ -1,6 +1,6 @@
 """deploy/production/compose.yaml as an operator starts it, with the sandbox as the outside world. Behind Caddy's
 HTTPS a passed lesson unlocks its video, and two edges serve a live stream. Every container is restricted, no
-daemon knows another's login, and nginx can replace Caddy."""
+daemon knows another's login, and the operator's own nginx can replace Caddy."""
 import contextlib
 import os
 import re
@@ -19,7 +19,11 @@ LIMITS = (
     " {{.HostConfig.Memory}} {{.HostConfig.PidsLimit}} {{.HostConfig.SecurityOpt}}"
 )
 OVERRIDES = """services:
-  nginx: {volumes: ["%s:/etc/nginx/certificates:ro"]}
+  nginx:
+    profiles: [own-proxy]
+    image: nginx:1.30
+    ports: ["${HTTPS_PORT}:443"]
+    volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro", "%s:/etc/nginx/certificates:ro"]
   sandbox: {image: "coursegate:local", command: ["sandbox"], environment: {PORT: "8090"}}
   ctl: {environment: {SANDBOX_URL: "http://sandbox:8090"}}
 """
@@ -75,7 +79,7 @@ class Deployment(contextlib.AbstractContextManager):
 
     def use_nginx(self):
         self.proxy = "nginx"
-        self.env_file.write_text(self.env_file.read_text().replace("#COURSEGATE_PROXY=", "COURSEGATE_PROXY=nginx"))
+        self.env_file.write_text(self.env_file.read_text().replace("#COURSEGATE_PROXY=", "COURSEGATE_PROXY=own-proxy"))
 
     def ctl(self, *arguments):
         return self.compose("run", "--rm", "-T", "ctl", *arguments)
