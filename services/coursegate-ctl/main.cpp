@@ -14,10 +14,10 @@ namespace {
 
 using namespace coursegate;
 
-void print_usage(std::FILE* out)
+void print_usage(std::FILE* out, bool shows_internal)
 {
     fmt::print(out, "usage: coursegate-ctl COMMAND …\n\n");
-    for (const auto& command : ctl::all_commands())
+    for (const auto& command : shows_internal ? ctl::all_commands() : ctl::commands_for_people())
         fmt::print(out, "  {}\n      {}\n", command.usage, command.description);
     fmt::print(out,
         "\n"
@@ -26,15 +26,16 @@ void print_usage(std::FILE* out)
         "  MIGRATE_DATABASE_URL      database owner (migrate, status, doctor, dump, load)\n"
         "  DATABASE_URL_<DAEMON>     login role of a daemon, created by migrate "
         "(DATABASE_URL_STEPIK_SYNC …)\n"
-        "  AMQP_URL, AMQP_PREFIX     broker administrator (migrate, keep-queues, status, doctor); "
+        "  AMQP_URL, AMQP_PREFIX     broker administrator (migrate, status, doctor); "
         "AMQP_CA_FILE for amqps\n"
         "  AMQP_URL_<DAEMON>         broker user of a daemon, written by definitions\n"
         "  GATEWAY_URL, GATEWAY_TOKEN  gateway API (commands for users, courses and grants)\n"
         "  OUTBOUND_PROXY_URL, OUTBOUND_PROXY_BYPASS, TELEGRAM_PROXY_URL  (setup, doctor, probe)\n"
-        "  TOKEN_SECRET              one-container image only: the source of all internal tokens\n"
-        "  SANDBOX_URL               sandbox URL (demo)\n"
-        "  ADMIN_PORT                admin port of the daemon on this host (ready)\n",
+        "  TOKEN_SECRET              one-container image only: the source of all internal tokens\n",
         ctl::settings_path());
+    if (shows_internal)
+        fmt::print(out, "  ADMIN_PORT                admin port of the daemon on this host (ready)\n"
+                        "  SANDBOX_URL               sandbox URL (demo)\n");
 }
 
 int run_command(const ctl::command& command, const std::vector<std::string>& arguments)
@@ -62,7 +63,7 @@ try {
     log::set_level(log::level::warning);
     std::vector<std::string> tokens(argv + 1, argv + argc);
     if (tokens.empty() || tokens[0] == "--help" || tokens[0] == "help") {
-        print_usage(tokens.empty() ? stderr : stdout);
+        print_usage(tokens.empty() ? stderr : stdout, tokens.size() == 2 && tokens[1] == "--all");
         return tokens.empty() ? 2 : 0;
     }
     if (tokens[0] == "--version") {

@@ -159,7 +159,7 @@ def test_nothing_is_lost_in_an_upgrade_a_rollback_and_another_upgrade():
 
 def command_line_of(programs):
     """The commands, their subcommands and options, and the settings that coursegate-ctl's --help lists."""
-    commands, settings = run(programs / "coursegate-ctl", "--help").split("\nSettings ")
+    commands, settings = run(programs / "coursegate-ctl", "--help", "--all").split("\nSettings ")
     names = set(re.findall(r"\b[A-Z]+_[A-Z_]+", settings))
     for command, rest in re.findall(r"^  ([a-z][a-z-]*(?: [a-z][a-z-]*)*)(.*)", commands, re.M):
         names |= {command, *(f"{command} {word}" for word in re.findall(r"(?:--)?[a-z][a-z-]*", rest))}

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <iterator>
 
 namespace coursegate::ctl {
 
@@ -88,19 +89,7 @@ std::vector<command> installation_commands()
         {"scale", "scale DAEMON COUNT [--dry-run]",
             "set the number of instances of stepik-sync or boomstream-grant on this machine; safe to repeat",
             run_scale},
-        {"settings", "settings [--compose | --kubernetes]",
-            "print the settings file with descriptions, or generate the settings of containers",
-            run_settings},
-        {"split-settings", "split-settings DAEMON FILE",
-            "write the settings of one daemon to FILE; run by systemd before each start",
-            run_divide_settings},
-        {"should-start", "should-start DAEMON",
-            "exit 1 if the module is disabled in the settings file; run by systemd before each start",
-            run_should_start},
         {"run", "run DAEMON", "start a daemon manually with its own settings", run_start_daemon},
-        {"container-setup", "container-setup DIR",
-            "check the settings, migrate, and list the daemons in DIR; run by the one-container image at its start",
-            run_container_setup},
         {"migrate", "migrate [--dry-run] [--json] [--wait]",
             "update the database schema, roles and broker topology; safe to repeat; --wait waits for the servers",
             run_migrate},
@@ -125,8 +114,6 @@ std::vector<command> installation_commands()
             "after SECRET_KEY is lost, discard what the new key cannot decrypt, and list what to enter again; dry run "
             "without --yes",
             run_discard_secrets},
-        {"keep-queues", "keep-queues", "continuously restore missing exchanges, queues and bindings",
-            run_keep_queues},
         {"definitions", "definitions",
             "print the broker definitions file: one least-privilege user per daemon", run_definitions},
     };
@@ -147,10 +134,6 @@ std::vector<command> operation_commands()
             "probe [--course ID] [--video CODE]… [--learner EMAIL] [--yes] [--person] [--max-delay SECONDS] [--report FILE]",
             "test a course's Stepik and Boomstream accounts, even before installing; --yes allows test subscriptions",
             run_probe},
-        {"ready", "ready [--watch SECONDS --mark FILE]",
-            "check readiness of the local daemon (ADMIN_PORT): exit 0 or 1; if FILE marks it as ready, keep "
-            "polling for SECONDS",
-            run_ready},
         {"admin", "admin --email EMAIL [--dry-run] [--json]",
             "make a user a site administrator, creating the account if needed; safe to repeat", run_admin},
         {"link", "link USER [--dry-run] [--json]",
@@ -165,6 +148,29 @@ std::vector<command> operation_commands()
             "list, show, redrive or drop dead letters; dry run without --yes", run_dead_letters},
         {"watch", "watch [--course ID] [--count N] [--seconds N]", "follow new grants live, with timings",
             run_watch},
+    };
+}
+
+std::vector<command> internal_commands()
+{
+    return {
+        {"settings", "settings [--compose | --kubernetes]",
+            "print the settings file, or generate the settings of containers", run_settings},
+        {"split-settings", "split-settings DAEMON FILE",
+            "write the settings of one daemon to FILE; run by systemd before each start",
+            run_divide_settings},
+        {"should-start", "should-start DAEMON",
+            "exit 1 if the module is disabled in the settings file; run by systemd before each start",
+            run_should_start},
+        {"container-setup", "container-setup DIR",
+            "check the settings, migrate, and list the daemons in DIR; run by the one-container image at its start",
+            run_container_setup},
+        {"keep-queues", "keep-queues", "continuously restore missing exchanges, queues and bindings",
+            run_keep_queues},
+        {"ready", "ready [--watch SECONDS --mark FILE]",
+            "check readiness of the local daemon (ADMIN_PORT): exit 0 or 1; if FILE marks it as ready, keep "
+            "polling for SECONDS",
+            run_ready},
         {"demo", "demo [--students N] [--passes N] [--language en|ru|uk] [--no-modules]",
             "seed a new installation with the sample course and simulate students passing lessons", run_demo},
     };
@@ -172,12 +178,22 @@ std::vector<command> operation_commands()
 
 } // namespace
 
-const std::vector<command>& all_commands()
+const std::vector<command>& commands_for_people()
 {
     static const std::vector<command> all = [] {
         auto out = installation_commands();
         for (const auto& more : {operation_commands(), api_commands()})
             out.insert(out.end(), more.begin(), more.end());
+        return out;
+    }();
+    return all;
+}
+
+const std::vector<command>& all_commands()
+{
+    static const std::vector<command> all = [] {
+        auto out = commands_for_people();
+        std::ranges::copy(internal_commands(), std::back_inserter(out));
         return out;
     }();
     return all;

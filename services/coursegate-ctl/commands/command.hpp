@@ -49,7 +49,8 @@ struct command
     std::function<int(runtime::environment& env, const std::vector<std::string>& argv)> run;
 };
 
-// Every command, in the order --help shows them.
+// The commands that --help shows, in its order. The others are run by our units, images and scripts.
+const std::vector<command>& commands_for_people();
 const std::vector<command>& all_commands();
 
 // The command that `argv` begins with, preferring the longest name. Removes its name from `argv`. nullptr if none

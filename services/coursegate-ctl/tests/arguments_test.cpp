@@ -170,6 +170,15 @@ TEST_CASE("a command is the one with the longest name")
     CHECK(match_command(argv) == nullptr);
 }
 
+TEST_CASE("--help leaves out the commands for programs, which still run")
+{
+    for (const std::string name : {"split-settings", "should-start", "container-setup", "ready"}) {
+        CHECK(std::ranges::count(commands_for_people(), name, &command::name) == 0);
+        std::vector argv{name};
+        CHECK(match_command(argv) != nullptr);
+    }
+}
+
 TEST_CASE("--help names what a command takes")
 {
     for (const auto& c : all_commands()) {
