@@ -17,6 +17,9 @@ DAEMONS = (*services.daemons(), KEEPER)
 # Without a daemon's name these are the operator's.
 OWN = ("DATABASE_URL", "AMQP_URL", "GATEWAY_TOKEN", "INTERNAL_PORT", "ADMIN_PORT")
 BOTS = {"TELEGRAM_BOTS": "dev"}  # makes two daemons read more settings
+FIRST = (
+    "APP_URL TELEGRAM_BOT_TOKEN SMTP_URL MAIL_FROM STEPIK_LOGIN_CLIENT_ID STEPIK_LOGIN_CLIENT_SECRET MODULES".split()
+)
 
 
 def settings_read_by(daemon):
@@ -136,3 +139,30 @@ def test_a_missing_file_stops_only_its_daemon(tmp_path):
     assert refused.returncode == 1
     assert f"{tmp_path}/DATABASE_URL_BILLING, which cannot be read" in refused.stderr
     read_daemon_settings(tmp_path, "monitor")
+
+
+@pytest.mark.parametrize("form", [[], ["--compose"]], ids=["package", "compose"])
+def test_an_old_file_with_all_modules_becomes_short_and_keeps_its_values(settings_by_daemon, tmp_path, form):
+    names = {name_in_file(daemon, name) for daemon, read in settings_by_daemon.items() for name in read}
+    generated = {name for name in names if name.startswith(OWN) or name.endswith(("SECRET_KEY", "MEDIA_TOKEN"))}
+    own = {"APP_URL": "https://a.example", "MODULES": "all", "MIGRATE_DATABASE_URL": "postgresql://me:pw@db/school"}
+    own |= dict.fromkeys(("TELEGRAM_BOT_TOKEN", "CANARY_SECONDS", "DEVICES_PER_TICKET", "MAX_BROWSER_STREAMS"), "2")
+    values = dict.fromkeys((*generated, "ADMIN_API_TOKEN", "GATEWAY_TOKEN", "GATEWAY_URL"), "1") | own
+    lines = [f"\n# explained\n#{name}=\n" for name in (*names, "ACCESS_TARGET_SECONDS")]
+    (tmp_path / "all.env").write_text("".join(lines + [f"{name}={value}\n" for name, value in values.items()]))
+
+    env = {**os.environ, "COURSEGATE_SETTINGS": str(tmp_path / "all.env")}
+    done = subprocess.run(
+        [program("coursegate-ctl"), "settings", *form], env=env, capture_output=True, text=True, timeout=60, check=True
+    )
+    assert done.stdout.count("\n") <= 120
+    assert re.findall(r"^#?(\w+)=", done.stdout, re.M)[:7] == FIRST
+    written = dict(re.findall(r"^(\w+)=(.*)", done.stdout, re.M))
+    assert (own if form else values).items() <= written.items()  # compose.yaml sets the ports
+    (warning,) = done.stderr.splitlines()
+    assert warning.endswith(": DEVICES_PER_TICKET, MAX_BROWSER_STREAMS")
+
+
+def test_the_file_for_kubernetes_begins_with_the_same_settings():
+    guide = (ROOT / "docs/operations/kubernetes.md").read_text("utf-8")
+    assert re.findall(r"^#?(\w+)=", guide, re.M)[:7] == FIRST

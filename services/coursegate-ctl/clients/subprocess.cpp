@@ -148,34 +148,23 @@ std::vector<std::string> daemon_command_line(const std::string& daemon)
     return out;
 }
 
-std::vector<declared_setting> declared_settings_of(const std::string& daemon, const setting_values& settings)
+std::vector<std::string> declared_settings_of(const std::string& daemon, const setting_values& settings)
 {
     const auto help = ask_daemon(daemon, "--help", settings);
     if (help.code == timed_out_code)
         throw std::runtime_error(help.output);
     std::istringstream lines(help.output);
-    std::vector<declared_setting> out;
+    std::vector<std::string> out;
     for (std::string line; std::getline(lines, line);) {
         const auto end = line.find(' ', 2);
         const auto meaning = line.find_first_not_of(' ', std::min(end, line.size()));
         if (!line.starts_with("  ") ||
             line.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_", 2) != end || meaning == line.npos)
             continue;
-        constexpr std::string_view secret = " [secret]";
-        if (line.ends_with(secret))
-            line.erase(line.size() - secret.size());
-        out.push_back({line.substr(2, end - 2), line.substr(meaning)});
+        out.push_back(line.substr(2, end - 2));
     }
     if (out.empty())
         throw std::runtime_error(fmt::format("{} --help lists no settings", daemon_path(daemon)));
-    return out;
-}
-
-std::vector<std::string> setting_names(const std::vector<declared_setting>& asked)
-{
-    std::vector<std::string> out;
-    for (const auto& one : asked)
-        out.push_back(one.name);
     return out;
 }
 

@@ -18,16 +18,10 @@ std::string daemon_path(const std::string& daemon);
 // they switch to that user first.
 std::vector<std::string> daemon_command_line(const std::string& daemon);
 
-struct declared_setting
-{
-    std::string name;        // "STEPIK_URL"
-    std::string description; // as --help has it, with the default
-};
 // The settings that a daemon reads, from its --help. The list may depend on `settings` (TELEGRAM_BOTS). Throws
 // runtime_error if the daemon can't be started.
-std::vector<declared_setting> declared_settings_of(
+std::vector<std::string> declared_settings_of(
     const std::string& daemon, const setting_values& settings = environment_settings());
-std::vector<std::string> setting_names(const std::vector<declared_setting>& asked);
 
 // The daemon's validation errors for these settings, one per line; empty: it would start with them.
 std::string daemon_config_errors(const std::string& daemon, const setting_values& settings);

@@ -37,7 +37,7 @@ setting_values settings_for(const std::string& instance, setting_values all)
             all["AMQP_URL_" + daemon_setting_suffix(daemon) + ending] = all["AMQP_URL" + ending];
     }
     else {
-        asked = setting_names(declared_settings_of(daemon, all));
+        asked = declared_settings_of(daemon, all);
         build_daemon_lists(all, enabled_daemon_names());
     }
     // every program reads these

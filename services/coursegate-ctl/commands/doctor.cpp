@@ -113,6 +113,8 @@ struct diagnostics
 void check_settings(diagnostics& x)
 {
     enable_configured_modules(x.all);
+    if (auto warning = removed_settings_warning(x.all); !warning.empty())
+        x.notes["settings"].push_back(std::move(warning));
     auto all = read_settings_file();
     if (all.empty())
         return; // containers get their settings from the environment, and compose.yaml checks them

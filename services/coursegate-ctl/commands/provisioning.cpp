@@ -33,18 +33,13 @@ namespace coursegate::ctl {
 namespace {
 
 // What coursegate-ctl itself reads.
-const std::vector<described_setting> operators_settings{
-    {{"MIGRATE_DATABASE_URL"}, "coursegate-ctl", "PostgreSQL URL of the database owner"},
-    {{"AMQP_URL"}, "coursegate-ctl", "RabbitMQ URL of an administrator"},
-    {{"GATEWAY_URL", "GATEWAY_TOKEN"}, "coursegate-ctl",
-        "URL and token of the web-gateway API (ADMIN_API_TOKEN is accepted)"},
-    {{"INSTANCES_STEPIK_SYNC", "INSTANCES_BOOMSTREAM_GRANT"}, "coursegate-ctl",
-        "number of instances on this machine, which the command scale sets (default: 1)"}};
+const std::vector<std::string> operators_settings{"MIGRATE_DATABASE_URL", "AMQP_URL", "GATEWAY_URL",
+    "GATEWAY_TOKEN", "INSTANCES_STEPIK_SYNC", "INSTANCES_BOOMSTREAM_GRANT"};
 
 // A command needs each list several times, and each time would start the daemon.
-const std::vector<declared_setting>& cached_declared_settings(const std::string& daemon)
+const std::vector<std::string>& cached_declared_settings(const std::string& daemon)
 {
-    static std::map<std::string, std::vector<declared_setting>> lists;
+    static std::map<std::string, std::vector<std::string>> lists;
     if (!lists.contains(daemon))
         lists.emplace(daemon, declared_settings_of(daemon));
     return lists.at(daemon);
@@ -218,16 +213,15 @@ std::map<std::string, std::vector<std::string>> settings_by_daemon()
 {
     std::map<std::string, std::vector<std::string>> out;
     for (const auto& daemon : enabled_daemon_names())
-        out.emplace(daemon, setting_names(cached_declared_settings(daemon)));
+        out.emplace(daemon, cached_declared_settings(daemon));
     return out;
 }
 
 bool is_known_setting(const std::string& name)
 {
     const auto is = [&](const std::string& known) { return name == known || name == known + "_FILE"; };
-    for (const auto& own : operators_settings)
-        if (std::ranges::any_of(own.names, is))
-            return true;
+    if (is_removed_setting(name) || std::ranges::any_of(operators_settings, is))
+        return true;
     for (const auto& daemon : scalable_daemons) // further instances keep their ports after scaling down
         if (name.starts_with("ADMIN_PORT_" + daemon_setting_suffix(daemon) + "_"))
             return true;
@@ -236,7 +230,7 @@ bool is_known_setting(const std::string& name)
     std::erase_if(programs, [](const auto& one) { return !std::filesystem::exists(daemon_path(one)); });
     for (const auto& daemon : programs)
         for (const auto& one : cached_declared_settings(daemon))
-            if (is(one.name) || is(one.name + "_" + daemon_setting_suffix(daemon)))
+            if (is(one) || is(one + "_" + daemon_setting_suffix(daemon)))
                 return true;
     return false;
 }
@@ -262,40 +256,10 @@ void require_valid_settings(const setting_values& all)
         throw std::runtime_error(fmt::format("nothing was changed:\n{}", fmt::join(errors, "\n")));
 }
 
-std::string render_documented_settings(const setting_values& all, std::vector<described_setting> first)
+void warn_of_removed_settings(const setting_values& all)
 {
-    // As in docs/reference/settings.md: one entry for all daemons that describe a setting alike, the most widely read
-    // settings first.
-    std::vector<std::pair<declared_setting, std::vector<std::string>>> found;
-    const auto daemons = enabled_daemon_names();
-    for (const auto& daemon : daemons)
-        for (const auto& asked : cached_declared_settings(daemon)) {
-            const auto same = std::find_if(found.begin(), found.end(), [&](const auto& other) {
-                return other.first.name == asked.name && other.first.description == asked.description;
-            });
-            if (same != found.end())
-                same->second.push_back(daemon);
-            else
-                found.emplace_back(asked, std::vector{daemon});
-        }
-    std::stable_sort(found.begin(), found.end(),
-        [](const auto& a, const auto& b) { return a.second.size() > b.second.size(); });
-
-    auto known = std::move(first);
-    known.insert(known.end(), operators_settings.begin(), operators_settings.end());
-    for (const auto& [asked, readers] : found) {
-        described_setting out;
-        out.description = asked.description;
-        if (readers.size() < daemons.size())
-            out.readers = fmt::format("{}", fmt::join(readers, ", "));
-        if (is_per_daemon(asked.name))
-            for (const auto& reader : readers)
-                out.names.push_back(asked.name + "_" + daemon_setting_suffix(reader));
-        else
-            out.names = {asked.name};
-        known.push_back(std::move(out));
-    }
-    return render_settings_file(known, all);
+    if (const auto warning = removed_settings_warning(all); !warning.empty())
+        fmt::print(stderr, "{}\n", warning);
 }
 
 void apply_installation_settings(setting_values& all)
@@ -310,13 +274,13 @@ void apply_installation_settings(setting_values& all)
     auto interim = all;
     if (auto before = read_settings_file(); before.contains("MIGRATE_DATABASE_URL"))
         interim["MODULES"] = before["MODULES"];
-    save_settings_file(render_documented_settings(interim));
+    save_settings_file(render_settings_file(interim));
     if (is_new) {
         create_database_owner(all);
         fit_to_servers(all);
     }
     prepare_servers(all);
-    save_settings_file(render_documented_settings(all));
+    save_settings_file(render_settings_file(all));
     save_prometheus_targets(prometheus_targets(all));
 }
 

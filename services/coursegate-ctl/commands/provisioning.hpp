@@ -18,7 +18,7 @@ void enable_configured_modules(const setting_values& all);
 std::vector<std::string> enabled_daemon_names();                      // the core and the enabled modules
 std::vector<std::string> all_daemon_names();                          // disabled modules, too
 std::map<std::string, std::vector<std::string>> settings_by_daemon(); // by daemon, from its --help
-// Whether coursegate-ctl or any daemon, even a disabled one, reads this setting.
+// Whether coursegate-ctl or any daemon, even a disabled one, reads this setting, or once did.
 bool is_known_setting(const std::string& name);
 
 // The daemons' validation errors for these settings, without duplicates. `all` must include what
@@ -26,9 +26,7 @@ bool is_known_setting(const std::string& name);
 std::vector<std::string> validate_settings(const setting_values& all);
 void require_valid_settings(const setting_values& all); // throws runtime_error with these errors
 
-// The text of the settings file, with every setting explained and with these values. `first`: settings of
-// programs other than the daemons.
-std::string render_documented_settings(const setting_values& all, std::vector<described_setting> first = {});
+void warn_of_removed_settings(const setting_values& all); // on stderr
 
 // The text of targets.json: every instance of the enabled daemons, and the site.
 std::string prometheus_targets(const setting_values& all);

@@ -1,4 +1,4 @@
-// settings: the one settings file of an installation, with every setting explained by the daemons themselves.
+// settings: the one settings file of an installation, for the package and for the scripts write-env.
 #include "commands/command.hpp"
 #include "commands/provisioning.hpp"
 
@@ -59,13 +59,12 @@ std::string render_compose_env()
     all.try_emplace("APP_URL", "https://example.org");
     add_container_settings(all);
     all.erase("COMPOSE_PROFILES");
-    auto text = render_documented_settings(all,
-        {{{"POSTGRES_PASSWORD"}, "postgres", "password of the database owner, as in MIGRATE_DATABASE_URL"},
-            {{"COURSEGATE_IMAGE", "COURSEGATE_IMAGE_MEDIA", "HTTP_PORT", "HTTPS_PORT", "RTMP_PORT",
-                 "PROGRAM_MEMORY", "SERVER_MEMORY"},
-                "compose.yaml", "container images, host ports and memory limits"},
-            {{"COURSEGATE_PROXY"}, "compose.yaml",
-                "caddy, nginx, or none if you have your own (default: caddy)"}});
+    auto text = render_settings_file(
+        all, {{"Other images than coursegate and coursegate-media.",
+                  {"COURSEGATE_IMAGE", "COURSEGATE_IMAGE_MEDIA"}},
+                 {"caddy, or none if you have your own proxy.", {"COURSEGATE_PROXY"}},
+                 {"Ports of this machine, and memory limits of the containers.",
+                     {"HTTP_PORT", "HTTPS_PORT", "RTMP_PORT", "PROGRAM_MEMORY", "SERVER_MEMORY"}}});
     return text.append(compose_profiles);
 }
 
@@ -76,12 +75,13 @@ int run_settings(runtime::environment&, const std::vector<std::string>& argv)
     const arguments args{argv, {}, {"--compose", "--kubernetes"}};
     if (!args.positional().empty())
         throw usage_error("takes no arguments except --compose or --kubernetes");
+    warn_of_removed_settings(environment_settings()); // with those of the file
     if (args.has("--kubernetes"))
         fmt::print("{}", render_missing_kubernetes_env());
     else if (args.has("--compose"))
         fmt::print("{}", render_compose_env());
     else
-        fmt::print("{}", render_documented_settings(read_settings_file()));
+        fmt::print("{}", render_settings_file(read_settings_file()));
     return 0;
 }
 

@@ -6,7 +6,7 @@
 #include <array>
 #include <cctype>
 #include <charconv>
-#include <set>
+#include <initializer_list>
 #include <stdexcept>
 #include <utility>
 
@@ -14,10 +14,32 @@ namespace coursegate::ctl {
 namespace {
 
 constexpr std::string_view file_header =
-    R"(# Coursegate settings. Each daemon receives only the settings it reads. Changes take effect when it restarts.
-# Under systemd only: NAME_FILE is the path of a file that contains the secret NAME, and NAME_<DAEMON> (LOG_LEVEL_STEPIK_SYNC) applies to one
-# daemon. `coursegate-ctl setup` regenerates this file and keeps every value.
+    R"(# Coursegate settings. To set one, remove its # and add the value. Most schools need only the first seven.
+# docs/reference/settings.md lists the others; the package has it in /usr/share/doc/coursegate.
+# Apply a change with `coursegate-ctl setup`, or with `docker compose up --wait`.
 )";
+
+const std::vector<setting_group> first_settings{{"The public URL of the site.", {"APP_URL"}},
+    {"The token of your bot, from @BotFather.", {"TELEGRAM_BOT_TOKEN"}},
+    {"Email: the server as smtps://user:password@host, and the sender's address.", {"SMTP_URL", "MAIL_FROM"}},
+    {"Sign-in with Stepik: an application of the grant type \"authorization code\".",
+        {"STEPIK_LOGIN_CLIENT_ID", "STEPIK_LOGIN_CLIENT_SECRET"}},
+    {"Optional modules, comma separated, or all. `coursegate-ctl modules` lists them.", {"MODULES"}}};
+
+// Whether `name` is one of `settings`, perhaps with a daemon's suffix or _FILE.
+bool is_form_of(std::string_view name, std::initializer_list<std::string_view> settings)
+{
+    return std::ranges::any_of(settings, [&](std::string_view setting) {
+        return name == setting || (name.starts_with(setting) && name[setting.size()] == '_');
+    });
+}
+
+bool is_generated(std::string_view name)
+{
+    return is_form_of(name,
+        {"SECRET_KEY", "MIGRATE_DATABASE_URL", "POSTGRES_PASSWORD", "DATABASE_URL", "AMQP_URL",
+            "ADMIN_API_TOKEN", "GATEWAY_URL", "GATEWAY_TOKEN", "MEDIA_TOKEN", "ADMIN_PORT", "INTERNAL_PORT"});
+}
 
 bool needs_no_quoting(char c)
 {
@@ -117,37 +139,49 @@ setting_values parse_settings(std::string_view text)
     return out;
 }
 
-std::string render_settings_file(const std::vector<described_setting>& known, const setting_values& values)
+std::string render_settings_file(const setting_values& values, const std::vector<setting_group>& more)
 {
-    std::string out(file_header);
-    std::set<std::string> documented;
-    const auto add = [&](const std::string& name) {
-        const auto value = setting_or_empty(values, name);
-        if (!value.empty())
-            out += name + "=" + quote_value(name, value) + "\n";
-        return !value.empty();
+    auto rest = values;
+    std::erase_if(rest, [](const auto& one) { return one.second.empty(); });
+    const auto take_line = [&](const std::string& name) {
+        const auto setting = rest.extract(name);
+        return setting ? name + "=" + quote_value(name, setting.mapped()) + "\n" : std::string();
     };
-    for (const auto& setting : known) {
-        out += "\n# " + (setting.readers.empty() ? std::string() : setting.readers + ": ") +
-               setting.description + "\n";
-        for (const auto& name : setting.names) {
-            if (!documented.insert(name).second) // two daemons read it and describe it differently
-                continue;
-            const bool has_file = add(name + "_FILE");
-            documented.insert(name + "_FILE");
-            if (!add(name) && !has_file)
-                out += "#" + name + "=\n";
+    std::string out(file_header);
+    for (const auto& groups : {first_settings, more})
+        for (const auto& group : groups) {
+            out += "\n# " + group.comment + "\n";
+            for (const auto& name : group.names) {
+                const auto lines = take_line(name) + take_line(name + "_FILE");
+                out += lines.empty() ? "#" + name + "=\n" : lines;
+            }
         }
-    }
-    bool is_first = true;
-    for (const auto& [name, value] : values) {
-        if (value.empty() || documented.contains(name))
-            continue;
-        if (std::exchange(is_first, false))
-            out += "\n# per-daemon overrides and unrecognized settings\n";
-        add(name);
-    }
+    std::string others;
+    std::string generated;
+    for (const auto& [name, value] : values)
+        (is_generated(name) ? generated : others) += take_line(name);
+    out += "\n# Your other settings.\n" + others;
+    if (!generated.empty())
+        out +=
+            "\n# Generated logins, tokens and ports. Keep a copy of SECRET_KEY: it decrypts the stored API keys.\n" +
+            generated;
     return out;
+}
+
+bool is_removed_setting(std::string_view name)
+{
+    return is_form_of(
+        name, {"ACCESS_TARGET_SECONDS", "AUDIT_LOG_MAX_MB_PER_DAY", "BOOMSTREAM_AUDIT_MAX_REPAIRS",
+                  "BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS", "DEVICES_PER_TICKET", "MAX_BROWSER_STREAMS"});
+}
+
+std::string removed_settings_warning(const setting_values& all)
+{
+    std::string names;
+    for (const auto& [name, value] : all)
+        if (is_removed_setting(name) && !value.empty())
+            names += (names.empty() ? "" : ", ") + name;
+    return names.empty() ? names : "warning: removed settings are ignored, and you can delete them: " + names;
 }
 
 std::string update_settings_text(std::string_view text, setting_values changes)

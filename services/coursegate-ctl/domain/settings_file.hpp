@@ -11,12 +11,11 @@ namespace coursegate::ctl {
 
 using setting_values = std::map<std::string, std::string>;
 
-// A setting as its readers describe it. It has several names if each daemon has its own value.
-struct described_setting
+// Settings that the file offers below one comment, even while they have no value.
+struct setting_group
 {
+    std::string comment;
     std::vector<std::string> names;
-    std::string readers; // "stepik-sync, web-gateway"; empty: all daemons
-    std::string description;
 };
 
 // "STEPIK_SYNC": the suffix of settings, such as NAME_STEPIK_SYNC, that are for that daemon alone.
@@ -28,9 +27,14 @@ bool is_per_daemon(std::string_view name);
 
 setting_values parse_settings(std::string_view text);
 
-// Writes each of `known` below its description, commented out if it has no value, and then the rest of `values`.
-// Throws invalid_argument for a value of several lines.
-std::string render_settings_file(const std::vector<described_setting>& known, const setting_values& values);
+// Writes the few settings that most schools set, then `more`, then the school's other values, and last the generated
+// ones. Throws invalid_argument for a value of several lines.
+std::string render_settings_file(const setting_values& values, const std::vector<setting_group>& more = {});
+
+// Whether only earlier versions read this setting. It stays in the file, because a rollback needs it.
+bool is_removed_setting(std::string_view name);
+// One warning for all removed settings that have a value. Empty if there is none.
+std::string removed_settings_warning(const setting_values& all);
 
 // The file with changed values, each in its old place or else at the end. An empty value removes its line.
 std::string update_settings_text(std::string_view text, setting_values changes);

@@ -19,21 +19,29 @@ TEST_CASE("settings round-trip through their file with any characters")
 {
     const setting_values odd{{"A", "plain"}, {"B", "postgresql://u:p@h/d?sslmode=require&x=1"},
         {"C", R"(a "quoted" $HOME `id` \ back)"}, {"D", " blanks "}, {"E", "it's"}, {"F", "Основы"}};
-    CHECK(parse_settings(render_settings_file({}, odd)) == odd);
+    CHECK(parse_settings(render_settings_file(odd)) == odd);
     CHECK(parse_settings("# X=1\n  Y = 2 \r\nZ='a b'\nno setting\nlower=3") ==
           setting_values{{"Y", "2"}, {"Z", "a b"}});
     CHECK_THROWS_WITH(
-        render_settings_file({}, {{"A", "two\nlines"}}), Catch::Contains("A must be a single line"));
+        render_settings_file({{"A", "two\nlines"}}), Catch::Contains("A must be a single line"));
 }
 
-TEST_CASE("a settings file explains each setting, and keeps unknown ones")
+TEST_CASE("a settings file has the school's own settings before the generated ones, and keeps unknown ones")
 {
     const auto text = render_settings_file(
-        {{{"STEPIK_URL"}, "stepik-sync", "address of Stepik"}, {{"PORT"}, "", "port of the site"}},
-        {{"PORT", "80"}, {"MINE", "1"}});
-    CHECK(text.find("# stepik-sync: address of Stepik\n#STEPIK_URL=\n") != text.npos);
-    CHECK(text.find("# port of the site\nPORT=80\n") != text.npos);
-    CHECK(text.find("\nMINE=1\n") != text.npos);
+        {{"AMQP_URL_BILLING", "a"}, {"MINE", "1"}, {"PORT", "80"}, {"SMTP_URL_FILE", "/smtp"}, {"EMPTY", ""}},
+        {{"Ports.", {"PORT", "HTTP_PORT"}}});
+    CHECK_THAT(text, Catch::Contains(".\nSMTP_URL_FILE=/smtp\n#MAIL_FROM=\n"));
+    CHECK_THAT(text, Catch::Contains("# Ports.\nPORT=80\n#HTTP_PORT=\n\n# Your other settings.\nMINE=1\n\n"));
+    CHECK_THAT(text, Catch::EndsWith(".\nAMQP_URL_BILLING=a\n"));
+}
+
+TEST_CASE("all removed settings share one warning, and only those with a value count")
+{
+    CHECK(removed_settings_warning({{"MAX_BROWSER_STREAMS", ""}, {"MAX_CONNECTIONS", "100"}}).empty());
+    CHECK_THAT(
+        removed_settings_warning({{"MAX_BROWSER_STREAMS", "2"}, {"ACCESS_TARGET_SECONDS_MONITOR", "9"}}),
+        Catch::EndsWith(": ACCESS_TARGET_SECONDS_MONITOR, MAX_BROWSER_STREAMS"));
 }
 
 TEST_CASE("a value is updated in place, and the rest of the file is unchanged")
