@@ -28,10 +28,11 @@ settings read_settings(runtime::environment& env)
 {
     settings out{.inner = site::read_inner_settings(env),
         .site_url = env.url("APP_URL", "public URL of the site"),
-        .yookassa_url = env.url("YOOKASSA_URL", "base URL of the YooKassa API", std::string(yookassa_url)),
-        .stripe_url = env.url("STRIPE_URL", "base URL of the Stripe API", std::string(stripe_url)),
-        .crypto_pay_url =
-            env.url("CRYPTO_PAY_URL", "base URL of the Crypto Pay API", std::string(crypto_pay_url)),
+        .yookassa_url =
+            env.url("YOOKASSA_URL", "for tests: base URL of the YooKassa API", std::string(yookassa_url)),
+        .stripe_url = env.url("STRIPE_URL", "for tests: base URL of the Stripe API", std::string(stripe_url)),
+        .crypto_pay_url = env.url(
+            "CRYPTO_PAY_URL", "for tests: base URL of the Crypto Pay API", std::string(crypto_pay_url)),
         .retention_years = static_cast<int>(env.integer("ORDER_RETENTION_YEARS",
             "years to retain orders after the buyer account is deleted", 0, 100, 5))};
     env.reject_known_secrets({out.yookassa_url, out.stripe_url, out.crypto_pay_url});

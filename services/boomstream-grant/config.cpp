@@ -8,15 +8,13 @@ config read_config(runtime::environment& env)
 {
     config out;
     out.boomstream.url =
-        env.url("BOOMSTREAM_URL", "base URL of the Boomstream API", "https://boomstream.com");
+        env.url("BOOMSTREAM_URL", "for tests: base URL of the Boomstream API", "https://boomstream.com");
     out.workers.budget.rate = env.number("BOOMSTREAM_REQUESTS_PER_SECOND",
         "maximum Boomstream requests per second across all instances; 0: no limit", 0, 100'000, 5);
-    out.workers.budget.concurrency = static_cast<int>(env.integer(
-        "BOOMSTREAM_CONCURRENCY", "maximum concurrent Boomstream requests per instance", 1, 256, 4));
+    out.workers.budget.concurrency = static_cast<int>(env.integer("BOOMSTREAM_CONCURRENCY",
+        "for tests: maximum concurrent Boomstream requests per instance", 1, 256, 4));
     const auto deadline = std::chrono::seconds(
-        env.integer("BOOMSTREAM_DEADLINE_SECONDS", "timeout of a Boomstream request", 1, 120, 10));
-    out.workers.daily_audit_budget = static_cast<int>(env.integer("BOOMSTREAM_AUDIT_MAX_REPAIRS",
-        "maximum mismatches that the daily audit repairs per course; 0: report only", 0, 1'000'000, 100));
+        env.integer("BOOMSTREAM_DEADLINE_SECONDS", "for tests: timeout of a Boomstream request", 1, 120, 10));
 
     out.workers.placeholder_domain = placeholder_email_domain(env.url(
         "APP_URL", "public URL of the site, whose host name is used in made-up addresses of buyers", ""));

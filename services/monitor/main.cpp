@@ -13,11 +13,12 @@ namespace {
 using namespace coursegate;
 using namespace std::chrono_literals;
 
+constexpr std::chrono::seconds unlock_target = 10min; // from a pass on Stepik to its video
+
 struct config
 {
     site::inner_settings inner_server;
     monitor::canary_settings canary;
-    std::chrono::seconds unlock_target{0};
     monitor::collector collector;
 };
 
@@ -30,13 +31,12 @@ config read_config(runtime::environment& env)
         "email address of a reserved account that tests the flow from Stepik to an unlocked video; "
         "empty: disabled",
         "");
-    const seconds interval(env.integer("CANARY_SECONDS", "interval between canary checks", 1, 3600, 120));
+    const seconds interval(
+        env.integer("CANARY_SECONDS", "for tests: interval between canary checks", 1, 3600, 120));
     const seconds unlock_interval(env.integer("CANARY_VIDEO_SECONDS",
-        "interval between canary checks that really unlock a video; each creates and removes a "
+        "for tests: interval between canary checks that really unlock a video; each creates and removes a "
         "Boomstream buyer",
         1, 86'400, 3600));
-    const seconds unlock_target(env.integer("ACCESS_TARGET_SECONDS",
-        "target time to unlock a video after its lesson is passed on Stepik", 1, 86'400, 600));
     const auto collector_url = env.url("OTEL_EXPORTER_OTLP_ENDPOINT",
         "OpenTelemetry collector that receives a trace for each passed lesson; empty: disabled", "");
     const auto collector_headers = env.secret(
@@ -49,7 +49,6 @@ config read_config(runtime::environment& env)
             .unlock_interval = unlock_interval,
             .gateway_url = gateway_url,
             .token = inner_server.token},
-        .unlock_target = unlock_target,
         .collector = {.url = collector_url, .headers = collector_headers}};
 }
 
@@ -65,8 +64,7 @@ try {
     http::client http_client{daemon.executor()};
     async::thread_pool thread_pool{{"broker", 1, 4}};
 
-    monitor::status_monitor status_monitor{
-        database, http_client, config.canary.gateway_url, config.unlock_target};
+    monitor::status_monitor status_monitor{database, http_client, config.canary.gateway_url, unlock_target};
     monitor::queue_monitor queue_monitor{database, thread_pool, daemon.configuration().broker};
     monitor::canary canary{database, http_client, config.canary};
 
@@ -88,7 +86,7 @@ try {
     const monitor::context context{.db = database,
         .pages = pages,
         .queues = queue_monitor,
-        .target = config.unlock_target,
+        .target = unlock_target,
         .has_canary = !config.canary.student.empty()};
     site::inner_server inner_server{daemon, config.inner_server, pages, monitor::monitor_pages(context)};
     return daemon.run({thread_pool}, {inner_server});

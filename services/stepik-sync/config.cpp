@@ -7,13 +7,13 @@ namespace coursegate::stepik_sync {
 config read_config(runtime::environment& env)
 {
     config out;
-    out.stepik_url = env.url("STEPIK_URL", "Stepik base URL", "https://stepik.org");
+    out.stepik_url = env.url("STEPIK_URL", "for tests: Stepik base URL", "https://stepik.org");
     out.requests_per_second = env.number("STEPIK_REQUESTS_PER_SECOND",
         "maximum Stepik requests per second across all instances", 0.01, 100'000, 2);
     out.concurrency = static_cast<int>(env.integer(
         "STEPIK_CONCURRENCY", "maximum concurrent Stepik requests across all instances", 1, 64, 2));
     const auto sweep_interval_seconds = env.integer("STEPIK_SWEEP_SECONDS",
-        "default interval between full progress syncs of a course; 0: 90 s for active courses, 300 s for "
+        "for tests: default interval between full progress syncs of a course; 0: 90 s for active courses, 300 s for "
         "others",
         0, 86'400, 0);
     if (sweep_interval_seconds > 0)

@@ -121,26 +121,29 @@ void read_bots(runtime::environment& env, config& out)
 config read_config(runtime::environment& env)
 {
     config out;
-    out.telegram_url = env.url("TELEGRAM_API_URL", "base URL of the Telegram Bot API", public_bot_api);
-    const auto web = env.url("TELEGRAM_WEB_URL",
-        "URL of Telegram Web, which may embed the Mini App in a frame", "https://web.telegram.org");
+    out.telegram_url =
+        env.url("TELEGRAM_API_URL", "for tests: base URL of the Telegram Bot API", public_bot_api);
+    const auto web =
+        env.url("TELEGRAM_WEB_URL", "for tests: URL of Telegram Web, which may embed the Mini App in a frame",
+            "https://web.telegram.org");
     // When the sandbox simulates Telegram, t.me would lead to somebody else's bot of that name.
     out.telegram_links = web.find("telegram.org") == std::string::npos ? web : "https://t.me";
     read_bots(env, out);
     out.webhook_port = static_cast<int>(env.integer("TELEGRAM_WEBHOOK_PORT",
         "port to listen on for Telegram webhooks; 0: any free port", 0, 65535, 8443));
     out.limits.per_second = env.number("TELEGRAM_MESSAGES_PER_SECOND",
-        "maximum messages per second per bot, across all instances; 0: no limit", 0, 100'000,
+        "for tests: maximum messages per second per bot, across all instances; 0: no limit", 0, 100'000,
         out.limits.per_second);
     out.limits.chat_per_second = env.number("TELEGRAM_CHAT_MESSAGES_PER_SECOND",
-        "maximum messages per second per chat, after a burst of three; 0: no limit", 0, 100'000,
+        "for tests: maximum messages per second per chat, after a burst of three; 0: no limit", 0, 100'000,
         out.limits.chat_per_second);
     out.limits.group_per_minute = env.number("TELEGRAM_GROUP_MESSAGES_PER_MINUTE",
-        "maximum messages per minute per group; 0: no separate limit", 0, 1'000'000,
+        "for tests: maximum messages per minute per group; 0: no separate limit", 0, 1'000'000,
         out.limits.group_per_minute);
     out.gifts_poll = std::chrono::milliseconds(std::lround(
         1000 * env.number("GIFTS_POLL_SECONDS",
-                   "seconds between refreshes of the gift catalog and balance of each bot", 0.1, 120, 60)));
+                   "for tests: seconds between refreshes of the gift catalog and balance of each bot", 0.1,
+                   120, 60)));
     out.gift_stars_a_day = env.integer("GIFTS_MAX_STARS_PER_DAY",
         "maximum Stars a bot can spend on gifts per day, overriding limits set by authors", 0, 10'000'000,
         500);
@@ -149,7 +152,7 @@ config read_config(runtime::environment& env)
     // Telegram opens Mini Apps only over https; the local sandbox also opens them over http.
     out.has_mini_app =
         out.site.starts_with("https://") || (!out.site.empty() && out.telegram_url.starts_with("http://"));
-    out.stepik_url = env.url("STEPIK_URL", "base URL of Stepik, for links to lessons", "https://stepik.org");
+    out.stepik_url = env.url("STEPIK_URL", "for tests: Stepik base URL", "https://stepik.org");
     out.gateway.url = env.url("GATEWAY_URL", "URL of the web-gateway API", "http://127.0.0.1:8080");
     out.inner = site::read_inner_settings(env);
     out.gateway.token = out.inner.token;

@@ -181,7 +181,7 @@ oidc_settings read_provider(
         env.text(prefix + "_CLIENT_ID", "sign-in with " + whose + ": client ID; empty: disabled", "");
     out.client_secret =
         env.secret(prefix + "_CLIENT_SECRET", "sign-in with " + whose + ": client secret", false);
-    out.issuer = env.url(prefix + "_ISSUER", "sign-in with " + whose + ": the OpenID Connect issuer", issuer);
+    out.issuer = env.url(prefix + "_ISSUER", "for tests: OpenID Connect issuer of " + whose, issuer);
     if (out.client_id.empty() != out.client_secret.empty())
         env.add_error(prefix + "_CLIENT_ID and " + prefix + "_CLIENT_SECRET must be set together");
     return out;
@@ -258,15 +258,17 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
         "bot username, for Mini App links and the login widget; empty: both disabled", "");
     if (!out.telegram_bot_username.empty() && !is_bot_username(out.telegram_bot_username))
         env.add_error("TELEGRAM_BOT_USERNAME: 5 to 32 letters, digits and '_', without '@'");
-    out.telegram_web_url = env.url("TELEGRAM_WEB_URL",
-        "URL of Telegram Web, which may embed the Mini App in a frame", "https://web.telegram.org");
+    out.telegram_web_url =
+        env.url("TELEGRAM_WEB_URL", "for tests: URL of Telegram Web, which may embed the Mini App in a frame",
+            "https://web.telegram.org");
     // When the sandbox simulates Telegram, t.me would lead to somebody else's bot of that name.
     const bool is_simulated = out.telegram_web_url.find("telegram.org") == std::string::npos;
     out.telegram_link_url = is_simulated ? out.telegram_web_url : "https://t.me";
     out.telegram_frame_url =
         is_simulated && telegram.issuer == out.telegram_frame_url ? out.telegram_web_url : telegram.issuer;
-    out.telegram_widget_url = env.url("TELEGRAM_WIDGET_URL", "URL of the legacy Telegram login widget script",
-        is_simulated ? out.telegram_web_url : "https://telegram.org");
+    out.telegram_widget_url =
+        env.url("TELEGRAM_WIDGET_URL", "for tests: URL of the legacy Telegram login widget script",
+            is_simulated ? out.telegram_web_url : "https://telegram.org");
     stepik_login_settings stepik;
     stepik.client_id = env.text("STEPIK_LOGIN_CLIENT_ID",
         "Stepik sign-in: client ID (authorization-code grant); empty: disabled", "");
@@ -313,16 +315,14 @@ config read_config(runtime::environment& env)
     out.max_connections = static_cast<std::size_t>(env.integer("MAX_CONNECTIONS",
         "maximum number of open HTTP connections; each can take 60 KB of memory", 100, 1'000'000, 18'000));
     out.api_requests_per_minute = static_cast<int>(env.integer("API_REQUESTS_PER_MINUTE",
-        "rate limit for each personal API key in this process; 0: no limit", 0, 1'000'000, 600));
-    out.daily_audit_bytes =
-        1'000'000 * env.integer("AUDIT_LOG_MAX_MB_PER_DAY",
-                        "daily audit log quota per user, in megabytes; 0: no limit", 0, 1'000'000, 50);
+        "for tests: rate limit for each personal API key in this process; 0: no limit", 0, 1'000'000, 600));
     out.environment_course = read_course_settings(env);
     out.play_url =
         env.url("BOOMSTREAM_PLAY_URL", "URL of the Boomstream player", "https://play.boomstream.com");
     out.media_url = env.url("MEDIA_URL", "public URL of the live stream edge servers; empty: APP_URL", "");
-    out.stepik_url = env.url("STEPIK_URL", "Stepik base URL", "https://stepik.org");
-    out.boomstream_url = env.url("BOOMSTREAM_URL", "base URL of Boomstream", "https://boomstream.com");
+    out.stepik_url = env.url("STEPIK_URL", "for tests: Stepik base URL", "https://stepik.org");
+    out.boomstream_url =
+        env.url("BOOMSTREAM_URL", "for tests: base URL of the Boomstream API", "https://boomstream.com");
     // The sandbox serves the player, too. In Compose, play_url reaches it only from outside the containers.
     out.probe_play_url = out.boomstream_url.starts_with("https://") ? out.play_url : out.boomstream_url;
     out.providers = read_providers(env, out.stepik_url);

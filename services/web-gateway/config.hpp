@@ -32,8 +32,7 @@ struct config
     std::string stepik_url;               // for checking a course's keys when they are entered
     std::string boomstream_url;           // the same
     std::size_t max_connections = 0;
-    int api_requests_per_minute = 0;    // of each API key; 0: no limit
-    std::int64_t daily_audit_bytes = 0; // of each person, in the audit log; 0: no limit
+    int api_requests_per_minute = 0; // of each API key; 0: no limit
 };
 
 // Errors are collected in `env`; the caller calls env.finish().

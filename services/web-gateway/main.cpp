@@ -72,7 +72,8 @@ try {
     course_checks course_checks{http_client, settings.stepik_url, settings.boomstream_url};
     rate_limiter api_limits{settings.api_requests_per_minute};
     user_limits user_limits;
-    user_limits.writes.set_limit(db, settings.daily_audit_bytes);
+    constexpr std::int64_t daily_audit_bytes = 50'000'000; // of each person: about 80,000 changes
+    user_limits.writes.set_limit(db, daily_audit_bytes);
     student_services student_services{daemon.executor(), db, keys};
     gateway gateway{.db = db,
         .keys = keys,

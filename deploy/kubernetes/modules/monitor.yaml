@@ -14,8 +14,8 @@ spec:
           image: coursegate
           command: [monitor]
           env:
-            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
             - {name: MODULES, valueFrom: {secretKeyRef: {name: coursegate, key: MODULES, optional: true}}}
+            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
             - {name: DATABASE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_URL_MONITOR}}}
             - {name: DATABASE_CONNECTIONS, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_CONNECTIONS, optional: true}}}
             - {name: AMQP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_URL_MONITOR}}}
@@ -25,16 +25,15 @@ spec:
             - {name: OUTBOUND_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_URL, optional: true}}}
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
-            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
             - {name: INTERNAL_PORT, value: "8099"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_MONITOR}}}
             - {name: GATEWAY_URL, value: "http://web-gateway:8080"}
             - {name: CANARY_STUDENT, valueFrom: {secretKeyRef: {name: coursegate, key: CANARY_STUDENT, optional: true}}}
-            - {name: CANARY_SECONDS, valueFrom: {secretKeyRef: {name: coursegate, key: CANARY_SECONDS, optional: true}}}
-            - {name: CANARY_VIDEO_SECONDS, valueFrom: {secretKeyRef: {name: coursegate, key: CANARY_VIDEO_SECONDS, optional: true}}}
-            - {name: ACCESS_TARGET_SECONDS, valueFrom: {secretKeyRef: {name: coursegate, key: ACCESS_TARGET_SECONDS, optional: true}}}
             - {name: OTEL_EXPORTER_OTLP_ENDPOINT, valueFrom: {secretKeyRef: {name: coursegate, key: OTEL_EXPORTER_OTLP_ENDPOINT, optional: true}}}
             - {name: OTEL_EXPORTER_OTLP_HEADERS, valueFrom: {secretKeyRef: {name: coursegate, key: OTEL_EXPORTER_OTLP_HEADERS, optional: true}}}
+            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
+            - {name: CANARY_SECONDS, valueFrom: {secretKeyRef: {name: coursegate, key: CANARY_SECONDS, optional: true}}}
+            - {name: CANARY_VIDEO_SECONDS, valueFrom: {secretKeyRef: {name: coursegate, key: CANARY_VIDEO_SECONDS, optional: true}}}
 ---
 apiVersion: v1
 kind: Service

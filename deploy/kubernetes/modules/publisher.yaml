@@ -14,8 +14,8 @@ spec:
           image: coursegate
           command: [publisher]
           env:
-            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
             - {name: MODULES, valueFrom: {secretKeyRef: {name: coursegate, key: MODULES, optional: true}}}
+            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
             - {name: DATABASE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_URL_PUBLISHER}}}
             - {name: DATABASE_CONNECTIONS, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_CONNECTIONS, optional: true}}}
             - {name: AMQP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_URL_PUBLISHER}}}
@@ -25,7 +25,6 @@ spec:
             - {name: OUTBOUND_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_URL, optional: true}}}
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
-            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
             - {name: INTERNAL_PORT, value: "8106"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_PUBLISHER}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
@@ -37,6 +36,7 @@ spec:
             - {name: MODEL_IMAGE_NAME, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_IMAGE_NAME, optional: true}}}
             - {name: MODEL_IMAGE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_IMAGE_URL, optional: true}}}
             - {name: MODEL_IMAGE_KEY, valueFrom: {secretKeyRef: {name: coursegate, key: MODEL_IMAGE_KEY, optional: true}}}
+            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
 ---
 apiVersion: v1
 kind: Service

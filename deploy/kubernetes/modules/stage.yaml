@@ -13,8 +13,8 @@ spec:
           image: coursegate
           command: [stage]
           env:
-            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
             - {name: MODULES, valueFrom: {secretKeyRef: {name: coursegate, key: MODULES, optional: true}}}
+            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
             - {name: DATABASE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_URL_STAGE}}}
             - {name: DATABASE_CONNECTIONS, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_CONNECTIONS, optional: true}}}
             - {name: AMQP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_URL_STAGE}}}
@@ -24,21 +24,19 @@ spec:
             - {name: OUTBOUND_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_URL, optional: true}}}
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
-            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
             - {name: INTERNAL_PORT, value: "8102"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_STAGE}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
             - {name: MEDIA_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_URL, optional: true}}}
             - {name: MEDIA_CALLBACK_PORT, value: "8103"}
             - {name: MEDIA_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_TOKEN}}}
-            - {name: DEVICES_PER_TICKET, valueFrom: {secretKeyRef: {name: coursegate, key: DEVICES_PER_TICKET, optional: true}}}
             - {name: RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: RTMP_URL, optional: true}}}
             - {name: ORIGIN_URL, value: "http://origin:8104"}
             - {name: RECORDING_MIN_FREE_PERCENT, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_MIN_FREE_PERCENT, optional: true}}}
             - {name: RECORDING_RETENTION_DAYS, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_RETENTION_DAYS, optional: true}}}
-            - {name: BOOMSTREAM_UPLOAD_FIELD, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_UPLOAD_FIELD, optional: true}}}
             - {name: ORIGIN_RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: ORIGIN_RTMP_URL, optional: true}}}
-            - {name: MAX_BROWSER_STREAMS, valueFrom: {secretKeyRef: {name: coursegate, key: MAX_BROWSER_STREAMS, optional: true}}}
+            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
+            - {name: BOOMSTREAM_UPLOAD_FIELD, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_UPLOAD_FIELD, optional: true}}}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -54,8 +52,8 @@ spec:
           image: coursegate-media
           command: [stage]
           env:
-            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
             - {name: MODULES, valueFrom: {secretKeyRef: {name: coursegate, key: MODULES, optional: true}}}
+            - {name: LOG_LEVEL, valueFrom: {secretKeyRef: {name: coursegate, key: LOG_LEVEL, optional: true}}}
             - {name: DATABASE_URL, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_URL_STAGE}}}
             - {name: DATABASE_CONNECTIONS, valueFrom: {secretKeyRef: {name: coursegate, key: DATABASE_CONNECTIONS, optional: true}}}
             - {name: AMQP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: AMQP_URL_STAGE}}}
@@ -65,22 +63,20 @@ spec:
             - {name: OUTBOUND_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_URL, optional: true}}}
             - {name: TELEGRAM_PROXY_URL, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_PROXY_URL, optional: true}}}
             - {name: OUTBOUND_PROXY_BYPASS, valueFrom: {secretKeyRef: {name: coursegate, key: OUTBOUND_PROXY_BYPASS, optional: true}}}
-            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
             - {name: INTERNAL_PORT, value: "8102"}
             - {name: GATEWAY_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: GATEWAY_TOKEN_STAGE}}}
             - {name: APP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: APP_URL}}}
             - {name: MEDIA_URL, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_URL, optional: true}}}
             - {name: MEDIA_CALLBACK_PORT, value: "8103"}
             - {name: MEDIA_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: MEDIA_TOKEN}}}
-            - {name: DEVICES_PER_TICKET, valueFrom: {secretKeyRef: {name: coursegate, key: DEVICES_PER_TICKET, optional: true}}}
             - {name: RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: RTMP_URL, optional: true}}}
             - {name: ORIGIN_URL, value: "http://127.0.0.1:8104"}
             - {name: MEDIA_DIR, value: "/media"}
             - {name: RECORDING_MIN_FREE_PERCENT, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_MIN_FREE_PERCENT, optional: true}}}
             - {name: RECORDING_RETENTION_DAYS, valueFrom: {secretKeyRef: {name: coursegate, key: RECORDING_RETENTION_DAYS, optional: true}}}
-            - {name: BOOMSTREAM_UPLOAD_FIELD, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_UPLOAD_FIELD, optional: true}}}
             - {name: ORIGIN_RTMP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: ORIGIN_RTMP_URL, optional: true}}}
-            - {name: MAX_BROWSER_STREAMS, valueFrom: {secretKeyRef: {name: coursegate, key: MAX_BROWSER_STREAMS, optional: true}}}
+            - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}
+            - {name: BOOMSTREAM_UPLOAD_FIELD, valueFrom: {secretKeyRef: {name: coursegate, key: BOOMSTREAM_UPLOAD_FIELD, optional: true}}}
 ---
 apiVersion: v1
 kind: Service

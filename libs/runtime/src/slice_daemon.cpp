@@ -161,7 +161,8 @@ slice_daemon::slice_daemon(int argc, char** argv, const std::string& service, co
               read(env);
               // One rule for all daemons, with or without a provider: an installation is real unless a sandbox
               // simulates its Stepik.
-              env.reject_known_secrets({env.url("STEPIK_URL", "Stepik base URL", "https://stepik.org")});
+              env.reject_known_secrets(
+                  {env.url("STEPIK_URL", "for tests: Stepik base URL", "https://stepik.org")});
           });
           return out;
       }())

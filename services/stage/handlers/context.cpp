@@ -29,8 +29,7 @@ void read_relay_settings(runtime::environment& env, stage_settings& s)
         "ORIGIN_URL");
     if (s.origin_rtmp_url.empty())
         s.origin_rtmp_url = "rtmp://" + host_from_url(s.origin_url) + "/live";
-    s.max_browser_streams = static_cast<int>(env.integer("MAX_BROWSER_STREAMS",
-        "maximum number of concurrent browser streams; each runs one ffmpeg process", 0, 100, 4));
+    s.max_browser_streams = 4; // each runs ffmpeg, which can take a whole core
 }
 
 } // namespace
@@ -42,8 +41,6 @@ stage_settings read_stage_settings(runtime::environment& env)
     s.gate_port = static_cast<int>(env.integer(
         "MEDIA_CALLBACK_PORT", "port for callbacks from the origin and edge servers", 0, 65'535, 8103));
     s.media_token = env.secret("MEDIA_TOKEN", "secret shared by stage and the origin and edge servers");
-    s.devices_per_ticket = static_cast<int>(env.integer("DEVICES_PER_TICKET",
-        "maximum number of devices that can watch a live stream at once per ticket", 1, 10, 1));
     s.site_url = env.url("APP_URL", "public URL of the site");
     s.media_url = env.url("MEDIA_URL", "public URL of the live stream edge servers; empty: APP_URL", "");
     s.rtmp_url = read_rtmp_url(env, "RTMP_URL",
@@ -59,8 +56,8 @@ stage_settings read_stage_settings(runtime::environment& env)
         10));
     s.recording_keep_days = static_cast<int>(env.integer("RECORDING_RETENTION_DAYS",
         "how long a recording is kept after the last access to it expires", 0, 3650, 30));
-    s.upload_field =
-        env.text("BOOMSTREAM_UPLOAD_FIELD", "name of the file field in the Boomstream upload form", "file");
+    s.upload_field = env.text(
+        "BOOMSTREAM_UPLOAD_FIELD", "for tests: name of the file field in the Boomstream upload form", "file");
     if (s.media_url.empty())
         s.media_url = s.site_url;
     if (s.rtmp_url.empty())
