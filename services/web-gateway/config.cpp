@@ -187,14 +187,6 @@ oidc_settings read_provider(
     return out;
 }
 
-bool is_bot_username(const std::string& text)
-{
-    const auto fits = [](char c) {
-        return c == '_' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-    };
-    return text.size() >= 5 && text.size() <= 32 && std::all_of(text.begin(), text.end(), fits);
-}
-
 // Reads the same settings as telegram-bot, which is the daemon that validates the names.
 std::vector<base::secret> read_other_bots(runtime::environment& env)
 {
@@ -254,10 +246,6 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
     out.telegram_bot_token = runtime::read_bot_token(env, "TELEGRAM_BOT_TOKEN",
         "token of the bot whose login widget, login_url buttons and Mini App sign people in", false);
     out.other_bot_tokens = read_other_bots(env);
-    out.telegram_bot_username = env.text("TELEGRAM_BOT_USERNAME",
-        "bot username, for Mini App links and the login widget; empty: both disabled", "");
-    if (!out.telegram_bot_username.empty() && !is_bot_username(out.telegram_bot_username))
-        env.add_error("TELEGRAM_BOT_USERNAME: 5 to 32 letters, digits and '_', without '@'");
     out.telegram_web_url =
         env.url("TELEGRAM_WEB_URL", "for tests: URL of Telegram Web, which may embed the Mini App in a frame",
             "https://web.telegram.org");

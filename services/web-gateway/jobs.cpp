@@ -10,6 +10,7 @@
 #include "handlers/people/student_import_routes.hpp"
 #include "handlers/people/student_list_page.hpp"
 #include "handlers/sign_in/account_emails.hpp"
+#include "handlers/sign_in/oauth_sign_in.hpp"
 #include "integrations.hpp"
 #include "purge.hpp"
 #include "storage/accounts/api_keys.hpp"
@@ -19,6 +20,7 @@
 #include "storage/catalog/subscription_requests.hpp"
 #include "storage/catalog/subscriptions.hpp"
 #include "storage/lifecycle/course_copies.hpp"
+#include "storage/operations/bot_username.hpp"
 #include "storage/operations/database_size.hpp"
 #include "storage/operations/waiting_counts.hpp"
 #include "storage/people/imports.hpp"
@@ -55,6 +57,10 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
     auto& db = daemon.database();
     daemon.run_periodically(std::chrono::hours(1), "purge", [&db] { return purge_expired_rows(db); });
     daemon.run_periodically(std::chrono::seconds(2), "school", [&g] { return refresh_branding(g); });
+    if (!g.providers.telegram_bot_token.empty()) // a removed bot's row stays for days
+        daemon.run_periodically(std::chrono::seconds(5), "bot-username", [&g]() -> async::task<void> {
+            g.urls.telegram_bot = co_await g.db.read_once(load_bot_username);
+        });
     daemon.run_periodically(std::chrono::seconds(5), "menu", [&g] { return refresh_menu_state_if_used(g); });
     daemon.run_periodically(
         std::chrono::minutes(1), "at-risk-students", [&g] { return refresh_student_segments(g); });

@@ -328,7 +328,7 @@ try {
     await heading(await open(page, '/app', `${initData(bot, student.telegram)}0`), 'You are not signed in');
     await page.goto(`${site}/app`);
     await heading(page, 'Open this page in Telegram');
-    assert.equal(await page.getByRole('link', { name: 'Open the bot' }).getAttribute('href'), `${telegram}/coursegate_bot`);
+    assert.equal(await page.getByRole('link', { name: 'Open the bot' }).getAttribute('href'), `${telegram}/sandbox_bot`);
     await assertAccessible(page, 'outside');
     await page.screenshot({ path: `${images}/mini_app-${screen}-outside.png`, scale: 'css' });
 

@@ -63,11 +63,11 @@ def test_sign_in_link_and_unlink_by_google_telegram_and_stepik(world):
 def test_sign_in_by_telegrams_legacy_widget(world):
     world.gateway_url = f"http://127.0.0.1:{free_port()}"
     telegram = free_port()
+    world.register_bot("coursegate_bot")
     world.start(
         "web-gateway",
         APP_URL=world.gateway_url,
         TELEGRAM_BOT_TOKEN=BOT,
-        TELEGRAM_BOT_USERNAME="coursegate_bot",
         TELEGRAM_WIDGET_URL=f"http://127.0.0.1:{telegram}",
         TELEGRAM_LOGIN_ISSUER=f"http://localhost:{telegram}",
     )

@@ -58,12 +58,12 @@ def assert_one_message_after_buying(world, stranger):
 def test_students_guests_and_buyers_in_the_mini_app(world):
     telegram = f"http://127.0.0.1:{free_port()}"
     world.gateway_url = f"http://127.0.0.1:{free_port()}"
+    world.register_bot()
     world.start_all(
         stepik_sync={"STEPIK_SWEEP_SECONDS": "600"},
         web_gateway={
             "APP_URL": world.gateway_url,
             "TELEGRAM_BOT_TOKEN": BOT_TOKEN,
-            "TELEGRAM_BOT_USERNAME": "coursegate_bot",
             "TELEGRAM_WEB_URL": telegram,
         },
     )

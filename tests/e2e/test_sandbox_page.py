@@ -15,11 +15,11 @@ TELEGRAM_OFFSET = 6_000_000_000  # how much higher a student's id at the sandbox
 @pytest.mark.long("browser")
 def test_lesson_passed_on_the_sandbox_page_opens_its_video(world):
     world.sandbox_url, world.gateway_url = (f"http://127.0.0.1:{free_port()}" for _ in range(2))
+    world.register_bot()
     world.start_all(
         web_gateway={
             "APP_URL": world.gateway_url,
             "TELEGRAM_BOT_TOKEN": BOT,
-            "TELEGRAM_BOT_USERNAME": "sandbox_bot",
             "TELEGRAM_WEB_URL": world.sandbox_url,
         }
     )

@@ -43,6 +43,7 @@ def lessons(world, mail):
     """Starts the system with a course and its author. Returns the lessons whose videos are not free."""
     world.gateway_url = f"http://127.0.0.1:{free_port()}"
     world.sandbox_url = f"http://127.0.0.1:{free_port()}"
+    world.register_bot()
     world.start_all(
         web_gateway={
             "APP_URL": world.gateway_url,
@@ -52,7 +53,6 @@ def lessons(world, mail):
             "STEPIK_LOGIN_CLIENT_SECRET": "sandbox-secret",
             "TELEGRAM_WEB_URL": world.sandbox_url,
             "TELEGRAM_BOT_TOKEN": "8090000001:sandbox-bot-token-known-to-everyone",
-            "TELEGRAM_BOT_USERNAME": "sandbox_bot",
         }
     )
     world.start("billing")

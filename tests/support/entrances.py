@@ -19,7 +19,8 @@ def start_with_telegram(world, **gateway_settings):
     enable_sign_in(world)
     world.sandbox_url = f"http://127.0.0.1:{free_port()}"
     telegram = {"TELEGRAM_BOT_TOKEN": BOT_TOKEN, "TELEGRAM_WEB_URL": world.sandbox_url}
-    world.start_all(web_gateway={**telegram, "TELEGRAM_BOT_USERNAME": "sandbox_bot", **gateway_settings})
+    world.register_bot()
+    world.start_all(web_gateway={**telegram, **gateway_settings})
     world.start("telegram-bot", **telegram)
     lessons = [lesson for lesson, tasks in world.connect_course() if tasks > 0][:3]
     world.attach_videos(lessons)

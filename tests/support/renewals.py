@@ -87,8 +87,7 @@ class RenewalShop:
 
     def start_daemons(self):
         for daemon in self.daemons:
-            self.world.start(daemon, ready=False, APP_URL=self.world.gateway_url, TELEGRAM_BOT_TOKEN=BOT_TOKEN,
-                             TELEGRAM_BOT_USERNAME="sandbox_bot")  # fmt: skip
+            self.world.start(daemon, ready=False, APP_URL=self.world.gateway_url, TELEGRAM_BOT_TOKEN=BOT_TOKEN)
         for daemon in self.daemons:
             self.world.wait_ready(daemon)
         self.is_down = False

@@ -13,7 +13,9 @@ class School:
         self.world = world
         world.gateway_url = f"http://127.0.0.1:{free_port()}"
         site = {"APP_URL": world.gateway_url}
-        mini_app = {"TELEGRAM_BOT_TOKEN": BOT_TOKEN, "TELEGRAM_BOT_USERNAME": "coursegate_bot"}
+        mini_app = {"TELEGRAM_BOT_TOKEN": BOT_TOKEN}
+        if "telegram-bot" in daemons:
+            world.register_bot()
         world.start_all(
             stepik_sync=settings.get("stepik_sync", {}),
             web_gateway={**site, **mini_app, **settings.get("web_gateway", {})},

@@ -383,6 +383,10 @@ class World:
         if ready:
             self.wait_ready(instance)
 
+    def register_bot(self, username="sandbox_bot"):
+        """As telegram-bot does. Call it before web-gateway starts, which then has the bot's name at once."""
+        self.sql("insert into telegram.bots values ('main', %s, %s)", int(BOT_TOKEN.split(":")[0]), username)
+
     def start_program(self, instance, command, env):
         """Runs any program until the world ends, with a log like a daemon's."""
         with open(self.log_dir / f"{instance}.log", "ab") as log:

@@ -190,7 +190,6 @@ spec:
             - {name: TELEGRAM_BOT_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOT_TOKEN, optional: true}}}
             - {name: TELEGRAM_BOT_VIDEO_TOKEN, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOT_VIDEO_TOKEN, optional: true}}}
             - {name: TELEGRAM_BOTS, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOTS, optional: true}}}
-            - {name: TELEGRAM_BOT_USERNAME, valueFrom: {secretKeyRef: {name: coursegate, key: TELEGRAM_BOT_USERNAME, optional: true}}}
             - {name: DISABLED_SIGN_IN_METHODS, valueFrom: {secretKeyRef: {name: coursegate, key: DISABLED_SIGN_IN_METHODS, optional: true}}}
             - {name: SMTP_URL, valueFrom: {secretKeyRef: {name: coursegate, key: SMTP_URL, optional: true}}}
             - {name: STEPIK_URL, valueFrom: {secretKeyRef: {name: coursegate, key: STEPIK_URL, optional: true}}}

@@ -41,7 +41,6 @@ namespace {
 
 constexpr auto startup_timeout = std::chrono::seconds(60);
 
-// Checks the bot's token. Telegram also returns the bot's name, which links to the bot need.
 std::string validate_bot_token(setting_values& all)
 {
     const auto token = all["TELEGRAM_BOT_TOKEN"];
@@ -50,8 +49,7 @@ std::string validate_bot_token(setting_values& all)
     auto telegram = json_api::telegram(all["TELEGRAM_API_URL"]);
     try { // do not print the exception: its message contains the token
         const auto bot = telegram.get("/bot" + token + "/getMe");
-        all["TELEGRAM_BOT_USERNAME"] = bot["result"]["username"].get<std::string>();
-        fmt::print("Telegram bot verified: @{}\n", all["TELEGRAM_BOT_USERNAME"]);
+        fmt::print("Telegram bot verified: @{}\n", bot["result"]["username"].get<std::string>());
         return {};
     }
     catch (const call_failed& e) {

@@ -151,9 +151,10 @@ TEST_CASE("the public secrets in compose.yaml are accepted only with the sandbox
 TEST_CASE("bot links point to Telegram or to its simulator")
 {
     const auto link = [](const char* web) {
-        runtime::environment env(with_overrides(
-            valid_settings(), {{"TELEGRAM_BOT_USERNAME", "course_bot"}, {"TELEGRAM_WEB_URL", web}}));
-        return make_site_urls(read_config(env).providers, "").bot_link();
+        runtime::environment env(with_overrides(valid_settings(), {{"TELEGRAM_WEB_URL", web}}));
+        auto urls = make_site_urls(read_config(env).providers, "");
+        urls.telegram_bot = "course_bot";
+        return urls.bot_link();
     };
     CHECK(link("") == "https://t.me/course_bot");
     CHECK(link("https://webk.telegram.org/k/") == "https://t.me/course_bot");
@@ -173,11 +174,6 @@ TEST_CASE("a sign-in method is enabled by its settings, and incomplete settings 
         CHECK(providers.telegram_widget_url == "https://telegram.org");
         CHECK(providers.telegram_frame_url == "https://oauth.telegram.org");
     }
-    for (const auto* name : {"@coursegate_bot", "bot", "course gate", "a_name_that_is_longer_than_32_chars"})
-        CHECK(mentions(config_errors(with_overrides(valid_settings(), {{"TELEGRAM_BOT_USERNAME", name}})),
-            "TELEGRAM_BOT_USERNAME"));
-    CHECK(config_errors(with_overrides(valid_settings(), {{"TELEGRAM_BOT_USERNAME", "coursegate_bot"}}))
-            .empty());
     const auto s = with_overrides(valid_settings(),
         {{"APP_URL", "https://watch.example.org/"}, {"GOOGLE_CLIENT_ID", "google"},
             {"GOOGLE_CLIENT_SECRET", "google-secret"}, {"TELEGRAM_LOGIN_CLIENT_ID", "123456"},

@@ -61,6 +61,7 @@ public:
 
     app_classroom()
     {
+        site.wiring().urls.telegram_bot = "coursegate_bot";
         g.sql("update accounts.users set telegram_id = 424242, telegram_verified_at = now() where id = '" +
               anna + "'");
     }
@@ -105,7 +106,6 @@ private:
         out.site = "https://watch.example.org";
         out.telegram_bot_token = base::secret(main_bot);
         out.other_bot_tokens = {base::secret(video_bot)};
-        out.telegram_bot_username = "coursegate_bot";
         return out;
     }
 };

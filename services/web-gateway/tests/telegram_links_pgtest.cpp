@@ -25,6 +25,7 @@ struct telegram_links_fixture : classroom
     telegram_links_fixture()
     {
         g.set_up_providers(settings());
+        g.wiring().urls.telegram_bot = "course_bot";
         g.set_up_passwords();
     }
 
@@ -32,7 +33,6 @@ struct telegram_links_fixture : classroom
     {
         provider_settings out;
         out.site = "https://watch.example.org";
-        out.telegram_bot_username = "course_bot";
         return out;
     }
 

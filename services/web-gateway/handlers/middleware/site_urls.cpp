@@ -8,7 +8,25 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <mutex>
+
 namespace coursegate::web_gateway {
+namespace {
+std::mutex bot_username_mutex;
+} // namespace
+
+bot_username& bot_username::operator=(std::string name)
+{
+    const std::scoped_lock lock(bot_username_mutex);
+    name_ = std::move(name);
+    return *this;
+}
+
+std::string bot_username::get() const
+{
+    const std::scoped_lock lock(bot_username_mutex);
+    return name_;
+}
 
 std::string site_urls::link_stepik_url() const
 {

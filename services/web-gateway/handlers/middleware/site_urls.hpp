@@ -8,18 +8,30 @@
 
 namespace coursegate::web_gateway {
 
+// A timer sets it while the database's threads read it. Copy it only before the daemon starts.
+class bot_username
+{
+public:
+    bot_username& operator=(std::string name);
+    std::string get() const;
+    bool empty() const { return get().empty(); }
+
+private:
+    std::string name_;
+};
+
 struct site_urls
 {
     std::string site;                                   // APP_URL, without a trailing slash; empty if not set
     std::string player = "https://play.boomstream.com"; // BOOMSTREAM_PLAY_URL, the same form
-    std::string telegram_bot;                           // the bot's name; empty: no links to a bot
+    bot_username telegram_bot;                          // empty: no links to a bot
     std::string telegram_links = "https://t.me";        // what links to bots begin with
     std::string telegram_web; // the origin of Telegram's web client, which may frame the Mini App
     bool has_mini_app = false;
     bool has_stepik_sign_in = false;
     std::string media; // MEDIA_URL; empty: the edges of live streams are at the site's own origin
 
-    std::string bot_link() const { return telegram_links + "/" + telegram_bot; } // needs a bot
+    std::string bot_link() const { return telegram_links + "/" + telegram_bot.get(); } // needs a bot
 
     // The page where people link their Stepik account themselves; empty: only an admin can do it for them.
     std::string link_stepik_url() const;

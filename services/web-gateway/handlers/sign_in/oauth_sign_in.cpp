@@ -412,7 +412,6 @@ site_urls make_site_urls(const provider_settings& s, std::string player, std::st
     out.site = s.site;
     out.player = std::move(player);
     out.media = std::move(media);
-    out.telegram_bot = s.telegram_bot_username;
     out.telegram_web = origin_of(s.telegram_web_url);
     out.telegram_links = s.telegram_link_url;
     out.has_mini_app = !s.telegram_bot_token.empty() || !s.other_bot_tokens.empty();
@@ -554,7 +553,7 @@ async::task<http::response> telegram_widget_page(gateway& g, http::request& requ
         co_return sign_in_error_page(g, request, 403, attempt_expired_text, "", saved_return_path(request));
     nlohmann::json data;
     data["script"] = g.providers.telegram_widget_url + "/js/telegram-widget.js?22";
-    data["bot"] = g.urls.telegram_bot;
+    data["bot"] = g.urls.telegram_bot.get();
     const auto state = derive_oauth_state(g, *cookie);
     data["callback"] = "/login/telegram/callback?state=" + state;
     data["another_method"] = "/login?resume=1&state=" + state;

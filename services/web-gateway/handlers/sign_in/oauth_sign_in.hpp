@@ -31,7 +31,6 @@ struct provider_settings
     // The Mini App admits the users of the bot above and of these bots. Without any token there is no Mini
     // App.
     std::vector<base::secret> other_bot_tokens{};
-    std::string telegram_bot_username{}; // for the Mini App's link and the widget; empty: not set
     std::string telegram_web_url = "https://web.telegram.org"; // may frame the Mini App
     std::string telegram_link_url = "https://t.me";            // what links to bots begin with
     std::set<std::string> disabled_methods{};                  // DISABLED_SIGN_IN_METHODS

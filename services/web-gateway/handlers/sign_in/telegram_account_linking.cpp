@@ -393,8 +393,8 @@ async::task<http::response> create_telegram_page_route(gateway& g, api_call& c)
 {
     body_reader body(c.request);
     const auto telegram_id = validate_id(body.integer("telegram_id"), "telegram_id");
-    const auto bot =
-        validate_line(body.optional_text("bot").value_or(g.urls.telegram_bot), "bot", max_username_length);
+    const auto bot = validate_line(
+        body.optional_text("bot").value_or(g.urls.telegram_bot.get()), "bot", max_username_length);
     auto lesson_id = body.optional_integer("lesson_id");
     if (lesson_id)
         lesson_id = validate_id(*lesson_id, "lesson_id");
@@ -437,7 +437,7 @@ async::task<http::response> create_bot_link_form(gateway& g, http::request& requ
     });
     nlohmann::json data;
     data["link"] = bot_deep_link(g, token);
-    data["bot"] = g.urls.telegram_bot;
+    data["bot"] = g.urls.telegram_bot.get();
     data["opens_at_once"] = opens_at_once;
     co_return g.pages.render("telegram_link", data, reader_of(who));
 }

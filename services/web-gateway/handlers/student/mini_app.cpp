@@ -207,7 +207,7 @@ app_session_result begin_app_sign_in(db::transaction& tx, const gateway& g, cons
 http::response session_response(const gateway& g, const telegram_user& user, const init_data& launch,
     const std::string& token, const std::string& language, bool is_provisional = false)
 {
-    const auto path = connect_telegram_path(g, user.id, g.urls.telegram_bot);
+    const auto path = connect_telegram_path(g, user.id, g.urls.telegram_bot.get());
     nlohmann::json payload;
     payload["token"] = token;
     payload["language"] = language;
