@@ -11,7 +11,7 @@ replicas:
   - {name: stepik-sync, count: 2}
   - {name: boomstream-grant, count: 2}
 secretGenerator:
-  - {name: coursegate, envs: [.env]}
+  - {name: coursegate, envs: [.env], options: {labels: {app.kubernetes.io/component: settings}}} # for ./apply
 patches:
   - target: {kind: Ingress}
     patch: |

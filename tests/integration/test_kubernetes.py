@@ -181,7 +181,8 @@ def test_a_module_is_enabled_without_downtime_and_all_are_restricted(school):
     school.shell("kubectl apply -k . --dry-run=server")
     school.edit("kustomization.yaml", r"resources: \[.*\]", "resources: [modules/billing.yaml]")
     with students_at_work(school, "enabling billing"):
-        school.shell("echo MODULES=billing >>.env; kubectl apply -k .")
+        school.shell("echo MODULES=billing >>.env; ./apply")
+    assert len(re.findall(r"secret/coursegate-", school.kubectl("get", "secrets", "-o", "name"))) == 1
     school.gateway("GET", "/v1/sellers")
 
 

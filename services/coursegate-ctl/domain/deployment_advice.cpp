@@ -98,7 +98,7 @@ std::optional<std::string> advice_for_kubernetes(
     const auto restart = "kubectl apply -k . && " + kubectl + " rollout restart";
     return rewrite_advice(advice,
         {{"coursegate-ctl setup",
-             "correct .env, then run ./write-env && kubectl apply -k .; after a change of broker logins, first import definitions.json"},
+             "correct .env, then run ./write-env && ./apply; after a change of broker logins, first import definitions.json"},
             {"coursegate-ctl scale", "change `replicas` in kustomization.yaml, then run kubectl apply -k ."},
             {"coursegate-ctl upgrade", ctl + " migrate"}, {"coursegate-ctl", ctl + "…"},
             {"systemctl restart coursegate@", restart + deployment},
