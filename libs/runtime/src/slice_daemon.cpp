@@ -68,11 +68,12 @@ public:
         if (!std::ranges::includes(slices::enabled_modules(), installed))
             throw base::bad_configuration(
                 mismatch + ": correct MODULES, or run coursegate-ctl modules repair");
+        // The advice is not `migrate`, which would skip the check for a backup.
         if (!mismatch.empty())
-            throw base::dependency_down(mismatch + ": run coursegate-ctl migrate, or correct MODULES");
+            throw base::dependency_down(mismatch + ": run coursegate-ctl upgrade, or correct MODULES");
         if (!missing.empty())
             throw base::dependency_down(
-                "the database is not migrated to " + missing + ": run coursegate-ctl migrate");
+                "the database is not migrated to " + missing + ": run coursegate-ctl upgrade");
         for (const auto& one : slices::all_modules())
             metrics::get_gauge("coursegate_module_enabled", "1 if the daemon was started with this module",
                 {{"module", one}})

@@ -7,6 +7,7 @@
 
 #include "commands/command.hpp"
 #include "commands/provisioning.hpp"
+#include "commands/server_logins.hpp"
 
 #include "clients/settings_store.hpp"
 #include "domain/generated_settings.hpp"
@@ -69,6 +70,9 @@ int change_modules(const slices::module_set& added, const slices::module_set& re
             "coursegate-ctl migrate, and restart all daemons: see docs/operations/modules.md.",
             setting));
 
+    if (!added.empty() ||
+        !removed.empty()) // a restore ends with `repair`, also for an older version's backup
+        require_upgraded(all);
     generate_missing_settings(all, settings_by_daemon());
     require_valid_settings(all);
     apply_installation_settings(all);

@@ -7,6 +7,7 @@
 #include "commands/command.hpp"
 #include "commands/migration_rights.hpp"
 #include "commands/provisioning.hpp"
+#include "commands/server_logins.hpp"
 
 #include "clients/progress_line.hpp"
 #include "clients/settings_store.hpp"
@@ -264,6 +265,7 @@ int run_rotate_logins(runtime::environment& env, const std::vector<std::string>&
                 fmt::join(names.get<std::vector<std::string>>(), "\n"));
         return 0;
     }
+    require_upgraded(all);
     for (const auto& [name, value] : fresh)
         all[name] = value;
     {

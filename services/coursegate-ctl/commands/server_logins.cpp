@@ -5,6 +5,7 @@
 #include "domain/generated_settings.hpp"
 #include "domain/shared_logins.hpp"
 #include "storage/database_allowance.hpp"
+#include "storage/upgrade_state.hpp"
 
 #include "coursegate/amqp/settings.hpp"
 #include "coursegate/db/pooling.hpp"
@@ -110,6 +111,16 @@ void require_usable_daemon_urls(const setting_values& all)
                 "your provider, and pass its URL to coursegate-ctl setup --set {0}=URL",
                 name, own->user));
     }
+}
+
+void require_upgraded(const setting_values& all)
+{
+    if (!is_database_reachable(all))
+        return;
+    if (db::session owner{owner_settings(all)}; is_upgrade_pending(owner))
+        throw std::runtime_error(
+            "version " COURSEGATE_VERSION " is installed, but the database is not upgraded yet. "
+            "Run coursegate-ctl upgrade first. Nothing was changed");
 }
 
 } // namespace coursegate::ctl

@@ -30,4 +30,8 @@ void share_logins_where_needed(setting_values& all);
 // that leads to a transaction pooler.
 void require_usable_daemon_urls(const setting_values& all);
 
+// For commands that migrate along the way, because only `upgrade` checks for a backup first. Throws runtime_error if
+// an older version has migrated the database. An unreachable database is left to the caller.
+void require_upgraded(const setting_values& all);
+
 } // namespace coursegate::ctl

@@ -4,6 +4,8 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/slices/slices.hpp"
 
+#include <cstring>
+
 namespace coursegate::ctl {
 namespace {
 
@@ -19,6 +21,10 @@ constexpr db::statement select_backup_problem{"ctl.select_backup_problem", R"(
 constexpr db::statement select_connected_daemons{"ctl.select_connected_daemons", R"(
     select distinct application_name from pg_stat_activity
     where datname = current_database() and application_name = any ($1::text[]) order by 1)"};
+
+// The comment is slices::record_completed_migration()'s.
+constexpr db::statement select_migrated_version{"ctl.select_migrated_version",
+    "select split_part(coalesce(obj_description(to_regnamespace('accounts'), 'pg_namespace'), ''), ' ', 1) as version"};
 
 constexpr db::statement select_database_time{"ctl.select_database_time",
     R"(select to_char(clock_timestamp() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') as time)"};
@@ -43,6 +49,14 @@ std::vector<std::string> connected_daemons(db::session& owner)
     return owner.transact([&](db::transaction& tx) {
         return db::column<std::string>(tx.exec(select_connected_daemons, names), "application_name");
     });
+}
+
+bool is_upgrade_pending(db::session& owner)
+{
+    const auto version = owner.transact([](db::transaction& tx) {
+        return db::get<std::string>(tx.exec(select_migrated_version)[0], "version");
+    });
+    return !version.empty() && ::strverscmp(version.c_str(), COURSEGATE_VERSION) < 0;
 }
 
 std::string database_time(db::session& owner)

@@ -17,4 +17,7 @@ std::vector<std::string> connected_daemons(db::session& owner);
 // By the database's clock, in whole seconds, as `restore --to` accepts it.
 std::string database_time(db::session& owner);
 
+// Whether an older version has completed the last migration.
+bool is_upgrade_pending(db::session& owner);
+
 } // namespace coursegate::ctl
