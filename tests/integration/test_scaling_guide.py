@@ -24,6 +24,9 @@ def test_package():
         machine.install("--no-install-recommends /root/coursegate_*.deb postgresql rabbitmq-server")
         machine.start_sandbox()
         machine.set_up(modules="")
+        assert "ok      broker" in machine.attempt("coursegate-ctl doctor").stdout
+        for port in 4369, 5672, 25672:  # curl's status 7 is a refused connection
+            assert machine.attempt(f"curl -m 5 http://{machine.address()}:{port}").returncode == 7
         machine.run(command)
         assert_too_many_are_refused(machine, command)
         assert machine.setting("ADMIN_PORT_STEPIK_SYNC_2") in machine.run("cat /etc/coursegate/targets.json")

@@ -198,6 +198,14 @@ void complete_settings(setting_values& all, bool needs_separate_logins)
         share_logins_where_needed(all);
 }
 
+// A failure does not stop the setup, and doctor reports the open ports.
+void restrict_broker(const setting_values& all)
+{
+    if (has_systemd_units() && is_broker_local(all))
+        fmt::print(
+            "{}", run_program({"bash", daemon_path("restrict-broker")}, {}, std::chrono::minutes(15)).output);
+}
+
 bool is_responding(json_api& gateway)
 {
     try {
@@ -325,7 +333,9 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
     complete_settings(all, args.has("--separate-logins"));
     // The list comes first, because a repeated run no longer knows the old address.
     fmt::print("{}settings: {}\n", domain_change_checklist(old_url, all), settings_path());
+    require_upgraded(all);
     apply_installation_settings(all);
+    restrict_broker(all);
     const bool runs =
         are_daemons_started() && restart_daemons(); // apply these settings before any account is created
 
