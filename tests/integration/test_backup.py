@@ -72,6 +72,7 @@ def test_unwritable_storage_is_refused_and_backups_continue(installation):
     assert "not supported" in attempt(BACKUP, "setup", installation.repository, "archive-push-queue-max=1GB").stderr
     assert (sql("show archive_command"), installation.config.read_text()) == before
     run(BACKUP)
+    assert sql("show coursegate.backups_on_database_disk") == "true"
 
 
 def test_a_step_that_hangs_is_ended(installation, monkeypatch):
