@@ -37,9 +37,9 @@ def diagnosis(server):
 
 def follow_the_advice_of_doctor(server, folder):
     assert "Fix: ./backup list" in server.attempt("docker compose run --rm --no-deps ctl backup list").stderr
-    advice = re.search(r"no backup exists\. Fix: (.*) /var/lib/pgbackrest ", diagnosis(server))[1]
+    advice = re.search(r"no backup exists.* Fix: (.*) /mnt/backups ", diagnosis(server))[1]
     assert "lost with this server" in server.run(f"{advice} {folder}")
-    assert re.search(r"^ok +backup", diagnosis(server), re.MULTILINE)
+    assert "NOT OK  backup" not in diagnosis(server)  # It is a warning if Docker's volumes are on this disk, too.
 
 
 def back_up_to(s3, server):
@@ -114,6 +114,7 @@ def test_school_survives_a_restore_and_the_loss_of_its_server(tmp_path, monkeypa
         grant = server.sql(OLDEST_GRANT)
         follow_the_advice_of_doctor(server, tmp_path / "disk")
         copy = back_up_to(s3, server)
+        assert "ok      backup" in diagnosis(server)
         restore_across_a_rotation(server)
         wait_for_scheduled_backups(server)
         settings = server.run("cat .env")

@@ -104,7 +104,7 @@ def test_an_operator_follows_the_guide(platform):
         assert done.returncode == 1 and "docs/operations/" in done.stderr, done
     report = platform.ctl("doctor", check=False).stdout  # SITE does not exist
     healthy = {line.split()[1] for line in report.splitlines() if line.startswith("ok")}
-    assert healthy >= {"settings", "database", "broker", "daemons", "bot"}, report
+    assert healthy >= {"database", "broker", "daemons"} and "NOT OK  bot" not in report, report
 
 
 def test_an_enabled_module_runs_behind_the_gateway(platform):

@@ -428,6 +428,7 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
     # doctor adds the author's problems of a course with an overdue student, and an earned video that is not checked.
     runbooks = dict.fromkeys(("plan_limit", "revocations_failing", "video_not_checked"), "grantsdelayed")
     runbooks |= {name: kind["runbook"] for name, kind in of_operators.items()}
+    del runbooks["backup"], runbooks["backup_proof"]  # They are consequences of the failing archive.
     for name, kind in KINDS.items():
         sentence = kind["says"][0].replace("{n}", "1").rstrip(".")
         pages = [f["runbook"].split("#")[1] for f in doctor["findings"] if sentence in f["message"]]

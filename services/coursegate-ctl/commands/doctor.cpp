@@ -1,6 +1,7 @@
 // doctor: checks a whole installation. It prints each problem with the command that fixes it and its page in the
-// runbook. It changes nothing.
+// runbook. It changes nothing. A part is "ok" only with evidence that it works, and is skipped otherwise.
 #include "commands/command.hpp"
+#include "commands/divide_settings.hpp"
 #include "commands/module_queues.hpp"
 #include "commands/modules.hpp"
 #include "commands/provisioning.hpp"
@@ -13,13 +14,16 @@
 #include "clients/subprocess.hpp"
 #include "domain/connection_budget.hpp"
 #include "domain/deployment_advice.hpp"
+#include "domain/diagnosis.hpp"
 #include "domain/generated_settings.hpp"
 #include "domain/instances.hpp"
 #include "storage/database_diagnostics.hpp"
 #include "storage/encryption_key_usage.hpp"
 #include "storage/probe_results.hpp"
 #include "storage/system_state.hpp"
+#include "storage/upgrade_state.hpp"
 
+#include "coursegate/amqp/capacity.hpp"
 #include "coursegate/amqp/topology_guard.hpp"
 #include "coursegate/base/clock.hpp"
 #include "coursegate/runtime/settings.hpp"
@@ -31,8 +35,10 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
+#include <fstream>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 
 namespace coursegate::ctl {
@@ -40,47 +46,25 @@ namespace {
 
 constexpr std::chrono::seconds request_timeout{5}; // the deadline of a request to a daemon or the site
 
-struct finding
-{
-    std::string part; // of the installation: "database"
-    std::string what;
-    std::string fix;  // a command or a manual step
-    std::string page; // of the runbook
-};
-
 std::string runbook_path()
 {
     const std::string installed = "/usr/share/doc/coursegate/docs/operations/runbook.md";
     return std::filesystem::exists(installed) ? installed : "docs/operations/runbook.md";
 }
 
-struct diagnostics
+struct diagnostics : diagnosis
 {
     setting_values all = environment_settings(); // includes the settings file's values
-    std::vector<std::string> parts;
-    std::vector<finding> found;
-    std::vector<std::string> probes;                       // the last result for each course
-    std::map<std::string, std::vector<std::string>> notes; // by part; they are no problems
-    std::set<std::string> skipped;                         // parts about which nothing is known
-    bool is_database_up = false, is_broker_up = false, has_all_tables = false, has_read_faults = false;
-
-    void add_finding(std::string what, const std::string& fix, const std::string& page)
-    {
-        std::replace(what.begin(), what.end(), '\n', ' ');
-        found.push_back({parts.back(), what, fix, page});
-    }
-
-    void skip(const std::string& why)
-    {
-        skipped.insert(parts.back());
-        notes[parts.back()] = {"not checked: " + why};
-    }
+    std::optional<db::session> owner;
+    std::optional<std::string> webhook; // the bot's, if Telegram has accepted the token
+    std::vector<std::string> probes;    // the last result for each course
 
     void add_limits(const limits_report& report)
     {
-        notes[parts.back()] = report.notes;
+        for (const auto& line : report.notes)
+            note(line);
         if (!report.shortage.empty())
-            add_finding(report.shortage, report.fix, "serverlimits");
+            add({report.shortage, report.fix, "serverlimits"});
     }
 
     // Whether this is a trial installation: the site is on loopback, and `setup` has not run. It needs no backups.
@@ -90,25 +74,45 @@ struct diagnostics
         return site != all.end() && is_loopback(site->second) && read_settings_file().empty();
     }
 
-    // Runs the checks of one part. An exception becomes a finding with this `fix` and `page`.
-    void run_checks(const std::string& part, const std::string& fix, const std::string& page,
-        const std::function<void()>& check)
+    // Runs checks of one part. An exception becomes the finding `failure`, with its message.
+    void run_checks(const std::string& part, finding failure, const std::function<void(diagnostics&)>& check)
     {
-        parts.push_back(part);
+        begin(part);
         try {
-            check();
+            return check(*this);
         }
         catch (const transaction_pooler_error& e) {
-            add_finding(e.what(), "coursegate-ctl setup --database URL", "serverlimits");
+            failure = {e.what(), "coursegate-ctl setup --database URL", "serverlimits", {}, failure.breaks};
         }
         catch (const std::exception& e) {
+            failure.what = e.what();
             if (is_connection_limit_error(e.what()))
-                add_finding(e.what(), "close other clients, or raise the limit", "serverlimits");
-            else
-                add_finding(e.what(), fix, page);
+                failure = {
+                    e.what(), "close other clients, or raise the limit", "serverlimits", {}, failure.breaks};
         }
+        add(failure);
+    }
+
+    // The same for checks that read our tables.
+    void run_database_checks(const std::string& part, const std::function<void(diagnostics&)>& check)
+    {
+        begin(part);
+        if (!waits_for({"database"}))
+            run_checks(part, {"", "coursegate-ctl upgrade", "versionsdiffer"}, check);
     }
 };
+
+// "a is" or "a, b are"
+std::string subject(const std::vector<std::string>& names)
+{
+    return short_list(names) + (names.size() == 1 ? " is" : " are");
+}
+
+std::string restart_command(const std::vector<std::string>& instances)
+{
+    return instances.size() == 1 ? "systemctl restart coursegate@" + instances.front()
+                                 : "systemctl restart coursegate.target";
+}
 
 void check_settings(diagnostics& x)
 {
@@ -117,109 +121,190 @@ void check_settings(diagnostics& x)
         x.notes["settings"].push_back(std::move(warning));
     auto all = read_settings_file();
     if (all.empty())
-        return; // containers get their settings from the environment, and compose.yaml checks them
+        return x.skip("they come from the environment, and each daemon checks its own");
     for (const auto& [name, value] : all)
         if (!is_known_setting(name)) // not a problem, because a rollback leaves newer settings
-            x.notes["settings"].push_back(
-                "warning: unknown setting " + name + " is ignored; check its spelling");
+            x.note("warning: unknown setting " + name + " is ignored; check its spelling");
     if (const auto missing = generate_missing_settings(all, settings_by_daemon()); !missing.empty())
-        x.add_finding(fmt::format("missing: {}", fmt::join(missing, ", ")), "coursegate-ctl upgrade",
-            "settingsmissing");
+        x.add({.what = fmt::format("missing: {}", fmt::join(missing, ", ")),
+            .fix = "coursegate-ctl upgrade",
+            .page = "settingsmissing",
+            .breaks = {"settings", "upgrade"}});
     for (const auto& error : validate_settings(all))
-        x.add_finding(error, "coursegate-ctl setup --set NAME=VALUE", "settingsmissing");
+        x.add({.what = error,
+            .fix = "coursegate-ctl setup --set NAME=VALUE",
+            .page = "settingsmissing",
+            .breaks = {"settings"}});
     using std::filesystem::perms;
     if ((std::filesystem::status(settings_path()).permissions() & (perms::group_all | perms::others_all)) !=
         perms::none)
-        x.add_finding("secrets are readable by users other than root", "chmod 600 " + settings_path(),
-            "settingsmissing");
+        x.add({"secrets are readable by users other than root", "chmod 600 " + settings_path(),
+            "settingsmissing"});
     for (const auto& [name, path] : all) {
         if (!name.ends_with("_FILE") || name.find("_CA_FILE") != name.npos) // certificates are public
             continue;
         std::error_code missing;
         const auto file = std::filesystem::status(path, missing);
         if (!missing && (file.permissions() & perms::others_read) != perms::none)
-            x.add_finding("world-readable secret file: " + name, "chmod o-r " + path, "settingsmissing");
+            x.add({"world-readable secret file: " + name, "chmod o-r " + path, "settingsmissing"});
     }
 }
 
-// A new RabbitMQ has the administrator guest:guest for every process of its machine, so for every daemon.
-void check_broker_guest(diagnostics& x)
+// systemd has kept the settings with which each daemon was started.
+void check_applied_settings(diagnostics& x)
 {
-    const auto url = x.all["AMQP_URL"];
-    if (!has_systemd_units() || !is_broker_local(x.all))
+    const auto all = read_settings_file();
+    if (!are_daemons_started() || x.waits_for({"settings", "upgrade"}))
         return;
-    auto as_guest = x.all;
-    const std::string name_and_password = "guest";
-    as_guest["AMQP_URL"] = url_with_login(url, name_and_password, name_and_password);
-    if (broker_login_error(as_guest, "AMQP_URL", "coursegate-ctl").empty())
-        x.add_finding("any local program can log in as guest and read all queues",
-            "rabbitmqctl delete_user guest", "settingsmissing");
+    std::set<std::string> changed;
+    components outdated;
+    for (const auto& daemon : enabled_daemon_names()) {
+        std::ifstream file("/run/coursegate/" + daemon + ".env");
+        if (!file)
+            continue;
+        const auto applied = parse_settings(std::string(std::istreambuf_iterator<char>(file), {}));
+        const auto wanted = settings_for(daemon, all);
+        for (const auto& name : declared_settings_of(daemon, all))
+            if (setting_or_empty(applied, name) != setting_or_empty(wanted, name)) {
+                changed.insert(name);
+                outdated.insert(daemon);
+            }
+    }
+    if (!changed.empty())
+        x.add({.what = "changed after the daemons started: " + short_list({changed.begin(), changed.end()}),
+            .fix = "systemctl restart coursegate.target",
+            .page = "settingsmissing",
+            .breaks = outdated});
 }
 
-void check_database(diagnostics& x, db::session& owner)
+// One finding for all daemons that a server refuses. `error_of` gets a daemon, and the name of its setting.
+void check_logins(diagnostics& x, const std::string& prefix, finding refusal,
+    const std::function<std::string(const std::string&, const std::string&)>& error_of)
 {
-    if (const auto error = use_installed_modules(owner); !error.empty())
-        x.add_finding(error, "coursegate-ctl modules repair", "modulesdiffer");
-    const auto migrations = db::compare_migrations(owner, slices::migrations());
-    if (!migrations.conflicts.empty()) {
-        x.add_finding("migrated by a different version: " + migrations.conflicts.front(),
-            "install that version", "versionsdiffer");
-        return;
-    }
-    if (!migrations.pending.empty()) {
-        x.add_finding(fmt::format("pending migrations: {}", fmt::join(migrations.pending, ", ")),
-            "coursegate-ctl upgrade", "versionsdiffer");
-        return; // the other checks need tables that may be missing
-    }
-    x.has_all_tables = true;
+    std::vector<std::string> refused;
     for (const auto& daemon : enabled_daemon_names())
-        if (const auto url = x.all["DATABASE_URL_" + daemon_setting_suffix(daemon)]; !url.empty())
-            if (const auto problem = database_login_error({{"DATABASE_URL", url}}, daemon); !problem.empty())
-                x.add_finding(
-                    daemon + " cannot connect: " + problem, "coursegate-ctl migrate", "databasedown");
+        if (const auto name = prefix + daemon_setting_suffix(daemon); !x.all[name].empty())
+            if (const auto error = error_of(daemon, name); !error.empty()) {
+                refused.push_back(daemon);
+                refusal.what = short_list(refused) + " cannot connect: " + error;
+                refusal.breaks.insert(daemon);
+            }
+    if (!refused.empty())
+        x.add(refusal);
+}
+
+// Returns whether the database has all tables of this version.
+bool check_migrations(diagnostics& x, db::session& owner)
+{
+    const auto migrations = db::compare_migrations(owner, slices::migrations());
+    const components breaks{"database", "upgrade"};
+    if (!migrations.conflicts.empty())
+        x.add({"migrated by a different version: " + migrations.conflicts.front(), "install that version",
+            "versionsdiffer", {}, breaks});
+    else if (!migrations.pending.empty())
+        x.add({"pending migrations: " + short_list(migrations.pending), "coursegate-ctl upgrade",
+            "versionsdiffer", {"upgrade"}, breaks});
+    else if (is_upgrade_pending(owner)) // the daemons wait even if this version has no migration
+        x.add({"not upgraded to version " COURSEGATE_VERSION, "coursegate-ctl upgrade", "versionsdiffer",
+            {"upgrade"}, breaks});
+    else {
+        if (!migrations.newer_version.empty())
+            x.add({.what = "rolled back from version " + migrations.newer_version +
+                           ", whose queues keep collecting messages",
+                .fix = "upgrade again soon",
+                .page = "versionsdiffer",
+                .is_warning = true});
+        return true;
+    }
+    return false;
+}
+
+void check_database(diagnostics& x, const db::settings& login)
+{
+    x.add_limits(check_database_limits(x.all));
+    auto& owner = x.owner.emplace(login);
+    if (const auto error = use_installed_modules(owner); !error.empty())
+        x.add({error, "coursegate-ctl modules repair", "modulesdiffer", {}, {"settings"}});
+    if (!check_migrations(x, owner))
+        return;
+    check_logins(x, "DATABASE_URL_", {"", "coursegate-ctl migrate", "databasedown"},
+        [&](const std::string& daemon, const std::string& name) {
+            return database_login_error({{"DATABASE_URL", x.all[name]}}, daemon);
+        });
     if (const auto problem = disk_space_error(owner); !problem.empty())
-        x.add_finding("writes fail: " + problem, "free up disk space", "diskfillingup");
+        x.add({"writes fail: " + problem, "free up disk space", "diskfillingup", {"disk"},
+            {"database", "disk"}});
     const auto server = read_server_state(owner);
     if (server.version < 150000)
-        x.add_finding("PostgreSQL 15 or later is required", "pg_upgradecluster", "versionsdiffer");
+        x.add({"PostgreSQL 15 or later is required", "pg_upgradecluster", "versionsdiffer"});
     if (server.connections * 10 > server.max_connections * 9)
-        x.add_finding(
-            fmt::format("{} of {} connections are in use", server.connections, server.max_connections),
-            "run fewer instances or increase max_connections", "databaseconnectionshigh");
+        x.add({fmt::format("{} of {} connections are in use", server.connections, server.max_connections),
+            "run fewer instances or increase max_connections", "databaseconnectionshigh"});
     if (std::abs(server.clock_ahead) > 2)
-        x.add_finding("clock differs from the clock of this host", "timedatectl set-ntp true", "clockskew");
-    for (const auto& one : server.locks)
-        x.add_finding(
-            one, "runuser -u postgres -- psql -c 'select pg_terminate_backend(PID)'", "databaselocked");
+        x.add({"clock differs from the clock of this host", "timedatectl set-ntp true", "clockskew"});
+    for (const auto& lock : server.locks)
+        x.add({lock, "runuser -u postgres -- psql -c 'select pg_terminate_backend(PID)'", "databaselocked",
+            {}, {"database"}});
+    if (const auto keys = x.all["SECRET_KEY"]; !keys.empty() && server.locks.empty())
+        if (const auto boxes = count_encrypted_secrets(owner, keys); boxes.undecryptable > 0)
+            x.add({fmt::format("SECRET_KEY cannot decrypt {} secrets in the database", boxes.undecryptable),
+                "append the previous key (SECRET_KEY=current,old) and restart; if it is lost, run coursegate-ctl discard-secrets",
+                "settingsmissing", {}, {"settings"}});
+}
+
+// A new RabbitMQ listens on all interfaces, and has the administrator guest:guest for every process of its machine.
+void check_broker_exposure(diagnostics& x)
+{
+    if (!has_systemd_units() || !is_broker_local(x.all))
+        return;
+    constexpr int is_ours = 3, is_shared = 4;
+    const auto open = run_program({"bash", daemon_path("restrict-broker"), "--check"});
+    const auto exposed = "it listens beyond loopback, on the ports " + open.output;
+    if (open.code == is_ours) // setup also deletes guest
+        return x.add({exposed, "coursegate-ctl setup --yes", "settingsmissing"});
+    if (open.code == is_shared)
+        x.add({.what = exposed,
+            .fix = "block them in the firewall; setup leaves a shared or customised broker alone",
+            .page = "settingsmissing",
+            .is_warning = true});
+    auto as_guest = x.all;
+    const std::string name_and_password = "guest";
+    as_guest["AMQP_URL"] = url_with_login(x.all["AMQP_URL"], name_and_password, name_and_password);
+    if (broker_login_error(as_guest, "AMQP_URL", "coursegate-ctl").empty())
+        x.add({"any local program can log in as guest and read all queues", "rabbitmqctl delete_user guest",
+            "settingsmissing"});
 }
 
 void check_broker(diagnostics& x, const amqp::settings& broker)
 {
     const auto topology = slices::full_topology();
     amqp::inspector inspector{broker};
-    for (const auto& name : amqp::topology_guard(broker, topology).find_missing())
-        x.add_finding(name + " is missing", "coursegate-ctl migrate", "unroutedevents");
-    if (const auto leftover = leftover_queues(broker); x.is_database_up && !leftover.empty())
-        x.add_finding(
-            fmt::format("{} queues of disabled modules remain, such as {}", leftover.size(), leftover.back()),
-            "coursegate-ctl migrate", "modulesdiffer");
-    for (const auto& daemon : enabled_daemon_names())
-        if (const auto name = "AMQP_URL_" + daemon_setting_suffix(daemon); !x.all[name].empty())
-            if (const auto error = broker_login_error(x.all, name, daemon); !error.empty())
-                x.add_finding(
-                    daemon + " cannot connect: " + error, "coursegate-ctl setup", "settingsmissing");
+    // An upgrade creates the queues and the permissions of its version.
+    if (const auto missing = amqp::topology_guard(broker, topology).find_missing(); !missing.empty())
+        x.add({subject(missing) + " missing", "coursegate-ctl migrate", "unroutedevents", {"upgrade"},
+            {"broker"}});
+    if (const auto leftover = leftover_queues(broker); !leftover.empty())
+        x.add({fmt::format(
+                   "{} queues of disabled modules remain, such as {}", leftover.size(), leftover.back()),
+            "coursegate-ctl migrate", "modulesdiffer", {"database", "settings"}});
+    check_logins(x, "AMQP_URL_", {"", "coursegate-ctl setup", "settingsmissing", {"upgrade"}},
+        [&](const std::string& daemon, const std::string& name) {
+            return broker_login_error(x.all, name, daemon);
+        });
     std::uint64_t dead = 0;
     for (const auto& q : topology.queues)
         dead += inspector.queue_depth(broker.prefix + "." + q.name + ".dead").value_or(0);
     if (dead > 0)
-        x.add_finding(fmt::format("{} dead letters", dead),
-            "coursegate-ctl dead-letters list, then redrive or drop them", "deadletters");
+        x.add({fmt::format("{} dead letters", dead),
+            "coursegate-ctl dead-letters list, then redrive or drop them", "deadletters"});
     const auto unrouted = broker.prefix + ".unrouted";
     if (const auto n = inspector.queue_depth(unrouted).value_or(0);
         n > 0 &&
         !count_undelivered_events(inspector.peek(unrouted, static_cast<std::size_t>(n)), topology).empty())
-        x.add_finding("events have not reached their queues", "systemctl restart coursegate@keep-queues",
-            "unroutedevents");
+        x.add({"events have not reached their queues", "systemctl restart coursegate@keep-queues",
+            "unroutedevents", {"broker"}});
+    check_broker_exposure(x);
+    x.add_limits(check_broker_limits(x.all, connection_probe::unless_daemons_run));
 }
 
 // The label and value of each sample of a metric that has one label: {"boomstream.com", "2"}.
@@ -268,76 +353,180 @@ bool has_module_mismatch(const std::string& metrics)
         [](const auto& sample) { return slices::is_enabled(sample.first) != (sample.second == "1"); });
 }
 
-// Adds the daemon to `waiting` if it only waits for the database or the broker.
-void check_daemon(diagnostics& x, const std::string& daemon, std::vector<std::string>& waiting)
+struct instance_state
 {
-    const auto url = admin_url(x.all, daemon);
-    if (url.empty())
-        return;
-    const auto unit = "coursegate@" + daemon;
-    json_api admin{url, {}, {}, request_timeout};
-    try {
-        const auto metrics = admin.get_text("/metrics"); // the metrics name causes; /ready names only effects
-        if (const auto version = version_from_metrics(metrics);
-            !version.empty() && version != COURSEGATE_VERSION)
-            x.add_finding(
-                daemon + " is running a different version", "systemctl restart " + unit, "versionsdiffer");
-        if (has_module_mismatch(metrics))
-            x.add_finding(
-                daemon + " was started with different modules", "systemctl restart " + unit, "modulesdiffer");
-        if (metrics.find("coursegate_amqp_blocked{role=\"publisher\"} 1") != metrics.npos)
-            x.add_finding("RabbitMQ is blocking messages from " + daemon, "rabbitmq-diagnostics alarms",
-                "brokerblocked");
-        for (const auto& queue : queues_with_lost_events(metrics))
-            x.add_finding("events for " + queue + " were lost", "systemctl restart coursegate@keep-queues",
-                "eventslost");
-        for (const auto& host : unreachable_hosts(metrics))
-            x.add_finding(
-                host + " is not responding to " + daemon, "curl -sSI https://" + host, "providercircuitopen");
-        admin.get("/ready");
+    std::string name; // "stepik-sync-2"
+    bool is_responding = false;
+    std::string metrics{};          // they name causes, and /ready names only effects
+    std::string not_ready_reason{}; // empty if it is ready
+};
+
+// Leaves out those whose admin port is unknown.
+std::vector<instance_state> ask_instances(const setting_values& all)
+{
+    std::vector<instance_state> out;
+    for (const auto& name : instance_names(all, enabled_daemon_names())) {
+        const auto url = admin_url(all, name);
+        if (url.empty())
+            continue;
+        auto& state = out.emplace_back(instance_state{name, true});
+        json_api admin{url, {}, {}, request_timeout};
+        try {
+            state.metrics = admin.get_text("/metrics");
+            admin.get_text("/ready");
+        }
+        catch (const call_failed& e) {
+            state.is_responding = e.status != 0;
+            state.not_ready_reason = e.what();
+        }
     }
-    catch (const call_failed& e) {
-        if (e.status == 0)
-            x.add_finding(daemon + " is not responding", "systemctl restart " + unit, "daemondown");
-        else if (!x.is_database_up || !x.is_broker_up)
-            waiting.push_back(daemon);
-        else
-            x.add_finding(fmt::format("{} is not ready: {}", daemon, e.what()),
-                "journalctl -u " + unit + " -n 30", "daemonnotready");
+    return out;
+}
+
+std::vector<std::string> names_where(
+    const std::vector<instance_state>& instances, const std::function<bool(const instance_state&)>& matches)
+{
+    std::vector<std::string> out;
+    for (const auto& instance : instances)
+        if (matches(instance))
+            out.push_back(instance.name);
+    return out;
+}
+
+// RabbitMQ tells only the connections that publish, and the daemons publish a probe every twenty seconds.
+void check_broker_alarm(diagnostics& x, const std::vector<instance_state>& instances)
+{
+    for (const auto& instance : instances)
+        for (const auto& [role, is_blocked] :
+            metric_samples(instance.metrics, "coursegate_amqp_blocked", "role"))
+            if (is_blocked == "1")
+                return x.add({"RabbitMQ is blocking messages, because it is short of memory or disk space",
+                    "rabbitmq-diagnostics alarms", "brokerblocked", {"disk"}, {"broker"}});
+}
+
+// The daemons of these instances, except those that have another instance which is ready.
+components stopped_daemons(
+    const std::vector<instance_state>& instances, const std::vector<std::string>& failing)
+{
+    components out;
+    for (const auto& name : failing)
+        out.insert(daemon_of_instance(name));
+    for (const auto& instance : instances)
+        if (instance.not_ready_reason.empty())
+            out.erase(daemon_of_instance(instance.name));
+    return out;
+}
+
+// All containers of a daemon share one host name, so only the broker sees each of them.
+void check_instance_counts(diagnostics& x, const amqp::settings& broker)
+{
+    if (deployment_form_of(x.all) == deployment_form::package)
+        return;
+    for (const auto& daemon : scalable_daemons) {
+        if (x.waits_for({"database", "broker", "settings", daemon}))
+            continue;
+        amqp::topology first;
+        first.queues.push_back(slices::find(daemon).queues.front());
+        const int working = amqp::consumer_count(broker, first), configured = instance_count(x.all, daemon);
+        if (working < configured)
+            x.add({fmt::format("{} of {} instances of {} are working", working, configured, daemon),
+                restart_command({daemon}), "daemondown"});
     }
 }
 
-void check_daemons(diagnostics& x)
+void check_daemons(diagnostics& x, const std::vector<instance_state>& instances)
 {
-    std::vector<std::string> waiting;
-    for (const auto& daemon : instance_names(x.all, enabled_daemon_names()))
-        check_daemon(x, daemon, waiting);
+    if (instances.empty())
+        return x.skip("the settings name no admin port");
+    auto silent = names_where(instances, [](const auto& one) { return !one.is_responding; });
+    const auto stopped = stopped_daemons(instances, silent);
     // keep-queues has no port to ask.
     if (has_systemd_units() && run_program({"systemctl", "is-active", "coursegate@keep-queues"}).code != 0)
-        x.add_finding("keep-queues is not running", "systemctl restart coursegate@keep-queues", "daemondown");
-    if (!waiting.empty())
-        x.add_finding(fmt::format("{} cannot work without the {}", fmt::join(waiting, ", "),
-                          x.is_database_up ? "broker" : "database"),
-            "no action needed; they recover automatically", "daemonnotready");
+        silent.emplace_back("keep-queues");
+    components needs{"settings"};
+    if (deployment_form_of(x.all) == deployment_form::kubernetes) // a pod that waits to start has no address
+        needs.insert({"database", "broker"});
+    if (!silent.empty())
+        x.add({subject(silent) + " not responding", restart_command(silent), "daemondown", needs, stopped});
+
+    const auto outdated = names_where(instances, [](const auto& one) {
+        const auto version = version_from_metrics(one.metrics);
+        return !version.empty() && version != COURSEGATE_VERSION;
+    });
+    if (!outdated.empty())
+        x.add({subject(outdated) + " running a different version", restart_command(outdated),
+            "versionsdiffer", {"upgrade"}});
+    else if (const auto stale =
+                 names_where(instances, [](const auto& one) { return has_module_mismatch(one.metrics); });
+        !stale.empty())
+        x.add({short_list(stale) + (stale.size() == 1 ? " was" : " were") + " started with different modules",
+            restart_command(stale), "modulesdiffer"});
+
+    std::map<std::string, std::vector<std::string>> callers; // by host
+    std::set<std::string> lossy_queues;
+    for (const auto& instance : instances) {
+        for (const auto& host : unreachable_hosts(instance.metrics))
+            callers[host.starts_with("stepik-course-") ? "stepik.org" : host].push_back(instance.name);
+        for (const auto& queue : queues_with_lost_events(instance.metrics))
+            lossy_queues.insert(queue);
+    }
+    for (auto& [host, names] : callers) {
+        names.erase(std::unique(names.begin(), names.end()), names.end());
+        const auto hindered = stopped_daemons({}, names);
+        x.add({host + " is not responding to " + short_list(names), "curl -sSI https://" + host,
+            "providercircuitopen", hindered.contains("telegram-bot") ? hindered : components{}, hindered});
+    }
+    if (!lossy_queues.empty())
+        x.add({"events for " + short_list({lossy_queues.begin(), lossy_queues.end()}) + " were lost",
+            "systemctl restart coursegate@keep-queues", "eventslost"});
+
+    for (const auto& instance : instances) {
+        const auto daemon = daemon_of_instance(instance.name);
+        if (instance.is_responding && !instance.not_ready_reason.empty())
+            x.add({instance.name + " is not ready: " + instance.not_ready_reason,
+                "journalctl -u coursegate@" + instance.name + " -n 30", "daemonnotready",
+                {"database", "broker", "settings", daemon}, stopped_daemons(instances, {instance.name})});
+    }
+    x.waits_for({"database", "broker"}); // a daemon may not have noticed yet
 }
 
-void check_backups(diagnostics& x, db::session& owner)
+void add_problem(diagnostics& x, const faults::fault& problem)
 {
-    if (has_backups(owner)) {
-        if (!has_own_database(x.all)) // A dump has brought the records of another server along.
-            for (auto& f : x.found)
-                if (f.part == "backup")
-                    f.fix =
-                        "use the backups of your database provider, and run this SQL: delete from accounts.backups";
-        if (!x.has_read_faults) // check_operations() reports failed backups and a failing archive
-            x.skip("the current problems could not be read");
-    }
-    else if (x.is_local_trial())
-        x.skip("a local trial needs no backups");
-    else if (!has_own_database(x.all))
+    const auto& kind = *problem.kind;
+    auto fix = kind.command.empty() ? x.all["APP_URL"] + problem.help_page_path() : kind.command;
+    x.add({format_problem(problem), fix, kind.runbook, causes_of_problem(kind.runbook)});
+}
+
+void check_backups(diagnostics& x, const std::vector<faults::fault>& problems)
+{
+    const std::string setup = "coursegate-ctl backup setup /mnt/backups";
+    const std::string where = "; mount a folder of another machine, or use a bucket as in backups.md";
+    const bool is_ours = has_own_database(x.all);
+    // A failing archive also fails the backup, and that fails its test restore.
+    for (const auto* name : {"backup_archive", "backup", "backup_proof"})
+        for (const auto& problem : problems)
+            if (problem.kind->name == name) {
+                const auto& kind = *problem.kind;
+                return x.add({format_problem(problem),
+                    is_ours
+                        ? kind.command // Otherwise a dump has brought the records of another server along.
+                        : "use the backups of your database provider, and run this SQL: delete from accounts.backups",
+                    kind.runbook, {"disk"}});
+            }
+    if (!is_ours)
         x.skip("enable the backups of your database provider");
-    else
-        x.add_finding("no backup exists", "coursegate-ctl backup setup /var/lib/pgbackrest", "backupmissing");
+    else if (!has_backups(*x.owner))
+        x.is_local_trial() ? x.skip("a local trial needs no backups")
+                           : x.add({"no backup exists" + where, setup, "backupmissing"});
+    else if (has_systemd_units() &&
+             run_program({"systemctl", "is-active", "coursegate-backup.timer"}).code != 0)
+        x.add({"the nightly backup is switched off", "systemctl enable --now coursegate-backup.timer",
+            "backupold"});
+    else if (are_backups_on_database_disk(*x.owner))
+        x.add({.what = "the backups are on the database's own disk, and would be lost with it" + where,
+            .fix = setup,
+            .page = "backupmissing",
+            .is_warning = true});
 }
 
 // A course whose students may lack videos is not in order, even if only its author can help.
@@ -349,50 +538,55 @@ void add_author_findings(diagnostics& x, const system_state& state, const faults
         if (problem.course_id != course.course_id || !concerns_students || !may_lack_videos ||
             faults::is_visible_to(*problem.kind, "operator"))
             continue;
-        auto what = format_problem(problem);
-        what.erase(what.find_last_not_of('.') + 1);
-        x.add_finding(what, x.all["APP_URL"] + problem.help_page_path(), "grantsdelayed");
+        x.add({format_problem(problem), x.all["APP_URL"] + problem.help_page_path(), "grantsdelayed",
+            {"boomstream-grant"}});
     }
 }
 
-void check_operations(diagnostics& x, db::session& owner)
+// Returns the current problems of the operator.
+std::vector<faults::fault> check_work(diagnostics& x)
 {
-    if (const auto keys = x.all["SECRET_KEY"]; !keys.empty())
-        if (const auto boxes = count_encrypted_secrets(owner, keys); boxes.undecryptable > 0)
-            x.add_finding(
-                fmt::format("SECRET_KEY cannot decrypt {} secrets in the database", boxes.undecryptable),
-                "append the previous key (SECRET_KEY=current,old) and restart; if it is lost, run coursegate-ctl discard-secrets",
-                "settingsmissing");
-    const auto state = read_system_state(owner);
-    x.has_read_faults = true;
+    const auto state = read_system_state(*x.owner);
+    if (state.courses.empty())
+        x.skip("no course is connected");
     for (const auto& course : state.readiness) {
-        x.notes["work"].push_back(
-            fmt::format("course {}: {}", course.course_id, in_english(course.sentences())));
+        x.note(fmt::format("course {}: {}", course.course_id, in_english(course.sentences())));
         add_author_findings(x, state, course);
     }
-    for (const auto& o : state.outboxes)
-        if (o.oldest_seconds > 60)
-            x.add_finding(fmt::format("an event from {} has waited {:.0f} s for the broker", o.schema,
-                              o.oldest_seconds),
-                "systemctl status rabbitmq-server", "outboxdelayed");
-    for (const auto& f : state.faults) {
-        auto what = format_problem(f);
-        what.erase(what.find_last_not_of('.') + 1);
-        x.found.push_back({f.kind->name.starts_with("backup") ? "backup" : "work", what,
-            f.kind->command.empty() ? x.all["APP_URL"] + f.help_page_path() : f.kind->command,
-            f.kind->runbook});
-    }
+    std::vector<std::string> delayed;
+    components senders;
+    for (const auto& outbox : state.outboxes)
+        for (const auto& slice : slices::enabled_slices())
+            if (slice.schemas.front() == outbox.schema && outbox.oldest_seconds > 60 &&
+                !x.waits_for({"broker", slice.service}))
+            {
+                delayed.push_back(outbox.schema);
+                senders.insert(slice.service);
+            }
+    if (!delayed.empty())
+        x.add({"events from " + short_list(delayed) + " have waited over a minute for the broker",
+            "systemctl status rabbitmq-server", "outboxdelayed", {}, senders});
+    for (const auto& problem : state.faults)
+        if (!problem.kind->name.starts_with("backup"))
+            add_problem(x, problem);
+    x.waits_for({"broker", "stepik-sync", "boomstream-grant"});
+    return state.faults;
 }
 
-void check_probes(diagnostics& x, db::session& owner)
+void check_probes(diagnostics& x)
 {
-    for (const auto& p : read_probe_results(owner)) {
+    const auto results = read_probe_results(*x.owner);
+    if (results.empty())
+        x.skip("no course is connected");
+    for (const auto& p : results) {
+        if (!p.finished_at)
+            x.skip("test your accounts with coursegate-ctl probe");
         x.probes.push_back(fmt::format("course {}: {}", p.course_id,
             p.finished_at ? format_probe_summary(p.summary) + ", at " + base::to_iso8601(*p.finished_at)
                           : "never run"));
         for (const auto& a : p.summary.blockers())
-            x.add_finding(fmt::format("course {}: {} fails ({})", p.course_id, a.id, a.claim),
-                std::string(a.advice), "probefails");
+            x.add({fmt::format("course {}: {} fails ({})", p.course_id, a.id, a.claim), std::string(a.advice),
+                "probefails"});
     }
 }
 
@@ -400,16 +594,21 @@ void check_site(diagnostics& x)
 {
     const auto site = x.all["APP_URL"];
     if (site.empty())
-        return;
+        return x.skip("APP_URL is not set");
     json_api{site, {}, {}, request_timeout}.get("/healthz");
+    x.waits_for({"database"}); // /healthz responds without it, and the pages do not
     constexpr std::string_view secure = "https://";
     if (!site.starts_with(secure)) {
-        if (!is_loopback(site))
-            x.add_finding("sign-in requires HTTPS", "coursegate-ctl setup --site https://…", "sitedown");
+        if (!x.is_local_trial())
+            x.add(
+                {.what = is_loopback(site) ? "only this machine can open " + site : "sign-in requires HTTPS",
+                    .fix = "coursegate-ctl setup --site https://…",
+                    .page = "sitedown",
+                    .is_warning = is_loopback(site)});
         return;
     }
     if (!has_program("openssl"))
-        return;
+        return x.note("the certificate's expiry is not checked without openssl");
     const auto name = site.substr(secure.size(), site.find_first_of(":/", secure.size()) - secure.size());
     const auto port =
         site.find(':', secure.size()) == site.npos ? ":443" : site.substr(site.find(':', secure.size()));
@@ -417,33 +616,46 @@ void check_site(diagnostics& x)
         {"openssl", "s_client", "-connect", name + port, "-servername", name}, {}, std::chrono::seconds(15));
     const auto two_weeks = run_program({"openssl", "x509", "-noout", "-checkend", "1209600"}, seen.output);
     if (two_weeks.output.find("will expire") != std::string::npos)
-        x.add_finding("TLS certificate expires within two weeks", "journalctl -u caddy -n 50",
-            "tlscertificateexpiring");
+        x.add({"TLS certificate expires within two weeks", "journalctl -u caddy -n 50",
+            "tlscertificateexpiring"});
+}
+
+// It comes before the daemons, because telegram-bot is not ready with a wrong token.
+void check_bot_token(diagnostics& x)
+{
+    const auto token = x.all["TELEGRAM_BOT_TOKEN"];
+    if (token.empty())
+        return x.skip("TELEGRAM_BOT_TOKEN is not set");
+    auto telegram = json_api::telegram(x.all["TELEGRAM_API_URL"]);
+    const components bot{"telegram-bot"};
+    try { // do not print the exception: its message contains the token
+        x.webhook = telegram.get("/bot" + token + "/getWebhookInfo")["result"].value("url", "");
+    }
+    catch (const call_failed& e) {
+        if (e.status == 0)
+            x.add({"Telegram is unreachable; if it is blocked, check TELEGRAM_PROXY_URL",
+                "curl -sSI https://api.telegram.org", "botlagging", {}, bot});
+        else if (e.status == 401 || e.status == 404)
+            x.add({"Telegram rejected TELEGRAM_BOT_TOKEN", "coursegate-ctl setup", "botlagging", {}, bot});
+        else
+            x.add({fmt::format("Telegram returned status {}", e.status),
+                "journalctl -u coursegate@telegram-bot -n 30", "botlagging", {}, bot});
+    }
 }
 
 void check_bot(diagnostics& x)
 {
-    const auto token = x.all["TELEGRAM_BOT_TOKEN"];
-    if (token.empty())
+    if (x.waits_for({"telegram-bot", "broker", "settings"}))
         return;
-    auto telegram = json_api::telegram(x.all["TELEGRAM_API_URL"]);
-    try { // do not print the exception: its message contains the token
-        const auto there = telegram.get("/bot" + token + "/getWebhookInfo")["result"].value("url", "");
-        if (there != x.all["TELEGRAM_BOT_WEBHOOK_URL"])
-            x.add_finding(there.empty() ? "webhook is not registered with Telegram"
-                                        : "another program has registered a webhook for this bot: " + there,
-                "systemctl restart coursegate@telegram-bot", "botlagging");
-    }
-    catch (const call_failed& e) {
-        if (e.status == 0)
-            x.add_finding("Telegram is unreachable; if it is blocked, check TELEGRAM_PROXY_URL",
-                "curl -sSI https://api.telegram.org", "botlagging");
-        else if (e.status == 401 || e.status == 404)
-            x.add_finding("Telegram rejected TELEGRAM_BOT_TOKEN", "coursegate-ctl setup", "botlagging");
-        else
-            x.add_finding(fmt::format("Telegram returned status {}", e.status),
-                "journalctl -u coursegate@telegram-bot -n 30", "botlagging");
-    }
+    const auto username = registered_bot_username(*x.owner, x.all["TELEGRAM_BOT_TOKEN"]);
+    if (username.empty()) // web-gateway needs the token, too
+        return x.add({"the daemons were not started with this token", "systemctl restart coursegate.target",
+            "botlagging"});
+    x.note("@" + username);
+    if (x.webhook != x.all["TELEGRAM_BOT_WEBHOOK_URL"])
+        x.add({x.webhook->empty() ? "webhook is not registered with Telegram"
+                                  : "another program has registered a webhook for this bot: " + *x.webhook,
+            "systemctl restart coursegate@telegram-bot", "botlagging"});
 }
 
 void check_machine(diagnostics& x)
@@ -451,39 +663,85 @@ void check_machine(diagnostics& x)
     if (const auto form = deployment_form_of(x.all);
         form == deployment_form::one_container || form == deployment_form::kubernetes)
         return x.skip("this container stores nothing; watch the disks of your servers");
+    constexpr std::uintmax_t nearly_nothing = 100 << 20; // RabbitMQ stops at 50 MB
     std::set<std::uintmax_t> seen;
     for (const auto* folder : {"/", "/var/lib/postgresql", "/var/lib/rabbitmq"}) {
         std::error_code none;
         const auto disk = std::filesystem::space(folder, none);
         if (!none && seen.insert(disk.capacity).second && disk.available < disk.capacity / 10)
-            x.add_finding(
-                fmt::format("{}% of disk space is free on {}", disk.available * 100 / disk.capacity, folder),
+            x.add({fmt::format(
+                       "{}% of disk space is free on {}", disk.available * 100 / disk.capacity, folder),
                 "free up space; du -xh --max-depth=3 / | sort -h | tail -n 20 shows what takes it",
-                "diskfillingup");
+                "diskfillingup", {}, disk.available < nearly_nothing ? components{"disk"} : components{}});
     }
     if (has_systemd() && has_program("timedatectl") &&
         run_program({"timedatectl", "show", "-p", "NTPSynchronized", "--value"}).output.starts_with("no"))
-        x.add_finding("system clock is not synchronized", "timedatectl set-ntp true", "clockskew");
+        x.add({"system clock is not synchronized", "timedatectl set-ntp true", "clockskew"});
 }
 
-void print_findings(const diagnostics& x)
+// Each cause is checked before what it can break.
+void check_all(diagnostics& x, const db::settings& owner, const amqp::settings& broker)
 {
-    for (const auto& part : x.parts) {
-        bool is_well = true;
-        for (const auto& f : x.found)
-            if (f.part == part) {
-                is_well = false;
-                fmt::print("NOT OK  {}: {}. Fix: {} ({}#{})\n", part, f.what, f.fix, runbook_path(), f.page);
-            }
-        if (is_well)
-            fmt::print("{:<8}{}\n", x.skipped.contains(part) ? "skipped" : "ok", part);
-        if (x.notes.contains(part))
-            for (const auto& line : x.notes.at(part))
-                fmt::print("        {}\n", line);
-        if (part == "probe")
-            for (const auto& line : x.probes)
-                fmt::print("        {}\n", line);
+    const finding bad_settings{"", "coursegate-ctl setup", "settingsmissing", {}, {"settings"}};
+    const finding broker_down{"", "systemctl restart rabbitmq-server", "outboxdelayed", {"disk"}, {"broker"}};
+    const finding daemons_down{"", "systemctl restart coursegate.target", "daemondown"};
+    x.run_checks("machine", {"", "df -h", "diskfillingup"}, check_machine);
+    x.run_checks("settings", bad_settings, check_settings);
+    x.run_checks("database", {"", "systemctl restart postgresql", "databasedown", {"disk"}, {"database"}},
+        [&](auto&) { check_database(x, owner); });
+    x.run_checks("settings", bad_settings, check_applied_settings);
+    std::vector<instance_state> instances;
+    x.run_checks("broker", broker_down, [&](auto&) { check_broker(x, broker); });
+    x.run_checks("daemons", daemons_down, [&](auto&) { instances = ask_instances(x.all); });
+    x.run_checks("broker", broker_down, [&](auto&) { check_broker_alarm(x, instances); });
+    x.run_checks("bot", {"", "journalctl -u coursegate@telegram-bot -n 30", "botlagging"}, check_bot_token);
+    x.run_checks("daemons", daemons_down, [&](auto&) {
+        check_daemons(x, instances);
+        check_instance_counts(x, broker);
+    });
+    if (x.webhook)
+        x.run_database_checks("bot", check_bot);
+    x.run_checks("site", {"", "journalctl -u caddy -n 50", "sitedown", {"web-gateway"}}, check_site);
+    std::optional<std::vector<faults::fault>> problems;
+    x.run_database_checks("work", [&](auto&) { problems = check_work(x); });
+    x.run_database_checks("probe", check_probes);
+    x.run_database_checks("backup", [&](auto&) {
+        problems ? check_backups(x, *problems) : x.skip("the current problems could not be read");
+    });
+}
+
+void print_report(const diagnostics& x)
+{
+    for (const auto& part : x.parts()) {
+        for (const auto& found : part.findings)
+            fmt::print("{:<8}{}: {}. Fix: {} ({}#{})\n", found.is_warning ? "WARNING" : "NOT OK", part.name,
+                found.what, advice_for_deployment(x.all, found.fix), runbook_path(), found.page);
+        if (part.result() == verdict::skipped)
+            fmt::print("skipped {}: {}\n", part.name, part.skip_reason);
+        else if (part.result() == verdict::ok)
+            fmt::print("ok      {}\n", part.name);
+        for (const auto& line : part.name == "probe" ? x.probes : part.notes)
+            fmt::print("        {}\n", line);
     }
+}
+
+nlohmann::json report_json(const diagnostics& x)
+{
+    using nlohmann::json;
+    json out{{"ok", x.is_ok()}, {"probes", x.probes}, {"notes", json::object()}, {"skipped", json::object()},
+        {"findings", json::array()}, {"warnings", json::array()}};
+    for (const auto& part : x.parts()) {
+        out["parts"].push_back(part.name);
+        if (!part.notes.empty())
+            out["notes"][part.name] = part.notes;
+        if (part.result() == verdict::skipped)
+            out["skipped"][part.name] = part.skip_reason;
+        for (const auto& found : part.findings)
+            out[found.is_warning ? "warnings" : "findings"].push_back({{"part", part.name},
+                {"message", found.what}, {"fix", advice_for_deployment(x.all, found.fix)},
+                {"runbook", runbook_path() + "#" + found.page}});
+    }
+    return out;
 }
 
 } // namespace
@@ -501,44 +759,12 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& argv)
     env.throw_if_errors();
 
     diagnostics x;
-    x.run_checks("settings", "coursegate-ctl setup", "settingsmissing", [&] { check_settings(x); });
-    x.run_checks("database", "systemctl restart postgresql", "databasedown", [&] {
-        x.add_limits(check_database_limits(x.all));
-        db::session session{owner};
-        check_database(x, session);
-        x.is_database_up = true;
-        if (!x.has_all_tables)
-            return;
-        x.run_checks(
-            "work", "coursegate-ctl upgrade", "versionsdiffer", [&] { check_operations(x, session); });
-        x.run_checks("probe", "coursegate-ctl upgrade", "versionsdiffer", [&] { check_probes(x, session); });
-        x.run_checks(
-            "backup", "coursegate-ctl upgrade", "versionsdiffer", [&] { check_backups(x, session); });
-    });
-    x.run_checks("broker", "systemctl restart rabbitmq-server", "outboxdelayed", [&] {
-        check_broker(x, broker);
-        check_broker_guest(x);
-        x.add_limits(check_broker_limits(x.all, connection_probe::unless_daemons_run));
-        x.is_broker_up = true;
-    });
-    x.run_checks("daemons", "systemctl restart coursegate.target", "daemondown", [&] { check_daemons(x); });
-    x.run_checks("site", "journalctl -u caddy -n 50", "sitedown", [&] { check_site(x); });
-    x.run_checks("bot", "journalctl -u coursegate@telegram-bot -n 30", "botlagging", [&] { check_bot(x); });
-    x.run_checks("machine", "df -h", "diskfillingup", [&] { check_machine(x); });
-    for (auto& f : x.found)
-        f.fix = advice_for_deployment(x.all, f.fix);
-
-    if (args.has("--json")) {
-        nlohmann::json out{{"ok", x.found.empty()}, {"parts", x.parts}, {"probes", x.probes},
-            {"notes", x.notes}, {"findings", nlohmann::json::array()}};
-        for (const auto& f : x.found)
-            out["findings"].push_back({{"part", f.part}, {"message", f.what}, {"fix", f.fix},
-                {"runbook", runbook_path() + "#" + f.page}});
-        fmt::print("{}\n", out.dump(2));
-    }
+    check_all(x, owner, broker);
+    if (args.has("--json"))
+        fmt::print("{}\n", report_json(x).dump(2));
     else
-        print_findings(x);
-    return x.found.empty() ? 0 : 3; // the same code as `status`
+        print_report(x);
+    return x.is_ok() ? 0 : 3; // the same code as `status`
 }
 
 } // namespace coursegate::ctl

@@ -111,7 +111,8 @@ std::optional<std::string> advice_for_containers(const setting_values& all, cons
     std::string daemon;
     std::istringstream(advice.substr(advice.find('@') + 1)) >> daemon;
     if (auto general = rewrite_advice(advice,
-            {{"journalctl -u caddy", "check the DNS record, the certificate and the proxy of APP_URL"},
+            {{"systemctl enable --now coursegate-backup", "start the container of the backups"},
+                {"journalctl -u caddy", "check the DNS record, the certificate and the proxy of APP_URL"},
                 {"timedatectl", "synchronize the clocks of the containers' and the database's hosts"}}))
         return general;
     switch (deployment_form_of(all)) {

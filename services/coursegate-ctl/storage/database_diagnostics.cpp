@@ -24,6 +24,13 @@ constexpr db::statement read_locks{"ctl.read_locks", R"(
 constexpr db::statement find_backups{
     "ctl.find_backups", "select from accounts.backups where kind = 'backup'"};
 
+// deploy/package/backup sets it. It describes this server, so unlike a row it does not travel with a dump.
+constexpr db::statement find_backups_on_database_disk{"ctl.find_backups_on_database_disk",
+    "select where current_setting('coursegate.backups_on_database_disk', true) = 'true'"};
+
+constexpr db::statement select_bot_username{"ctl.select_bot_username",
+    "select username from telegram.bots where name = 'main' and bot_id::text = $1"};
+
 // A temporary table that allocates a few pages on the data disk.
 constexpr auto test_disk_write =
     "create temporary table room on commit drop as select n from generate_series(1, 10000) n";
@@ -62,6 +69,21 @@ server_state read_server_state(db::session& owner)
 bool has_backups(db::session& owner)
 {
     return owner.transact([](db::transaction& tx) { return !tx.exec(find_backups).empty(); });
+}
+
+bool are_backups_on_database_disk(db::session& owner)
+{
+    return owner.transact(
+        [](db::transaction& tx) { return !tx.exec(find_backups_on_database_disk).empty(); });
+}
+
+std::string registered_bot_username(db::session& owner, const std::string& token)
+{
+    const auto bot_id = token.substr(0, token.find(':'));
+    return owner.transact([&](db::transaction& tx) {
+        const auto rows = tx.exec(select_bot_username, bot_id);
+        return rows.empty() ? std::string() : db::get<std::string>(rows[0], "username");
+    });
 }
 
 } // namespace coursegate::ctl

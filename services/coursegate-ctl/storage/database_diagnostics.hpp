@@ -26,4 +26,10 @@ std::string disk_space_error(db::session& owner);
 // Whether a backup was ever tried.
 bool has_backups(db::session& owner);
 
+// Whether the last backup went to the file system of the database.
+bool are_backups_on_database_disk(db::session& owner);
+
+// The username of the main bot; empty unless telegram-bot has reached Telegram with this token.
+std::string registered_bot_username(db::session& owner, const std::string& token);
+
 } // namespace coursegate::ctl

@@ -299,8 +299,7 @@ TEST_CASE("status reports problems by exit code and output", "[with-all]")
         t.run_ctl({"doctor"}, database.url(), {{"SECRET_KEY", base::to_base64(std::string(32, 'k'))}});
     CHECK(ill.contains("SECRET_KEY cannot decrypt 1 secrets in the database"));
     CHECK(ill.code == 3);
-    CHECK(ill.contains(
-        "events is missing. Fix: coursegate-ctl migrate (docs/operations/runbook.md#unroutedevents)"));
+    CHECK(ill.contains(" missing. Fix: coursegate-ctl migrate (docs/operations/runbook.md#unroutedevents)"));
 }
 
 TEST_CASE("keep-queues restores deleted broker objects", "[with-all]")
