@@ -170,9 +170,9 @@ std::string render_settings_file(const setting_values& values, const std::vector
 
 bool is_removed_setting(std::string_view name)
 {
-    return is_form_of(
-        name, {"ACCESS_TARGET_SECONDS", "AUDIT_LOG_MAX_MB_PER_DAY", "BOOMSTREAM_AUDIT_MAX_REPAIRS",
-                  "BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS", "DEVICES_PER_TICKET", "MAX_BROWSER_STREAMS"});
+    return is_form_of(name, {"ACCESS_TARGET_SECONDS", "AUDIT_LOG_MAX_MB_PER_DAY",
+                                "BOOMSTREAM_AUDIT_MAX_REPAIRS", "BOOMSTREAM_MAX_CONCURRENT_MIGRATIONS",
+                                "DEVICES_PER_TICKET", "MAX_BROWSER_STREAMS", "TELEGRAM_BOT_USERNAME"});
 }
 
 std::string removed_settings_warning(const setting_values& all)
