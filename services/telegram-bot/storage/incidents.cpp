@@ -60,8 +60,9 @@ constexpr db::statement select_staff{"telegram.select_staff", R"(
 
 constexpr db::statement select_chatless{"telegram.select_chatless", R"(
     select distinct r.user_id, own.locale as language, own.time_zone
-    from accounts.v_roles r join accounts.v_notification_settings own using (user_id)
-    where r.role = 'author' and (r.course_id = $1 or $1 is null) and not exists (select from accounts.v_notification_settings n
+    from accounts.v_staff_permissions r join accounts.v_notification_settings own using (user_id)
+    where case when r.course_id is null then $2 else r.course_id = $1 or $1 is null end and r.can_repair @> '{owner}'
+      and not exists (select from accounts.v_notification_settings n
       join telegram.chats c on c.chat_id = n.telegram_id and not c.is_group and c.unreachable_at is null
       where n.user_id = r.user_id and n.by_telegram))"};
 
@@ -138,9 +139,10 @@ std::vector<staff_chat> list_staff_chats(db::transaction& tx, std::optional<std:
     return staff_chats_from_rows(tx.exec(select_staff, course_id));
 }
 
-std::vector<email_recipient> authors_without_chat(db::transaction& tx, std::optional<std::int64_t> course_id)
+std::vector<email_recipient> staff_without_chat(
+    db::transaction& tx, std::optional<std::int64_t> course_id, bool with_operators)
 {
-    return db::read_all<email_recipient>(tx.exec(select_chatless, course_id));
+    return db::read_all<email_recipient>(tx.exec(select_chatless, course_id, with_operators));
 }
 
 void add_incident_chat(db::transaction& tx, std::int64_t incident_id, const staff_chat& c)

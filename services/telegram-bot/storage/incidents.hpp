@@ -53,8 +53,9 @@ struct email_recipient
     std::string language;
     std::string time_zone;
 };
-// The course's authors who have no such chat. They get an email.
-std::vector<email_recipient> authors_without_chat(db::transaction& tx, std::optional<std::int64_t> course_id);
+// The course's authors, and optionally ops and admins, who have no such chat. They get an email.
+std::vector<email_recipient> staff_without_chat(
+    db::transaction& tx, std::optional<std::int64_t> course_id, bool with_operators);
 void add_incident_chat(db::transaction& tx, std::int64_t incident_id, const staff_chat& c);
 std::vector<staff_chat> chats_of_incident(db::transaction& tx, std::int64_t incident_id);
 

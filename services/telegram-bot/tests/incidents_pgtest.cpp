@@ -180,6 +180,26 @@ TEST_CASE("an email has the alert's headline and count, and is sent only if the 
     });
 }
 
+TEST_CASE("an admin without Telegram gets the operators' problems by email, and no others")
+{
+    staff_fixture w;
+    w.add_staff(13, "admin");
+    w.add_staff(14, "support");
+    w.sql(R"(
+    delete from telegram.chats;
+    insert into accounts.backups values ('backup', now(), null, 'failed');
+    insert into access.external_buyers (external_buyer_id, course_id, subscription_code, hash_hmac, hash_ciphertext, email)
+    values (gen_random_uuid(), 5, 's', 'x', 'x', 'x@example.org'))");
+    w.run_scenario([&]() -> async::task<void> {
+        co_await watch_incidents(*w.ctx);
+        advance_time(w, "61 seconds");
+        co_await watch_incidents(*w.ctx);
+    });
+    CHECK(w.query_number("select count(*) from telegram.notification_requests") == 1);
+    CHECK_THAT(w.query_value("select payload from telegram.notification_requests"),
+        Catch::Contains("Backups are failing"));
+}
+
 TEST_CASE("the problem of a key counts the waiting students of all its courses")
 {
     const auto waiting = [](const std::string& students, const std::string& lesson) {

@@ -54,18 +54,19 @@ std::optional<std::int64_t> course_to_notify(const faults::fault& f)
     return faults::is_visible_to(*f.kind, "author") ? f.course_id.value_or(0) : 0;
 }
 
-// Sends an email to the authors without Telegram. It says what the alert on the site says.
+// Sends an email to the readers without Telegram. It says what the alert on the site says.
 void notify_by_email(db::transaction& tx, const bot_context& ctx, const incident& i, const faults::fault& f)
 {
-    for (const auto& author : authors_without_chat(tx, course_to_notify(f))) {
-        const texts::localizer tr(ctx.texts, {author.language, author.time_zone});
+    const bool is_for_operators = faults::is_visible_to(*f.kind, "operator");
+    for (const auto& reader : staff_without_chat(tx, course_to_notify(f), is_for_operators)) {
+        const texts::localizer tr(ctx.texts, {reader.language, reader.time_zone});
         auto facts = f.explanation();
         if (!f.impact().text.empty())
             facts.insert(facts.begin(), f.impact());
         auto headline = translate(tr, f.headline());
         if (headline.ends_with('.')) // it is the subject
             headline.pop_back();
-        events::notification_requested n(events::sender::school(), author.user_id,
+        events::notification_requested n(events::sender::school(), reader.user_id,
             "incident/" + std::to_string(i.incident_id), say("“{course}”: {problem}"), f.kind->advice,
             {{"course", title_of(f)}, {"problem", headline}});
         if (!facts.empty())
