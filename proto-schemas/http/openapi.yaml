@@ -82,7 +82,7 @@ paths:
       parameters:
         - name: deep
           in: query
-          description: With any value, also checks that passed lessons can unlock videos. This is for uptime monitors.
+          description: With any value, also checks that videos, notifications and backups work. This is for uptime monitors.
           schema: {type: string}
       responses:
         '200':
@@ -96,7 +96,7 @@ paths:
                   status: {type: string, enum: [ok]}
               example: {status: ok}
         '503':
-          description: Only with `deep`. A server, a daemon or a provider has stopped working.
+          description: Only with `deep`. Something has stopped working, or soon will.
           content:
             application/json:
               schema:
@@ -107,7 +107,9 @@ paths:
                   failing:
                     type: array
                     items: {type: string}
-                    description: '`database`, `broker`, `stepik`, `boomstream`, or the name of a daemon.'
+                    description: >-
+                      `database`, `broker`, `stepik`, `boomstream`, `mail`, `backup`, `disk`, `keep-queues`, the name of
+                      a daemon, or `course` for a course's problem of which no administrator can get a message.
               example: {status: failing, failing: [stepik-sync]}
 
   /v1/me:

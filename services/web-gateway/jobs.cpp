@@ -6,6 +6,7 @@
 #include "handlers/middleware/admin_menu.hpp"
 #include "handlers/operations/backup_age.hpp"
 #include "handlers/operations/branding.hpp"
+#include "handlers/operations/disk_space.hpp"
 #include "handlers/people/invitation_emails.hpp"
 #include "handlers/people/student_import_routes.hpp"
 #include "handlers/people/student_list_page.hpp"
@@ -67,6 +68,8 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
     daemon.run_when(waiting_count_is_due, "waiting-students",
         [&db]() -> async::task<void> { co_await db.transact(count_waiting_students); });
     add_gauge_timers(daemon);
+    if (is_database_on_this_machine(daemon.configuration().database.url.expose()))
+        daemon.run_periodically(disk_check_interval, "disk-space", [&db] { return check_disk_space(db); });
     daemon.run_when(security_alert_is_due, "security-alerts", [&g] { return send_security_alerts(g); });
     daemon.run_periodically(
         std::chrono::seconds(15), "invitations", [&g] { return queue_invitation_emails(g); });

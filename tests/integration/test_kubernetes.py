@@ -172,7 +172,7 @@ def test_doctor_passes_once_its_advice_is_followed(school):
     school.shell(finding["fix"])
     wait_for_rollout(school)
     assert "skipped backup" in school.ctl("doctor").stdout
-    assert call(school.gateway_url, "GET", "/healthz?deep=1")[0] == 200
+    eventually(30, "the heartbeat is back", lambda: call(school.gateway_url, "GET", "/healthz?deep=1")[0] == 200)
 
 
 def test_a_module_is_enabled_without_downtime_and_all_are_restricted(school):

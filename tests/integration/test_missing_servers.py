@@ -72,6 +72,12 @@ def test_daemons_wait_at_the_start_and_the_outside_check_names_what_stops(world)
     world.ctl("boomstream", "resume", "--reason", "maintenance")
     assert_failing(world)
 
+    world.processes["telegram-bot"].send_signal(signal.SIGSTOP)
+    world.sql("update telegram.leases set held_until = now() where holder = 'telegram-bot'")  # spares the wait
+    assert_failing(world, "telegram-bot")
+    world.sql("update telegram.leases set held_until = 'infinity' where holder = 'telegram-bot'")
+    world.processes["telegram-bot"].send_signal(signal.SIGCONT)
+
     # This one holds a database connection, like a daemon that hangs or keeps crashing.
     world.start("boomstream-grant", "stuck", ready=False, AMQP_URL=Link(world, world.amqp_url).url(world.amqp_url))
     assert_waits(world, "stuck", "waiting for rabbitmq")

@@ -284,6 +284,10 @@ INJECTIONS = {  # kind: (SQL that causes it, SQL that fixes it). A course has on
         "delete from accounts.backups",
     ),
     "backup_proof": stale_backup_sql("proof"),
+    "disk_low": (
+        "insert into accounts.leases values ('low-disk/data', '/data', 1, 'infinity')",
+        "delete from accounts.leases where holder = '/data'",
+    ),
 }
 
 
@@ -435,8 +439,12 @@ def test_all_faults_reach_status_doctor_metric_and_bot(world, readers, inject):
         assert pages == ([runbooks[name]] if name in runbooks else []), f"{name}: doctor leads to {pages}"
     eventually(60, "the metric is 1 for each kind", lambda: fault_metrics(world) == dict.fromkeys(KINDS, 1))
     # The authors' own problems, such as a rejected Boomstream key, are not the operator's.
-    eventually(30, "the outside check names Stepik", lambda: {"stepik", "stepik-sync"} < failing_parts(world))
-    assert "boomstream" not in failing_parts(world)
+    parts = {"stepik", "stepik-sync", "backup", "disk", "mail"}
+    eventually(30, f"the outside check names {parts}", lambda: parts < failing_parts(world))
+    assert not {"boomstream", "course"} & failing_parts(world)
+    world.sql("update accounts.users set notify_by_telegram = false")  # There is no mail server either.
+    assert "course" in failing_parts(world)
+    world.sql("update accounts.users set notify_by_telegram = true")
 
     for reader in readers:
         for kind in filter(reader.should_see, KINDS.values()):  # the button leads to a page that this reader may open

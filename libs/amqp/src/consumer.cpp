@@ -561,4 +561,9 @@ async::health consumer::check() const
     return impl_->check();
 }
 
+std::chrono::steady_clock::time_point consumer::last_guard_probe() const
+{
+    return impl_->thread.last_guard_probe();
+}
+
 } // namespace coursegate::amqp

@@ -360,6 +360,8 @@ void consumer_thread::on_delivery(message m)
 void consumer_thread::handle_probe(consumed_queue& s, const message& m)
 {
     open_.settle(m.tag, false);
+    if (m.body.empty()) // only the probes of a topology_guard have none
+        last_guard_probe_ = std::chrono::steady_clock::now();
     const auto probe = events::parse_envelope(m.body);
     const bool is_for_it = std::any_of(queue_binding_ids.begin(), queue_binding_ids.end(),
         [&](const char* binding) { return m.routing_key == probe_key(s.wanted.name, binding); });

@@ -8,6 +8,7 @@
 #include "coursegate/amqp/topology.hpp"
 #include "coursegate/base/clock.hpp"
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <set>
@@ -71,6 +72,7 @@ public:
     void settle(const item& i, bool requeue);                                    // false: ack
     bool is_current(const item& i) const { return i.generation == generation_; } // false: will be redelivered
     std::optional<base::time_point> last_work() const;
+    std::chrono::steady_clock::time_point last_guard_probe() const { return last_guard_probe_; }
     // A missing exchange or queue that this daemon needs; "" when none is missing.
     std::string missing_resource() const;
 
@@ -121,6 +123,7 @@ private:
     std::size_t max_batched_acks_ = 0;                 // how many settlements may wait in a batch
     std::string missing_;
     std::optional<base::time_point> last_work_;
+    std::atomic<std::chrono::steady_clock::time_point> last_guard_probe_{};
 
     // Used only by the thread:
     ack_tracker open_;

@@ -3,6 +3,7 @@
 #include "coursegate/async/signal.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
+#include "heartbeat.hpp"
 #include "log_levels.hpp"
 #include "process_setup.hpp"
 
@@ -98,7 +99,7 @@ struct daemon::impl
     std::vector<async::component*> started_components; // in order of start
     std::vector<std::unique_ptr<timer>> timers;
     std::vector<extra_check> checks;
-    metrics::gauge& shown_ready = metrics::get_gauge("coursegate_ready", "1 while the daemon is ready");
+    metrics::gauge& shown_ready = readiness_gauge();
     timed_task* starting = nullptr; // while start_in_order runs
     std::string waiting_for;        // why the start is delayed
     bool started = false;
@@ -342,6 +343,7 @@ struct daemon::impl
         for (;;) {
             const auto reasons = not_ready_reasons();
             const bool ready = reasons.empty();
+            shown_ready.set(ready ? 1 : 0);
             if (ready && !was_ready) {
                 log::info(ever_ready ? "ready again" : "ready",
                     {{"ms", milliseconds_since_process_start()}, {"instance", configuration.instance}});

@@ -13,6 +13,7 @@
 #include "coursegate/slices/event_senders.hpp"
 #include "coursegate/slices/installed_modules.hpp"
 #include "coursegate/slices/key_rotation.hpp"
+#include "heartbeat.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -228,6 +229,9 @@ int slice_daemon::run(const components& work, const components& listeners)
             return slices::reencrypt_columns(p.database, slices::find(p.configuration.service), p.keys);
         });
     start_in_order(all);
+    background().spawn("heartbeat", [&p] {
+        return send_heartbeats(p.database, p.configuration.service, p.consumer ? &*p.consumer : nullptr);
+    });
     return daemon::run();
 }
 

@@ -358,6 +358,7 @@ void read_storage(const object_reader& m, slice& out)
     m.for_each_object("extension_points",
         [&](const object_reader& p) { out.extension_points.push_back(read_extension_point(p, out)); });
     out.extensions.push_back({out.service, first + ".v_handled", "accounts.v_handled_messages"});
+    out.extensions.push_back({out.service, first + ".v_heartbeat", "accounts.v_heartbeats"});
 }
 
 // Appends the members that both a slice and its integrations may have.

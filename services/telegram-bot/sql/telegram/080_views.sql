@@ -34,3 +34,7 @@ create or replace view v_home_items as
     where coalesce(h.until > now(), true);
 
 create or replace view v_home_item_users as select user_id from channel_entitlements;
+
+-- The Telegram users to whom a bot may write, for the outside check.
+create or replace view v_reachable_users as
+    select chat_id as telegram_id from chats c join bots b on b.name = c.bot where not is_group and unreachable_at is null;

@@ -1,9 +1,11 @@
 #include "handlers/operations/health_check.hpp"
 
+#include "domain/operations/failing_parts.hpp"
 #include "handlers/middleware/admin_menu.hpp"
 #include "storage/operations/offline_daemons.hpp"
 
 #include "coursegate/faults/boomstream_errors.hpp"
+#include "coursegate/slices/enabled_modules.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -12,40 +14,34 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// The part that an operator has to look at. An author's own problem has none, or it would hide an outage.
-std::optional<std::string> failing_part_of(const faults::fault& problem)
+async::task<std::set<std::string>> find_failing_parts(gateway& g)
 {
-    const auto& kind = problem.kind->name;
-    if (kind == "sweeps_late")
-        return "stepik-sync";
-    if (kind == "stepik_unavailable")
-        return "stepik";
-    if ((kind == "videos_waiting" || kind == "revocations_failing") && faults::is_outage(problem.detail))
-        return "boomstream";
-    if (kind == "writes_paused" || kind == "unlocking_stopped" ||
-        (kind == "videos_waiting" && problem.detail.empty()))
-        return "boomstream-grant";
-    return std::nullopt;
-}
-
-async::task<std::set<std::string>> failing_parts(gateway& g)
-{
-    std::set<std::string> out;
+    installation_state state{.expected_processes = {"keep-queues"}};
+    for (const auto& slice : slices::enabled_slices())
+        state.expected_processes.push_back(slice.service);
     try {
         if (cached_problems(g) == nullptr)
             co_await refresh_menu_state(g);
-        const auto offline = co_await g.db.snapshot(list_offline_daemons);
-        out.insert(offline.begin(), offline.end());
-        for (const auto& problem : *cached_problems(g))
-            if (const auto part = failing_part_of(problem))
-                out.insert(*part);
+        co_await g.db.snapshot([&state](db::transaction& tx) {
+            state.offline_daemons = list_offline_daemons(tx);
+            state.working_processes = list_working_processes(tx);
+            state.can_alert_an_operator = can_alert_an_operator(tx);
+        });
     }
     catch (const base::dependency_down&) {
-        out.insert("database");
+        std::set<std::string> out{"database"};
+        if (!g.is_broker_healthy())
+            out.insert("broker");
+        co_return out;
     }
-    if (!g.is_broker_healthy())
-        out.insert("broker");
-    co_return out;
+    for (const auto& problem : *cached_problems(g))
+        state.problems.push_back({.kind = problem.kind->name,
+            .has_detail = !problem.detail.empty(),
+            .is_boomstream_outage = faults::is_outage(problem.detail),
+            .is_critical_for_operators =
+                problem.is_critical() && faults::is_visible_to(*problem.kind, "operator")});
+    state.is_broker_healthy = g.is_broker_healthy();
+    co_return failing_parts(state);
 }
 
 } // namespace
@@ -54,7 +50,7 @@ async::task<http::response> health_check(gateway& g, http::request& request)
 {
     std::set<std::string> failing;
     if (request.query.get("deep"))
-        failing = co_await failing_parts(g);
+        failing = co_await find_failing_parts(g);
     auto response = failing.empty() ? http::response::json(200, nlohmann::json{{"status", "ok"}})
                                     : http::response::json(
                                           503, nlohmann::json{{"status", "failing"}, {"failing", failing}});

@@ -274,7 +274,10 @@ create or replace view v_problems as
     select case kind when 'backup' then 'backup' else 'backup_proof' end, null, null, null, null, null, nullif(problem, ''), null
     from accounts.backups where problem <> '' or succeeded_at < now() - interval '26 hours'
     union all
-    select 'backup_archive', null, null, since, null, null, null, jsonb_build_array(reason) from accounts.wal_archive_error();
+    select 'backup_archive', null, null, since, null, null, null, jsonb_build_array(reason) from accounts.wal_archive_error()
+    union all
+    select 'disk_low', null, null, null, null, null, string_agg(holder, ', ' order by holder), null
+    from accounts.leases where name like 'low-disk/%' and held_until > now() having count(*) > 0;
 
 -- A video that the author has taken out of the lesson again leaves no row.
 create or replace view v_uploads as

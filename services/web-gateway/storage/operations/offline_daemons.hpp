@@ -8,8 +8,14 @@
 
 namespace coursegate::web_gateway {
 
-// The enabled daemons without a connection, by name. telegram-bot counts only once a bot has been set up.
+// The enabled daemons without a connection, by name. telegram-bot counts once it has a bot or a mail server.
 std::vector<std::string> list_offline_daemons(db::transaction& tx);
+
+// The daemons, and keep-queues, that have a current heartbeat. One that hangs keeps its connection, but not this.
+std::vector<std::string> list_working_processes(db::transaction& tx);
+
+// Whether a message about a problem would reach an admin or ops, by Telegram or by email.
+bool can_alert_an_operator(db::transaction& tx);
 
 // Whether the daemon that sends notifications has reported that it has no mail server.
 bool is_mail_server_missing(db::transaction& tx);

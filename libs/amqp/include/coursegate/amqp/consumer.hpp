@@ -54,6 +54,9 @@ public:
     // probe.
     async::health check() const override;
 
+    // When a probe of a topology_guard last arrived. This is the only sign that keep-queues works.
+    std::chrono::steady_clock::time_point last_guard_probe() const;
+
 private:
     struct impl;
     std::shared_ptr<impl> impl_;
