@@ -26,6 +26,7 @@
 #include "coursegate/amqp/capacity.hpp"
 #include "coursegate/amqp/topology_guard.hpp"
 #include "coursegate/base/clock.hpp"
+#include "coursegate/faults/low_disks.hpp"
 #include "coursegate/runtime/settings.hpp"
 #include "coursegate/slices/slices.hpp"
 
@@ -118,7 +119,7 @@ void check_settings(diagnostics& x)
 {
     enable_configured_modules(x.all);
     if (auto warning = removed_settings_warning(x.all); !warning.empty())
-        x.notes["settings"].push_back(std::move(warning));
+        x.note(std::move(warning));
     auto all = read_settings_file();
     if (all.empty())
         return x.skip("they come from the environment, and each daemon checks its own");
@@ -439,10 +440,10 @@ void check_daemons(diagnostics& x, const std::vector<instance_state>& instances)
     if (instances.empty())
         return x.skip("the settings name no admin port");
     auto silent = names_where(instances, [](const auto& one) { return !one.is_responding; });
-    const auto stopped = stopped_daemons(instances, silent);
     // keep-queues has no port to ask.
     if (has_systemd_units() && run_program({"systemctl", "is-active", "coursegate@keep-queues"}).code != 0)
         silent.emplace_back("keep-queues");
+    const auto stopped = stopped_daemons(instances, silent);
     components needs{"settings"};
     if (deployment_form_of(x.all) == deployment_form::kubernetes) // a pod that waits to start has no address
         needs.insert({"database", "broker"});
@@ -488,6 +489,14 @@ void check_daemons(diagnostics& x, const std::vector<instance_state>& instances)
                 {"database", "broker", "settings", daemon}, stopped_daemons(instances, {instance.name})});
     }
     x.waits_for({"database", "broker"}); // a daemon may not have noticed yet
+}
+
+// The daemons notice a keep-queues that hangs, or that runs in another container.
+void check_queue_keeper(diagnostics& x)
+{
+    if (is_queue_keeper_silent(*x.owner))
+        x.add({"keep-queues is not responding", restart_command({"keep-queues"}), "daemondown",
+            {"broker", "keep-queues"}});
 }
 
 void add_problem(diagnostics& x, const faults::fault& problem)
@@ -543,6 +552,12 @@ void add_author_findings(diagnostics& x, const system_state& state, const faults
     }
 }
 
+bool is_reported_by_another_part(const faults::fault& problem)
+{
+    return problem.kind->name.starts_with("backup") ||
+           (problem.kind->name == "disk_low" && !faults::find_low_disks().empty());
+}
+
 // Returns the current problems of the operator.
 std::vector<faults::fault> check_work(diagnostics& x)
 {
@@ -567,7 +582,7 @@ std::vector<faults::fault> check_work(diagnostics& x)
         x.add({"events from " + short_list(delayed) + " have waited over a minute for the broker",
             "systemctl status rabbitmq-server", "outboxdelayed", {}, senders});
     for (const auto& problem : state.faults)
-        if (!problem.kind->name.starts_with("backup"))
+        if (!is_reported_by_another_part(problem))
             add_problem(x, problem);
     x.waits_for({"broker", "stepik-sync", "boomstream-grant"});
     return state.faults;
@@ -664,16 +679,10 @@ void check_machine(diagnostics& x)
         form == deployment_form::one_container || form == deployment_form::kubernetes)
         return x.skip("this container stores nothing; watch the disks of your servers");
     constexpr std::uintmax_t nearly_nothing = 100 << 20; // RabbitMQ stops at 50 MB
-    std::set<std::uintmax_t> seen;
-    for (const auto* folder : {"/", "/var/lib/postgresql", "/var/lib/rabbitmq"}) {
-        std::error_code none;
-        const auto disk = std::filesystem::space(folder, none);
-        if (!none && seen.insert(disk.capacity).second && disk.available < disk.capacity / 10)
-            x.add({fmt::format(
-                       "{}% of disk space is free on {}", disk.available * 100 / disk.capacity, folder),
-                "free up space; du -xh --max-depth=3 / | sort -h | tail -n 20 shows what takes it",
-                "diskfillingup", {}, disk.available < nearly_nothing ? components{"disk"} : components{}});
-    }
+    for (const auto& [folder, disk] : faults::find_low_disks())
+        x.add({fmt::format("{}% of disk space is free on {}", disk.available * 100 / disk.capacity, folder),
+            "free up space; du -xh --max-depth=3 / | sort -h | tail -n 20 shows what takes it",
+            "diskfillingup", {}, disk.available < nearly_nothing ? components{"disk"} : components{}});
     if (has_systemd() && has_program("timedatectl") &&
         run_program({"timedatectl", "show", "-p", "NTPSynchronized", "--value"}).output.starts_with("no"))
         x.add({"system clock is not synchronized", "timedatectl set-ntp true", "clockskew"});
@@ -699,6 +708,7 @@ void check_all(diagnostics& x, const db::settings& owner, const amqp::settings& 
         check_daemons(x, instances);
         check_instance_counts(x, broker);
     });
+    x.run_database_checks("daemons", check_queue_keeper);
     if (x.webhook)
         x.run_database_checks("bot", check_bot);
     x.run_checks("site", {"", "journalctl -u caddy -n 50", "sitedown", {"web-gateway"}}, check_site);

@@ -21,6 +21,9 @@ constexpr db::statement read_locks{"ctl.read_locks", R"(
       and not exists (select from pg_locks o where o.pid = h.pid and not o.granted)
     group by h.pid, h.application_name)"};
 
+constexpr db::statement find_silent_keeper{"ctl.find_silent_keeper",
+    "select from accounts.v_heartbeats where is_current having bool_and(process <> 'keep-queues')"};
+
 constexpr db::statement find_backups{
     "ctl.find_backups", "select from accounts.backups where kind = 'backup'"};
 
@@ -64,6 +67,11 @@ server_state read_server_state(db::session& owner)
             out.locks.push_back(db::get<std::string>(one, "fault"));
         return out;
     });
+}
+
+bool is_queue_keeper_silent(db::session& owner)
+{
+    return owner.transact([](db::transaction& tx) { return !tx.exec(find_silent_keeper).empty(); });
 }
 
 bool has_backups(db::session& owner)

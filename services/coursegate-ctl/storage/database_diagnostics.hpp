@@ -23,6 +23,9 @@ server_state read_server_state(db::session& owner);
 // The error of a test write, usually a full disk; empty on success.
 std::string disk_space_error(db::session& owner);
 
+// Whether daemons work, but none of them has heard from keep-queues lately.
+bool is_queue_keeper_silent(db::session& owner);
+
 // Whether a backup was ever tried.
 bool has_backups(db::session& owner);
 
