@@ -143,8 +143,9 @@ async::task<http::response> user_limits::run_for_anonymous(
     std::string daemon, std::string network, const http::request& request, work respond)
 {
     auto at = anonymous_.find(daemon);
-    if (at == anonymous_.end())
-        at = anonymous_.emplace(daemon, queue_limits(2, 8, 2000, std::chrono::seconds(20))).first;
+    if (at ==
+        anonymous_.end()) // A class that signs in together may wait as long as the route's deadline allows.
+        at = anonymous_.emplace(daemon, queue_limits(2, 8, 2000, std::chrono::seconds(60))).first;
     anonymous_share share{at->second, network, {}};
     share.permit = co_await share.queue.acquire(network);
     anonymous_shares_[&request] = &share;
