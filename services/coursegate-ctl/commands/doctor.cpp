@@ -173,7 +173,7 @@ void check_applied_settings(diagnostics& x)
     }
     if (!changed.empty())
         x.add({.what = "changed after the daemons started: " + short_list({changed.begin(), changed.end()}),
-            .fix = "systemctl restart coursegate.target",
+            .fix = "coursegate-ctl setup",
             .page = "settingsmissing",
             .breaks = outdated});
 }
@@ -764,6 +764,7 @@ int run_doctor(runtime::environment& env, const std::vector<std::string>& argv)
     db::settings owner;
     owner.url = env.secret("MIGRATE_DATABASE_URL", "PostgreSQL URL of the database owner");
     owner.application_name = "coursegate-ctl";
+    owner.slow = owner.statement_timeout; // log lines would break up the report
     const auto broker = runtime::read_broker_settings(env, "coursegate-ctl");
     http::set_default_proxies(runtime::read_outbound_proxies(env));
     env.throw_if_errors();

@@ -46,9 +46,10 @@ void diagnosis::skip(std::string reason)
 
 bool diagnosis::waits_for(const components& needs)
 {
-    if (std::ranges::none_of(needs, [this](const std::string& name) { return broken_.contains(name); }))
+    const auto cause = std::ranges::find_first_of(needs, broken_);
+    if (cause == needs.end())
         return false;
-    skip("it depends on a part that has a problem");
+    skip("it depends on a part that has a problem (" + *cause + ")");
     return true;
 }
 
