@@ -122,8 +122,8 @@ void ask_for_site(setting_values& all, std::string& admin)
     prompt_until_valid("Email of the first administrator (leave empty if one exists)", admin, [&] {
         return std::string(admin.empty() || admin.find('@') != admin.npos ? "" : "invalid email address");
     });
-    prompt_until_valid("Telegram bot token from @BotFather (optional)", all["TELEGRAM_BOT_TOKEN"],
-        [&] { return validate_bot_token(all); });
+    prompt_until_valid("Telegram bot token from @BotFather, where /setdomain must name this site (optional)",
+        all["TELEGRAM_BOT_TOKEN"], [&] { return validate_bot_token(all); });
     prompt_until_valid("SMTP server, as smtps://user:password@host (optional)", all["SMTP_URL"], [&] {
         all["MAIL_FROM"] = all["SMTP_URL"].empty() ? "" : ask("Sender email address", all["MAIL_FROM"]);
         return send_test_email(all, admin);

@@ -20,7 +20,8 @@ constexpr std::string_view file_header =
 )";
 
 const std::vector<setting_group> first_settings{{"The public URL of the site.", {"APP_URL"}},
-    {"The token of your bot, from @BotFather.", {"TELEGRAM_BOT_TOKEN"}},
+    {"The token of your bot, from @BotFather. Give it the site's domain there with /setdomain.",
+        {"TELEGRAM_BOT_TOKEN"}},
     {"Email: the server as smtps://user:password@host, and the sender's address.", {"SMTP_URL", "MAIL_FROM"}},
     {"Sign-in with Stepik: an application of the grant type \"authorization code\".",
         {"STEPIK_LOGIN_CLIENT_ID", "STEPIK_LOGIN_CLIENT_SECRET"}},
