@@ -3,7 +3,7 @@
 
 #include "clients/video_provider.hpp"
 #include "coursegate/runtime/environment.hpp"
-#include "handlers/worker_context.hpp"
+#include "handlers/workers/worker_context.hpp"
 
 namespace coursegate::boomstream_grant {
 

@@ -2,13 +2,13 @@
 
 #include "config.hpp"
 #include "coursegate/runtime/slice_daemon.hpp"
+#include "handlers/events/on_events.hpp"
 #include "handlers/job_runner.hpp"
-#include "handlers/on_events.hpp"
-#include "handlers/provider_probes.hpp"
+#include "handlers/probes/provider_probes.hpp"
 #include "handlers/timers.hpp"
-#include "storage/audits.hpp"
-#include "storage/dirty_students.hpp"
-#include "storage/video_metadata.hpp"
+#include "storage/audits/audits.hpp"
+#include "storage/students/dirty_students.hpp"
+#include "storage/videos/video_metadata.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;

@@ -2,12 +2,12 @@
 
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/testkit/run.hpp"
-#include "handlers/on_events.hpp"
-#include "storage/api_key_health.hpp"
-#include "storage/duplicate_email_probes.hpp"
-#include "storage/secret_encryption.hpp"
-#include "storage/unconfirmed_calls.hpp"
-#include "storage/video_metadata.hpp"
+#include "handlers/events/on_events.hpp"
+#include "storage/calls/duplicate_email_probes.hpp"
+#include "storage/calls/unconfirmed_calls.hpp"
+#include "storage/courses/api_key_health.hpp"
+#include "storage/courses/secret_encryption.hpp"
+#include "storage/videos/video_metadata.hpp"
 
 #include <boost/algorithm/string/replace.hpp>
 

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "coursegate/events/subscriptions.hpp"
-#include "handlers/reconciler.hpp"
+#include "handlers/workers/reconciler.hpp"
 #include "school_database.hpp"
 #include "simulated_boomstream.hpp"
 

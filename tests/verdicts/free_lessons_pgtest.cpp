@@ -1,7 +1,7 @@
 // The buyers through which visitors watch free lessons.
 #include "sandboxed_course.hpp"
 
-#include "storage/free_videos.hpp"
+#include "storage/videos/free_videos.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;

@@ -27,7 +27,7 @@ using courses::reason;
 
 // --- Input ---
 
-// Which of a course's API keys has seen a subscription (storage/seen_subscriptions.hpp).
+// Which of a course's API keys has seen a subscription (storage/courses/seen_subscriptions.hpp).
 enum class sighting
 {
     none,

@@ -43,7 +43,7 @@ enum class call_rank
     awaited, // a student waits at the lesson, or their code expires within a day
     normal,
     first_lesson, // of a purchase among bulk work
-    bulk,         // a cohort's date, a purchase's later lessons, and what storage/bulk_calls.hpp defers
+    bulk,         // a cohort's date, a purchase's later lessons, and what storage/calls/bulk_calls.hpp defers
 };
 BOOST_DESCRIBE_ENUM(call_rank, awaited, normal, first_lesson, bulk)
 

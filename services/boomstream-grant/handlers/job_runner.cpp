@@ -1,16 +1,16 @@
 #include "handlers/job_runner.hpp"
 
-#include "handlers/duplicate_email_probe.hpp"
-#include "handlers/provider_probes.hpp"
-#include "handlers/refresh_buyers.hpp"
-#include "handlers/run_audits.hpp"
-#include "handlers/sync_preview_buyers.hpp"
-#include "handlers/visitor_buyers.hpp"
-#include "storage/dirty_students.hpp"
-#include "storage/duplicate_email_probes.hpp"
-#include "storage/free_videos.hpp"
-#include "storage/preview_buyers.hpp"
-#include "storage/unconfirmed_calls.hpp"
+#include "handlers/audits/run_audits.hpp"
+#include "handlers/probes/duplicate_email_probe.hpp"
+#include "handlers/probes/provider_probes.hpp"
+#include "handlers/probes/refresh_buyers.hpp"
+#include "handlers/videos/sync_preview_buyers.hpp"
+#include "handlers/videos/visitor_buyers.hpp"
+#include "storage/calls/duplicate_email_probes.hpp"
+#include "storage/calls/unconfirmed_calls.hpp"
+#include "storage/students/dirty_students.hpp"
+#include "storage/videos/free_videos.hpp"
+#include "storage/videos/preview_buyers.hpp"
 
 namespace coursegate::boomstream_grant {
 

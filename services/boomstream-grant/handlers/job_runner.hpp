@@ -2,8 +2,8 @@
 #pragma once
 
 #include "coursegate/async/component.hpp"
-#include "handlers/sync_video_metadata.hpp"
-#include "handlers/workers.hpp"
+#include "handlers/videos/sync_video_metadata.hpp"
+#include "handlers/workers/workers.hpp"
 
 namespace coursegate::boomstream_grant {
 

@@ -1,13 +1,13 @@
 #include "handlers/timers.hpp"
 
 #include "coursegate/metrics/metrics.hpp"
-#include "storage/api_key_health.hpp"
-#include "storage/audits.hpp"
-#include "storage/buyer_requests.hpp"
-#include "storage/dirty_students.hpp"
-#include "storage/grant_requests.hpp"
-#include "storage/rejected_calls.hpp"
-#include "storage/video_metadata.hpp"
+#include "storage/audits/audits.hpp"
+#include "storage/calls/rejected_calls.hpp"
+#include "storage/courses/api_key_health.hpp"
+#include "storage/requests/buyer_requests.hpp"
+#include "storage/requests/grant_requests.hpp"
+#include "storage/students/dirty_students.hpp"
+#include "storage/videos/video_metadata.hpp"
 
 namespace coursegate::boomstream_grant {
 

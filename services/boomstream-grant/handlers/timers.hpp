@@ -1,7 +1,7 @@
 // Periodic steps that need only the database. Each is short; main.cpp says how often it runs.
 #pragma once
 
-#include "handlers/worker_context.hpp"
+#include "handlers/workers/worker_context.hpp"
 
 namespace coursegate::boomstream_grant {
 

@@ -1,8 +1,8 @@
 // The order in which queued calls go out.
 #include "coursegate/events/device_reset_requested.hpp"
 #include "fixture.hpp"
-#include "storage/api_key_health.hpp"
-#include "storage/dirty_students.hpp"
+#include "storage/courses/api_key_health.hpp"
+#include "storage/students/dirty_students.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;

@@ -22,8 +22,8 @@
 #include "coursegate/slices/extension_views.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/run.hpp"
+#include "handlers/events/on_events.hpp"
 #include "handlers/job_runner.hpp"
-#include "handlers/on_events.hpp"
 #include "handlers/timers.hpp"
 #include "stub_boomstream.hpp"
 

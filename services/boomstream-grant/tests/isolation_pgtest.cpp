@@ -1,6 +1,6 @@
 // Neither bulk work nor the failures of another course delay a student's pass.
 #include "fixture.hpp"
-#include "storage/dirty_students.hpp"
+#include "storage/students/dirty_students.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;

@@ -1,7 +1,7 @@
 // A paused or archived course unlocks nothing new, and cares for what it has unlocked.
 #include "fixture.hpp"
 
-#include "handlers/provider_probes.hpp"
+#include "handlers/probes/provider_probes.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;

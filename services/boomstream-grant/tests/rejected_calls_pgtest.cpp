@@ -2,7 +2,7 @@
 #include "fixture.hpp"
 
 #include "coursegate/testkit/captured_log.hpp"
-#include "storage/rejected_calls.hpp"
+#include "storage/calls/rejected_calls.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;

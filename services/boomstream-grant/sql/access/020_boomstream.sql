@@ -103,7 +103,7 @@ create or replace view v_buyer_hashes as
     from buyers
     where state = 'live';
 
--- Due calls that may turn out to be bulk work (storage/bulk_calls.hpp). A rule change or a merge also creates
+-- Due calls that may turn out to be bulk work (storage/calls/bulk_calls.hpp). A rule change or a merge also creates
 -- grants for passes, but long after they were seen. OFFSET keeps the planner from hashing all grants instead
 -- of looking up one student's.
 create or replace view undeferred_calls as

@@ -47,7 +47,7 @@ create or replace view v_preview_buyers as
     select preview_id, is_live, hash_ciphertext, error
     from preview_buyers;
 
--- Rejected or unanswered calls that may be tried before their time (storage/rejected_calls.hpp). Those of a
+-- Rejected or unanswered calls that may be tried before their time (storage/calls/rejected_calls.hpp). Those of a
 -- broken video wait for it. An unanswered call makes its buyer uncertain, unless the buyer is live.
 create or replace view backed_off_calls as
     select buyer_id, course_id, requested_at

@@ -1,0 +1,222 @@
+#include "handlers/events/on_requests.hpp"
+
+#include "coursegate/events/audit_requested.hpp"
+#include "coursegate/events/buyer_import_requested.hpp"
+#include "coursegate/events/device_reset_requested.hpp"
+#include "coursegate/events/grant_requested.hpp"
+#include "coursegate/events/grant_revoke_requested.hpp"
+#include "coursegate/events/undo_requested.hpp"
+#include "coursegate/metrics/metrics.hpp"
+#include "coursegate/outbox/outbox.hpp"
+#include "storage/audits/audits.hpp"
+#include "storage/audits/external_buyers.hpp"
+#include "storage/calls/awaited_lesson_priority.hpp"
+#include "storage/calls/device_activations.hpp"
+#include "storage/calls/stalled_players.hpp"
+#include "storage/requests/buyer_requests.hpp"
+#include "storage/requests/grant_requests.hpp"
+#include "storage/requests/request_verification.hpp"
+#include "storage/students/dirty_students.hpp"
+
+namespace coursegate::boomstream_grant {
+
+namespace {
+
+constexpr auto requests_queue = "boomstream-grant.requests";
+
+// The student is at a lesson's page, and either waits for its grant or has a player that did not start.
+void handle_waiting_student(db::transaction& tx, const events::device_reset_requested& e)
+{
+    const auto reason = load_lesson_request(tx, e.request_id);
+    const auto priority =
+        reason == lesson_request::automatic_repair ? call_priority::backfill : call_priority::fresh;
+    if (reason == lesson_request::awaits_grant)
+        finish_buyer_request(tx, e.request_id, true, "Boomstream requests for this lesson were prioritized.");
+    else
+        repair_playback(tx, e.user_id, e.course_id, *e.lesson_id, priority);
+    prioritize_awaited_lessons(tx, {e.user_id});
+    mark_user_dirty(tx, e.user_id, rank_in(priority)); // the grant may not be planned yet
+}
+
+// The consumer logs it as a dead letter.
+events::verdict reject_unrecorded_request()
+{
+    metrics::get_counter("coursegate_unmatched_request_events_total",
+        "Request events with no matching request recorded by web-gateway")
+        .increment();
+    return events::verdict::dead_letter("request was not recorded by web-gateway");
+}
+
+recorded_request recorded_as(const events::grant_requested& e)
+{
+    return {e.request_id, "grant", e.course_id, e.lesson_id, e.user_id};
+}
+
+recorded_request recorded_as(const events::grant_revoke_requested& e)
+{
+    return {e.request_id, "revoke", e.course_id, e.lesson_id, e.user_id};
+}
+
+recorded_request recorded_as(const events::undo_requested& e)
+{
+    return {e.request_id, e.kind, e.course_id, e.lesson_id, e.user_id, e.kind != "reset"};
+}
+
+template <class E>
+struct on_manual_request
+{
+    db::pool& db;
+
+    async::task<events::verdict> operator()(const E& e, events::message_context& context) const
+    {
+        const auto message = context.message_id();
+        const auto written = recorded_as(e);
+        const bool is_known = co_await db.transact([&](db::transaction& tx) {
+            if (!is_request_recorded(tx, written))
+                return false;
+            if (outbox::is_first_delivery(tx, context.handler, message))
+                receive_request(tx, e.request_id);
+            return true;
+        });
+        if (!is_known)
+            co_return reject_unrecorded_request();
+        context.log.info(written.is_undone ? "request undone" : "manual request received",
+            {{"request_id", e.request_id}, {"kind", written.kind}, {"user_id", e.user_id},
+                {"course_id", e.course_id}, {"lesson_id", e.lesson_id}, {"actor", e.actor}});
+        co_return events::verdict::ack();
+    }
+};
+
+struct on_audit_requested
+{
+    db::pool& db;
+
+    async::task<events::verdict> operator()(
+        const events::audit_requested& e, events::message_context& context) const
+    {
+        audit_request a;
+        a.request_id = e.request_id;
+        a.course_id = e.course_id;
+        a.dry_run = e.dry_run;
+        a.max_repairs = e.max_repairs;
+        a.actor = e.actor;
+        const auto message = context.message_id();
+        const recorded_request written{e.request_id, "audit", e.course_id};
+        const bool is_known = co_await db.transact([&](db::transaction& tx) {
+            if (!is_request_recorded(tx, written))
+                return false;
+            if (outbox::is_first_delivery(tx, context.handler, message))
+                add_audit(tx, a);
+            return true;
+        });
+        co_return is_known ? events::verdict::ack() : reject_unrecorded_request();
+    }
+};
+
+struct on_device_reset_requested
+{
+    db::pool& db;
+
+    async::task<events::verdict> operator()(
+        const events::device_reset_requested& e, events::message_context& context) const
+    {
+        buyer_request r;
+        r.request_id = e.request_id;
+        r.kind = e.lesson_id ? "playback" : "renew";
+        r.lesson_id = e.lesson_id;
+        r.course_id = e.course_id;
+        r.user_id = e.user_id;
+        r.actor = e.actor;
+        const recorded_request written{e.request_id, "devices", e.course_id, e.lesson_id, e.user_id};
+        const bool is_known = co_await db.transact([&](db::transaction& tx) {
+            if (!is_request_recorded(tx, written))
+                return false;
+            if (!add_buyer_request(tx, r))
+                return true;
+            if (e.lesson_id)
+                handle_waiting_student(tx, e);
+            else if (renew_activations(tx, e.user_id, e.course_id) == 0)
+                finish_buyer_request(
+                    tx, e.request_id, false, "The student has no Boomstream access in this course.");
+            return true;
+        });
+        if (!is_known)
+            co_return reject_unrecorded_request();
+        context.log.info(e.lesson_id ? "playback failure reported" : "more devices requested",
+            {{"request_id", e.request_id}, {"user_id", e.user_id}, {"course_id", e.course_id}});
+        co_return events::verdict::ack();
+    }
+};
+
+struct on_buyer_import_requested
+{
+    db::pool& db;
+    const base::keyring& keys;
+
+    async::task<events::verdict> operator()(
+        const events::buyer_import_requested& e, events::message_context& context) const
+    {
+        buyer_request r;
+        r.request_id = e.request_id;
+        r.kind = e.resolution == "leave" ? "leave" : "take_over";
+        r.course_id = e.course_id;
+        r.actor = e.actor;
+        const auto buyer = base::parse_uuid(e.buyer_id.value_or(""));
+        const auto user = base::parse_uuid(e.user_id.value_or(""));
+        if (e.resolution != "leave" && (!buyer.has_value() || !user.has_value()))
+            co_return events::verdict::dead_letter("takeover request lacks a buyer or a student");
+        if (user.has_value())
+            r.user_id = *user;
+        std::string skip_reason;
+        const recorded_request written{e.request_id, "takeover", e.course_id, std::nullopt, r.user_id};
+        const bool is_known = co_await db.transact([&](db::transaction& tx) {
+            if (!is_request_recorded(tx, written))
+                return false;
+            if (!add_buyer_request(tx, r))
+                return true;
+            if (e.resolution == "leave") {
+                const auto n = ignore_external_buyers(tx, e.course_id);
+                finish_buyer_request(tx, e.request_id, true, std::to_string(n) + " buyers were ignored.");
+                return true;
+            }
+            buyer_import t;
+            t.external_buyer_id = *buyer;
+            t.user_id = *user;
+            t.keep = e.resolution == "keep";
+            t.request_id = e.request_id;
+            skip_reason = "This course is not connected to this site.";
+            for (const auto& c : read_courses(tx))
+                if (c.course_id == e.course_id)
+                    skip_reason = import_external_buyer(tx, keys, c, t);
+            finish_buyer_request(
+                tx, e.request_id, skip_reason.empty(), skip_reason.empty() ? "Buyer imported." : skip_reason);
+            return true;
+        });
+        if (!is_known)
+            co_return reject_unrecorded_request();
+        context.log.info(
+            "external buyer resolved", {{"request_id", e.request_id}, {"course_id", e.course_id},
+                                           {"resolution", e.resolution}, {"refused", skip_reason}});
+        co_return events::verdict::ack();
+    }
+};
+
+} // namespace
+
+void subscribe_requests(events::subscriptions& subs, db::pool& db, const base::keyring& keys)
+{
+    subs.on<events::grant_requested>(requests_queue, "boomstream_grant.on_grant_requested",
+        on_manual_request<events::grant_requested>{db});
+    subs.on<events::grant_revoke_requested>(requests_queue, "boomstream_grant.on_grant_revoke_requested",
+        on_manual_request<events::grant_revoke_requested>{db});
+    subs.on<events::undo_requested>(
+        requests_queue, "boomstream_grant.on_undo_requested", on_manual_request<events::undo_requested>{db});
+    subs.on<events::audit_requested>(
+        requests_queue, "boomstream_grant.on_audit_requested", on_audit_requested{db});
+    subs.on<events::device_reset_requested>(
+        requests_queue, "boomstream_grant.on_device_reset_requested", on_device_reset_requested{db});
+    subs.on<events::buyer_import_requested>(
+        requests_queue, "boomstream_grant.on_buyer_import_requested", on_buyer_import_requested{db, keys});
+}
+
+} // namespace coursegate::boomstream_grant

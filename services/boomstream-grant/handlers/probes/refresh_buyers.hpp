@@ -1,0 +1,11 @@
+// Serves students whose player does not start, or whose new buyer has no activations. Nothing here writes to
+// Boomstream; any change that follows becomes an ordinary due call.
+#pragma once
+
+#include "handlers/workers/worker_context.hpp"
+
+namespace coursegate::boomstream_grant {
+
+async::task<void> refresh_buyers(worker_context& context);
+
+} // namespace coursegate::boomstream_grant

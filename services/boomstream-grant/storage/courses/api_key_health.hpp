@@ -1,0 +1,55 @@
+// Whether each course's Boomstream key works: stored once and shared by all instances.
+#pragma once
+
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/db/pool.hpp"
+#include "storage/courses/course_settings.hpp"
+
+#include <chrono>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace coursegate::boomstream_grant {
+
+// Courses in `good` got a response. Courses in `bad` were rejected because of the key; the value is Boomstream's
+// message. A bad course gets no calls except probes: after 1, 2, 4, … s, and then every 30 s.
+void record_api_key_health(
+    db::transaction& tx, const std::set<std::int64_t>& good, const std::map<std::int64_t, std::string>& bad);
+
+// Marks courses as unhealthy, with a message for the author, if their key is missing or cannot be decrypted. Creates a
+// row for every course.
+void flag_unreadable_api_keys(
+    db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses);
+
+// Probes at once, because the author may have fixed the key.
+void schedule_key_probe_now(db::transaction& tx, std::int64_t course_id);
+
+struct key_probe
+{
+    std::int64_t course_id = 0;
+    base::secret api_key;
+    std::string subscription; // empty: the course has none, so it counts as healthy without a call
+    bool was_bad = false;
+};
+
+// Each is given to one instance.
+std::vector<key_probe> claim_key_probes(
+    db::transaction& tx, const base::keyring& keys, const std::vector<course_row>& courses);
+
+// Whether an operator has paused all writes to Boomstream. Every transaction that claims such calls checks
+// this itself (course_row::writes_paused), so each instance obeys from its next transaction on.
+bool are_writes_paused(db::transaction& tx);
+
+struct grant_backlog
+{
+    int fresh = 0, backfill = 0; // grants not confirmed yet
+    int bad_courses = 0;
+    // How long the oldest fresh grant has waited. Counts only grants that we or Boomstream delay, not those
+    // behind a rejected key or a pause.
+    std::chrono::seconds oldest{0};
+};
+grant_backlog count_pending_grants(db::transaction& tx);
+
+} // namespace coursegate::boomstream_grant

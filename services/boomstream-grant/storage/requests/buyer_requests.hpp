@@ -1,0 +1,36 @@
+// User requests about buyers: repair playback, allow new devices, decide on external buyers. Each request is
+// a row under its request id, so a redelivered message changes nothing. access.v_buyer_requests shows the outcome.
+#pragma once
+
+#include "coursegate/base/keyring.hpp"
+#include "coursegate/db/pool.hpp"
+#include "storage/courses/course_settings.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace coursegate::boomstream_grant {
+
+struct buyer_request
+{
+    base::uuid request_id{};
+    std::string kind; // playback, renew, take_over, leave
+    std::int64_t course_id = 0;
+    std::optional<base::uuid> user_id{};
+    std::string actor;
+    std::optional<std::int64_t> lesson_id{}; // of a playback request
+};
+
+// False: the request already exists. finish_buyer_request() ends a request at once, with `detail` as its
+// outcome.
+bool add_buyer_request(db::transaction& tx, const buyer_request& r);
+void finish_buyer_request(
+    db::transaction& tx, const base::uuid& request_id, bool is_done, const std::string& detail);
+
+// Marks requests for new devices as done once their calls are made.
+void finish_device_renewals(db::transaction& tx);
+
+void purge_buyer_requests(db::transaction& tx);
+
+} // namespace coursegate::boomstream_grant
