@@ -1,5 +1,6 @@
 #include "coursegate/db/rows.hpp"
 
+#include "coursegate/db/bulk_write.hpp"
 #include "coursegate/testkit/database.hpp"
 
 #include <catch2/catch.hpp>
@@ -47,4 +48,29 @@ TEST_CASE("a described struct is read by the names of its members")
     CHECK_THROWS_WITH(db::read_all<pupil>(lacking), Catch::Contains("nickname"));
     const auto null = query_rows(empty, "test.null", "select null as id, '' as nickname, '{}' as lessons");
     CHECK_THROWS_WITH(db::read_all<pupil>(null), Catch::Contains("id"));
+}
+
+TEST_CASE("a bulk write gives each statement its rows, in the order of the statements")
+{
+    static constexpr db::statement select_pupils{"test.select_pupils",
+        "select * from jsonb_to_recordset($1) as t (id bigint, nickname text, lessons bigint[])"};
+    static constexpr db::statement select_bytes{
+        "test.select_bytes", "select * from jsonb_to_recordset($1) as t (bytes bytea)"};
+    static constexpr db::statement unused{"test.unused", "select $1::int"};
+    const std::string awkward = "\"Аня\", \\ {null}\n", bytes("\0\xff", 2);
+    db::bulk_write writes{select_pupils, unused, select_bytes};
+    writes.add(select_bytes, {{"bytes", db::bytea_param(bytes)}});
+    writes.add(select_pupils, db::record_of(pupil{1, awkward, {3, 4}}));
+    writes.add(select_pupils, db::record_of(pupil{2, std::nullopt, {}}));
+
+    testkit::database empty{false};
+    const auto results = empty.owner().transact(
+        [&](db::transaction& tx) { return tx.exec_batch("test.bulk_write", writes.queries()); });
+    REQUIRE(results.size() == 2);
+    const auto pupils = db::read_all<pupil>(results[0]);
+    REQUIRE(pupils.size() == 2);
+    CHECK(pupils[0].nickname == awkward);
+    CHECK(pupils[0].lessons == std::vector<std::int64_t>{3, 4});
+    CHECK(!pupils[1].nickname);
+    CHECK(db::get_bytes(results[1][0], "bytes") == bytes);
 }
