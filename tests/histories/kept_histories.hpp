@@ -128,6 +128,8 @@ inline constexpr kept_history kept_histories[]{
         "break_boomstream late_response all; set_rule A2 always; attach_video A2 V5; repair_boomstream"},
     {"a replaced video goes once its successor plays in the lesson to which it has moved",
         "unlock ann A2; break_boomstream lost_response additions; replace_video A2 V5; move_video A2 A3; repair_boomstream"},
+    {"the lesson after a bought one unlocks on the bought lesson's date",
+        "set_date A1 tomorrow; buy_lesson ann A1 for_good; solve A1; wait_a_day"},
     {"an erased account waits for no video", "solve A3; erase ann"},
     {"nobody waits for the video of a rule that was taken back", "set_rule A3 always; set_rule A3 on_pass"},
     {"both courses report the student whose shared buyer fails",

@@ -263,6 +263,9 @@ std::vector<verdict> evaluate_access(const course& course, const std::vector<unl
             previous = i;
             previous_ruling = found;
             previous_ruling.holders = list_holders(context.facts, rule);
+            if (found
+                    .unlocks) // Although it is bought, the next lesson follows it only from the day of its rule.
+                previous_ruling.opens_at = rule.opens_at;
         }
     }
     return verdicts;
