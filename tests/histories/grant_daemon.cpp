@@ -3,8 +3,8 @@
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/testkit/run.hpp"
 #include "handlers/events/on_events.hpp"
+#include "storage/calls/due_calls.hpp"
 #include "storage/calls/duplicate_email_probes.hpp"
-#include "storage/calls/unconfirmed_calls.hpp"
 #include "storage/courses/api_key_health.hpp"
 #include "storage/courses/secret_encryption.hpp"
 #include "storage/videos/video_metadata.hpp"
@@ -127,7 +127,7 @@ void grant_daemon::run_timers()
     session_.transact([&](db::transaction& tx) {
         grants::mark_due_dirty(tx);
         grants::count_video_students(tx);
-        grants::requeue_unknown_outcome_calls(tx, keys_, awaited);
+        grants::settle_expired_calls(tx, *settings_, keys_, awaited);
     });
 }
 
@@ -187,7 +187,6 @@ bool grant_daemon::run_round(simulated_boomstream& boomstream, grants::call_prio
         return grants::reconcile_round(
             tx, *settings_, keys_, batch_size, {priority, batch_size, claim_duration});
     });
-    settings_->store(std::move(round.settings));
     std::vector<grants::call_outcome> responses;
     for (auto& call : round.claimed.calls) {
         auto& arrivals = boomstream.responds_late_to(call) ? late_responses_ : responses;
@@ -200,7 +199,8 @@ bool grant_daemon::run_round(simulated_boomstream& boomstream, grants::call_prio
 
 void grant_daemon::save(const std::vector<grants::call_outcome>& responses)
 {
-    session_.transact([&](db::transaction& tx) { grants::save_call_results(tx, responses, {}); });
+    session_.transact(
+        [&](db::transaction& tx) { grants::settle_calls(tx, *settings_, keys_, responses, {}); });
 }
 
 } // namespace coursegate::histories

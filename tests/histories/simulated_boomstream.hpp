@@ -3,7 +3,7 @@
 
 #include "domain/boomstream/pay_per_view.hpp"
 #include "model.hpp"
-#include "storage/calls/provider_call_queue.hpp"
+#include "storage/calls/call.hpp"
 
 namespace coursegate::histories {
 

@@ -2,9 +2,10 @@
 # services are plain code, so the test compiles what it needs of them.
 set(grants ${CMAKE_SOURCE_DIR}/services/boomstream-grant)
 set(gateway ${CMAKE_SOURCE_DIR}/services/web-gateway)
-add_executable(verdicts_test verdicts_test.cpp ${grants}/domain/reconcile.cpp ${grants}/domain/plan_buyers.cpp ${grants}/domain/video_changes.cpp
-    ${grants}/domain/plan_unlocks.cpp ${grants}/domain/shared_buyers.cpp ${grants}/domain/desired_grants.cpp
-    ${gateway}/domain/catalog/rule_impact.cpp)
+file(GLOB plan_sources CONFIGURE_DEPENDS ${grants}/domain/plan/*.cpp)
+set(sources verdicts_test.cpp ${plan_sources} ${gateway}/domain/catalog/rule_impact.cpp)
+add_executable(verdicts_test ${sources})
+coursegate_unity_build(verdicts_test ${sources})
 target_include_directories(verdicts_test PRIVATE ${grants} ${gateway})
 target_link_libraries(verdicts_test PRIVATE coursegate_boomstream coursegate_courses rapidcheck)
 coursegate_test_program(verdicts_test unit)

@@ -4,10 +4,10 @@
 
 #include "coursegate/courses/student_snapshot.hpp"
 #include "handlers/boomstream/api.hpp"
-#include "storage/planning/access_codes.hpp"
 #include "storage/calls/duplicate_email_probes.hpp"
-#include "storage/videos/free_videos.hpp"
 #include "storage/courses/secret_encryption.hpp"
+#include "storage/planning/access_codes.hpp"
+#include "storage/videos/free_videos.hpp"
 #include "tests/fixture.hpp"
 #include "tests/sample.hpp"
 

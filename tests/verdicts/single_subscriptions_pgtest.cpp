@@ -1,6 +1,6 @@
 // Buyers in a subscription of type single, and the address trial that comes before them.
 #include "sandboxed_course.hpp"
-#include "storage/calls/provider_call_queue.hpp"
+#include "storage/calls/call.hpp"
 
 using namespace coursegate;
 using namespace coursegate::boomstream_grant;

@@ -313,14 +313,13 @@ private:
     void run_grant_worker(bool until_nothing_is_due)
     {
         static_cast<courses::course&>(settings_) = course_;
-        settings_.ends_at = course_.access_until.value_or(boomstream_grant::no_expiry_date());
-        settings_.terms = unlock_conditions_of(structure_, rules_, media_);
+        settings_.conditions = unlock_conditions_of(structure_, rules_, media_);
         auto& s = boomstream_.student;
-        s.who.user_id = *who_.user_id;
-        s.who.stepik_user_id = who_.stepik_user_id;
-        s.who.has_code = who_.has_code;
-        s.who.boom_code_version = who_.has_code ? 1 : 0;
-        s.done[course_.id] = done_;
+        s.account.user_id = *who_.user_id;
+        s.account.stepik_user_id = who_.stepik_user_id;
+        s.account.has_code = who_.has_code;
+        s.account.boom_code_version = who_.has_code ? 1 : 0;
+        s.progress[course_.id] = done_;
         boomstream_.run_worker(settings_, now_, until_nothing_is_due);
         done_.history = boomstream_.history();
         has_caught_up_ = until_nothing_is_due;
@@ -329,9 +328,9 @@ private:
     lesson_ids unlocked_by_decision() const
     {
         lesson_ids out;
-        for (const auto& [lesson, published] : boomstream_.student.decisions)
+        for (const auto& [lesson, published] : boomstream_.student.verdicts)
             if (published.open)
-                out.insert(lesson.second);
+                out.insert(lesson.lesson_id);
         return out;
     }
 
@@ -359,14 +358,14 @@ private:
             auto& there = out.lessons.emplace_back();
             if (done_.passed.contains(l.id))
                 there.progress.emplace().passed = true;
-            for (const auto& held : boomstream_.student.grants)
+            for (const auto& [key, held] : boomstream_.student.grants)
                 if (held.lesson_id == l.id) {
                     auto& g = there.grants.emplace_back();
-                    g.subscription_code = held.subscription;
+                    g.subscription_code = held.subscription_code;
                     g.state = held.state;
-                    g.has_group_code = held.covers.is_scope_open(boomstream_grant::whole_group);
-                    g.videos = g.has_group_code ? held.covers.videos : held.covers.playable_scopes;
-                    g.is_revoked = held.revoked.has_value();
+                    g.has_group_code = held.plays_scope(boomstream_grant::whole_group);
+                    g.videos = g.has_group_code ? held.videos : held.playable_scopes;
+                    g.is_revoked = held.revoked_by.has_value();
                 }
         }
         syllabus->terms = unlock_conditions_of(structure_, rules_, media_);
@@ -426,7 +425,7 @@ private:
     std::vector<courses::access_rule> rules_;
     courses::trail_student who_;
     boomstream_grant::course_settings settings_;
-    boomstream_grant::progress done_;
+    boomstream_grant::course_progress done_;
     verdicts::in_memory_boomstream boomstream_;
     bool has_caught_up_ = false;
 };

@@ -18,7 +18,7 @@ namespace coursegate::boomstream_grant {
 
 using namespace boomstream; // its dates, messages and lists, and its client
 
-using courses::grant_state; // grant_transitions.hpp has its transitions
+using courses::grant_state; // plan/grant_state.hpp computes it
 using courses::request_state;
 
 // Priority: a new pass goes before the old passes of a course that was just connected.
@@ -55,8 +55,9 @@ constexpr student_rank rank_in(call_priority queue)
 
 // What unlocked the lesson: one of the rules, a person, another slice's entitlement, or `backfill` (the pass is older
 // than the account, than the video, or than our first sync of the course).
-BOOST_DEFINE_ENUM_CLASS(
-    cause, on_pass, on_review, always, on_enrollment, with_previous, after_days, manual, entitled, backfill)
+// Column: access.grants.cause.
+BOOST_DEFINE_ENUM_CLASS(grant_cause, on_pass, on_review, always, on_enrollment, with_previous, after_days,
+    manual, entitled, backfill)
 
 // Why a grant is revoked: a lock, the undoing of a manual grant, the end of its entitlement, or anything else that leaves
 // its lesson without a basis, such as a reset.
@@ -74,32 +75,5 @@ enum class buyer_state
     gone,      // no longer exists at Boomstream
 };
 BOOST_DESCRIBE_ENUM(buyer_state, pending, requested, live, closing, gone)
-
-// No call for the grant is in flight or has succeeded, and the grant is not revoked.
-constexpr bool awaits_request(grant_state state)
-{
-    switch (state) {
-    case grant_state::pending:
-    case grant_state::failed:
-        return true;
-    case grant_state::requested:
-    case grant_state::confirmed:
-    case grant_state::revoked:
-        break;
-    }
-    return false;
-}
-
-// Boomstream has the grant, or may have it.
-constexpr bool is_sent(grant_state state)
-{
-    return !awaits_request(state) && state != grant_state::revoked;
-}
-
-// The higher of two priorities.
-inline call_priority higher_priority(call_priority a, call_priority b)
-{
-    return a == call_priority::fresh ? a : b;
-}
 
 } // namespace coursegate::boomstream_grant

@@ -20,7 +20,7 @@ struct table_row
     reason why;
 };
 
-const std::vector<table_row> table{
+const std::vector<table_row> rule_cases{
     // on_pass
     {"a lesson with tasks opens when it is passed", [](world& w) { pass_lesson(w, 12); }, 12, true,
         reason::passed},
@@ -86,7 +86,7 @@ const std::vector<table_row> table{
         [](world& w) {
             w.course.add_rule("lesson", 12, courses::rule_kind::always);
             w.done = {};
-            w.who->stepik_user_id.reset();
+            w.account.stepik_user_id.reset();
         },
         12, true, reason::always},
     {"on_enrollment opens to who is enrolled",
@@ -209,7 +209,7 @@ const std::vector<table_row> table{
     {"it needs no enrollment, and no Stepik account",
         [](world& w) {
             w.done = {};
-            w.who->stepik_user_id.reset();
+            w.account.stepik_user_id.reset();
             w.done.entitlements = {gift_entitlement(0)};
         },
         11, true, reason::entitled},
@@ -431,17 +431,9 @@ const std::vector<table_row> table{
         12, true, reason::passed},
 
     // missing prerequisites
-    {"no account",
-        [](world& w) {
-            pass_lesson(w, 12);
-            w.who.reset();
-        },
-        12, false, reason::no_account},
-    {"no account and not passed: the student's own step comes first", [](world& w) { w.who.reset(); }, 12,
-        false, reason::not_passed},
     {"no Stepik account",
         [](world& w) {
-            w.who->stepik_user_id.reset();
+            w.account.stepik_user_id.reset();
             w.done = {};
         },
         12, false, reason::no_stepik_account},
@@ -460,7 +452,7 @@ const std::vector<table_row> table{
     {"no code",
         [](world& w) {
             pass_lesson(w, 12);
-            w.who->has_code = false;
+            w.account.has_code = false;
         },
         12, false, reason::no_code},
     {"paused course",
@@ -483,7 +475,7 @@ const std::vector<table_row> table{
 
 TEST_CASE("the rules, case by case")
 {
-    for (const auto& row : table) {
+    for (const auto& row : rule_cases) {
         world w;
         row.given(w);
         const auto d = w.decision_for(row.lesson);
@@ -491,6 +483,20 @@ TEST_CASE("the rules, case by case")
         CHECK(d.open == row.open);
         CHECK(to_string(d.reason) == to_string(row.why));
         CHECK_FALSE(d.detail.empty());
-        CHECK(d.desired.empty() == !(d.open && !d.lacks));
+        CHECK(d.grants.empty() == !(d.open && !d.missing));
     }
+}
+
+TEST_CASE("a missing account is named only once the student's own step is done")
+{
+    const auto course = make_sample_course().settings();
+    const bool has_passed = GENERATE(false, true);
+    const courses::student_status student{.has_account = false,
+        .stepik_user_id = 900000101,
+        .joined_at = t0 - 100h,
+        .lessons = {course->conditions.size(), {.passed = has_passed}},
+        .entitlements = {}};
+    const auto verdict = evaluate_access(*course, course->conditions, student, t0).at(1);
+    CHECK_FALSE(verdict.open);
+    CHECK(verdict.reason == (has_passed ? reason::no_account : reason::not_passed));
 }

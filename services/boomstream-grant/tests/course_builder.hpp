@@ -1,8 +1,7 @@
 // A course as Stepik and its author describe it, for tests that change it as they go.
 #pragma once
 
-#include "domain/desired_grants.hpp"
-#include "domain/grant_enums.hpp"
+#include "domain/facts/student.hpp"
 
 #include <string>
 #include <utility>
@@ -19,7 +18,6 @@ struct authored_course : course_settings
     {
         id = course_id;
         state = courses::course_state::connected;
-        ends_at = no_expiry_date();
     }
 
     void add_lesson(std::int64_t lesson_id, std::int64_t module_id, int tasks)
@@ -55,14 +53,14 @@ struct authored_course : course_settings
     }
 
     // As a worker reads it.
-    course_settings settings() const
+    std::shared_ptr<const course_settings> settings() const
     {
         course_settings out = *this;
         std::vector<courses::media_part> all;
         for (const auto& [lesson_id, parts] : media)
             all.insert(all.end(), parts.begin(), parts.end());
-        out.terms = unlock_conditions_of(lessons, rules, all);
-        return out;
+        out.conditions = unlock_conditions_of(lessons, rules, all);
+        return std::make_shared<course_settings>(out);
     }
 };
 

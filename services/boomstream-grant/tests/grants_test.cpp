@@ -1,26 +1,10 @@
-#include "domain/grant_transitions.hpp"
+#include "domain/grant_enums.hpp"
+#include "domain/retry_backoff.hpp"
 
 #include <catch2/catch.hpp>
 
-#include <array>
-#include <set>
-
 using namespace coursegate::boomstream_grant;
 using namespace std::chrono_literals;
-
-TEST_CASE("a grant allows only valid state transitions")
-{
-    using enum grant_state;
-    const std::set<std::pair<grant_state, grant_state>> transitions{{pending, requested},
-        {pending, confirmed}, {pending, failed}, {pending, revoked}, {requested, confirmed},
-        {requested, failed}, {requested, pending}, {failed, pending}, {failed, requested},
-        {failed, confirmed}, {failed, revoked}, {confirmed, revoked}, {revoked, pending}};
-    for (const auto from : {pending, requested, confirmed, failed, revoked})
-        for (const auto to : {pending, requested, confirmed, failed, revoked}) {
-            CAPTURE(coursegate::base::name_of(from), coursegate::base::name_of(to));
-            CHECK(is_valid_transition(from, to) == transitions.contains({from, to}));
-        }
-}
 
 TEST_CASE("the backoff after a rejection doubles up to an hour")
 {

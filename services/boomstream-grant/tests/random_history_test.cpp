@@ -1,12 +1,12 @@
 // Random histories: whatever order events arrive in, however often, whatever Boomstream does, the final state is the
 // same.
 //
-// The model below is the whole daemon in memory: the plan of domain/reconcile.hpp carried out on vectors instead of
+// The model below is the whole daemon in memory: the plan of domain/plan/plan_student.hpp carried out on vectors instead of
 // tables, and a provider that fails in every way. Facts change one by one, each publishes its event, and events are
 // delivered duplicated and shuffled between the steps of the workers. At the end everything is delivered and the
 // workers run until nothing is due.
 #include "course_builder.hpp"
-#include "domain/grant_transitions.hpp"
+#include "domain/retry_backoff.hpp"
 #include "stored_unlocks.hpp"
 
 #include <catch2/catch.hpp>
@@ -29,29 +29,21 @@ constexpr std::int64_t course_id = 7;
 
 struct model_buyer : buyer
 {
-    std::optional<base::time_point> due;
-    bool unknown = false;
-    base::time_point certain_from{}; // of an unknown outcome: nothing is in progress any more
-    int failures = 0;
-};
-
-struct model_grant : grant
-{
-    base::uuid buyer_id{};
-    int issued = 0;    // grant_issued events since it was last pending
-    int confirmed = 0; // times it became confirmed
+    std::optional<base::time_point>
+        unknown_until{}; // its call has no response, and may take effect until then
 };
 
 struct person
 {
     bool exists = false;
-    account who;
-    progress done;
-    std::vector<model_grant> grants;
+    student_account account;
+    course_progress done;
+    grant_map grants;
     std::vector<model_buyer> buyers;
     std::vector<pending_request> requests; // delivered, and without a response
     std::set<base::uuid> delivered;
-    std::map<std::pair<std::int64_t, std::int64_t>, published_verdict> decisions;
+    std::set<base::uuid> issued; // the grants whose last event is grant_issued
+    std::map<lesson_key, published_verdict> verdicts;
     std::optional<base::time_point> recheck_at;
 };
 
@@ -68,7 +60,7 @@ public:
             course_.reserved = courses::reservation{now_ + std::chrono::minutes(random_below(5)), "/shop"};
         people_.resize(1 + random_below(3));
         for (std::size_t i = 0; i < people_.size(); ++i)
-            people_[i].who.user_id = base::new_uuid();
+            people_[i].account.user_id = base::new_uuid();
     }
 
     void run_random_steps(int steps)
@@ -105,29 +97,26 @@ public:
                 continue;
             }
             // What should be unlocked, from the facts alone, as if all of it had been known from the start.
-            const existing_access manual{
-                courses::replay_unlocks({.requests = one.done.history.requests}, {})};
-            std::set<std::pair<std::int64_t, std::string>> open;
-            for (const auto& d : decide_lesson_access(course_.settings(), &one.who, one.done, manual, now_))
-                if (d.open)
-                    for (const auto& w : d.desired)
-                        open.emplace(d.lesson_id, w.subscription);
-            std::set<std::pair<std::int64_t, std::string>> confirmed;
+            student_record anew{.account = one.account, .progress = {{course_id, one.done}}};
+            anew.progress[course_id].history.unlocks.clear();
+            std::set<std::pair<std::int64_t, std::string>> open, confirmed;
+            for (const auto& row : plan_of(anew).grants.saved)
+                open.emplace(row.lesson_id, row.subscription_code);
             std::set<std::string> subscriptions;
-            for (const auto& g : one.grants) {
-                CAPTURE(g.lesson_id, g.subscription, base::name_of(g.state));
+            for (const auto& [key, g] : one.grants) {
+                CAPTURE(g.lesson_id, g.subscription_code, base::name_of(g.state));
                 CHECK((g.state == grant_state::confirmed || g.state == grant_state::revoked));
                 CHECK_FALSE(g.closing);
-                CHECK(g.issued == g.confirmed); // one grant_issued each time it became confirmed
+                CHECK(one.issued.contains(g.grant_id) == (g.state == grant_state::confirmed));
                 if (g.state == grant_state::confirmed) {
-                    CHECK(confirmed.emplace(g.lesson_id, g.subscription).second);
-                    subscriptions.insert(g.subscription);
+                    CHECK(confirmed.emplace(g.lesson_id, g.subscription_code).second);
+                    subscriptions.insert(g.subscription_code);
                 }
             }
             CHECK(confirmed == open);
             // Exactly one buyer per subscription, with the current code.
             for (const auto& code : subscriptions) {
-                const auto it = there.find({p, code, one.who.boom_code_version});
+                const auto it = there.find({p, code, one.account.boom_code_version});
                 REQUIRE(it != there.end());
                 CHECK(it->second == 1);
                 there.erase(it);
@@ -142,7 +131,6 @@ public:
             }
         }
         CHECK(there.empty()); // nothing extra at the provider
-        CHECK(calls_at_once_ <= 1);
     }
 
 private:
@@ -177,19 +165,19 @@ private:
         switch (random_below(12)) {
         case 0: // an account
             one.exists = true;
-            one.who.since = now_;
+            one.account.linked_at = now_;
             return publish(e);
         case 1: // is linked
             if (!one.exists)
                 return;
-            one.who.stepik_user_id = 100 + static_cast<std::int64_t>(p);
-            one.who.since = now_;
+            one.account.stepik_user_id = 100 + static_cast<std::int64_t>(p);
+            one.account.linked_at = now_;
             return publish(e);
         case 2: // has a code, or another one
             if (!one.exists)
                 return;
-            one.who.has_code = true;
-            ++one.who.boom_code_version;
+            one.account.has_code = true;
+            ++one.account.boom_code_version;
             return publish(e);
         case 3: // enrols
             if (!one.done.enrolled)
@@ -201,8 +189,8 @@ private:
             if (one.done.enrolled && !one.done.passed.contains(lesson)) {
                 pass ps;
                 ps.seen_at = now_;
-                ps.before = now_;
-                ps.backfill = one.done.enrolled->first_sweep && random_below(2) == 0;
+                ps.latest_at = now_;
+                ps.in_first_sweep = one.done.enrolled->in_first_sweep && random_below(2) == 0;
                 one.done.passed.emplace(lesson, ps);
             }
             return publish(e);
@@ -289,7 +277,7 @@ private:
             if (p.exists && p.recheck_at)
                 return false;
             for (const auto& b : p.buyers)
-                if (b.due || b.in_flight)
+                if (b.due_at || b.is_in_flight())
                     return false;
         }
         return true;
@@ -321,214 +309,140 @@ private:
         }
     }
 
+    plan plan_of(const student_record& student) const
+    {
+        return plan_student(student, {{course_id, course_.settings()}}, now_, base::new_uuid);
+    }
+
+    static student_record record_of(const person& one, call_priority priority)
+    {
+        student_record student{.account = one.account,
+            .priority = priority,
+            .progress = {{course_id, one.done}},
+            .requests = one.requests,
+            .grants = one.grants,
+            .verdicts = one.verdicts};
+        for (const auto& stored : one.buyers)
+            add_buyer(student.buyers, stored);
+        return student;
+    }
+
     void reconcile_student(std::size_t p)
     {
         auto& one = people_[p];
-        student s;
-        s.who = one.who;
-        s.priority = random_below(2) == 0 ? call_priority::fresh : call_priority::backfill;
-        s.done[course_id] = one.done;
-        for (const auto& g : one.grants)
-            s.grants.push_back(g);
-        for (const auto& b : one.buyers)
-            s.buyers.push_back(b);
-        for (auto& b : s.buyers)
-            b.needs_manual_retry = false;
-        s.requests = one.requests;
-        s.decisions = one.decisions;
-        const auto settings = course_.settings();
-        const std::map<std::int64_t, const course_settings*> courses{{course_id, &settings}};
-        apply_plan(one, reconcile(s, courses, now_, base::new_uuid));
+        const auto priority = random_below(2) == 0 ? call_priority::fresh : call_priority::backfill;
+        const auto first = plan_of(record_of(one, priority));
+        apply_plan(one, first);
 
-        // Reconciling again finds nothing: the plan closed the difference as far as it can be closed now.
-        student again = s;
-        again.grants.assign(one.grants.begin(), one.grants.end());
-        again.buyers.assign(one.buyers.begin(), one.buyers.end());
-        again.done[course_id] = one.done;
-        again.requests = one.requests;
-        again.decisions = one.decisions;
-        const auto second = reconcile(again, courses, now_, base::new_uuid);
-        CHECK(second.unlocks.empty());
-        CHECK(second.withdrawn_unlocks.empty());
-        CHECK(second.grants.empty());
-        CHECK(second.buyers.empty());
-        CHECK(second.decisions.empty());
-        CHECK(second.confirmed.empty());
-        CHECK(second.revoked.empty());
-        CHECK(second.closings.empty());
-        CHECK(second.withdrawn.empty());
-        CHECK(second.adopted.empty());
-        CHECK(second.coverages.empty());
-    }
-
-    model_grant& grant_of(person& one, const base::uuid& id)
-    {
-        const auto it =
-            std::find_if(one.grants.begin(), one.grants.end(), [&](const auto& g) { return g.id == id; });
-        REQUIRE(it != one.grants.end());
-        return *it;
-    }
-
-    model_buyer& buyer_of(person& one, const base::uuid& id)
-    {
-        const auto it =
-            std::find_if(one.buyers.begin(), one.buyers.end(), [&](const auto& b) { return b.id == id; });
-        REQUIRE(it != one.buyers.end());
-        return *it;
-    }
-
-    void transition_grant(model_grant& g, grant_state to)
-    {
-        if (g.state == to)
+        // Planning again finds nothing, unless the plan has asked for that.
+        if (first.recheck_at == now_ + 1s)
             return;
-        CAPTURE(base::name_of(g.state), base::name_of(to));
-        CHECK(is_valid_transition(g.state, to));
-        g.state = to;
-        if (to == grant_state::confirmed) {
-            ++g.confirmed;
-            ++g.issued;
-        }
+        const auto second = plan_of(record_of(one, priority));
+        CHECK(second.unlocks.added.empty());
+        CHECK(second.unlocks.withdrawn.empty());
+        CHECK(second.grants.saved.empty());
+        CHECK(second.grants.deleted.empty());
+        CHECK(second.grants.events.empty());
+        CHECK(second.buyers.added.empty());
+        CHECK(second.buyers.closed.empty());
+        CHECK(second.verdicts.empty());
     }
 
-    void apply_plan(person& one, const plan& p)
+    static model_buyer& buyer_of(person& one, const base::uuid& id)
     {
-        for (const auto& id : p.buyers_to_drop)
-            std::erase_if(one.buyers, [&](const auto& b) { return b.id == id; });
-        for (const auto& id : p.buyers_to_reopen) {
-            auto& b = buyer_of(one, id);
-            CHECK_FALSE(b.in_flight);
-            b.state = buyer_state::live;
-            b.due.reset();
-        }
-        for (const auto* closed : {&p.buyers_to_close, &p.buyers_to_leave})
-            for (const auto& id : *closed) {
-                auto& b = buyer_of(one, id);
-                b.state = buyer_state::closing;
-                b.due = now_;
-            }
-        for (const auto& u : p.rescheduled) {
-            auto& b = buyer_of(one, u.buyer_id);
-            b.boom_media = u.boom_media;
-            b.priority = u.priority;
-            if (u.now)
-                b.due = now_;
-        }
-        for (const auto& n : p.buyers) {
-            model_buyer b;
-            b.id = n.id;
-            b.course_id = n.course_id;
-            b.subscription = n.subscription;
-            b.boom_media = n.boom_media;
-            b.ends_at = n.ends_at;
-            b.boom_code_version = one.who.boom_code_version;
-            b.due = now_;
-            one.buyers.push_back(b);
-        }
-        for (const auto& id : p.withdrawn)
-            std::erase_if(one.grants, [&](const auto& g) { return g.id == id; });
-        for (const auto& id : p.retried)
-            transition_grant(grant_of(one, id), grant_state::pending);
-        for (const auto& a : p.adopted)
-            grant_of(one, a.grant_id).entitled_by = a.entitled_by;
-        for (const auto& id : p.regranted) {
-            auto& g = grant_of(one, id);
-            transition_grant(g, grant_state::pending);
-            g.revoked.reset();
-        }
-        for (const auto& r : p.media_changes)
-            grant_of(one, r.grant_id).boom_media = r.boom_media;
-        for (const auto& id : p.reopened) {
-            auto& g = grant_of(one, id);
-            g.closing = false;
-            g.revoked.reset();
-        }
-        for (const auto& n : p.grants) {
-            for (const auto& g : one.grants)
-                CHECK(std::tie(g.lesson_id, g.subscription) != std::tie(n.lesson_id, n.subscription));
-            model_grant g;
-            g.id = n.id;
-            g.course_id = n.course_id;
-            g.lesson_id = n.lesson_id;
-            g.subscription = n.subscription;
-            g.boom_media = n.boom_media;
-            g.covers = n.covers;
-            g.entitled_by = n.entitled_by;
-            g.queued_at = now_;
-            one.grants.push_back(g);
-        }
-        for (const auto& c : p.coverages)
-            grant_of(one, c.grant_id).covers = c.covers;
-        for (const auto& c : p.confirmed) {
-            CHECK(buyer_of(one, c.buyer_id).state == buyer_state::live);
-            auto& g = grant_of(one, c.grant_id);
-            CHECK((g.state == grant_state::pending || g.state == grant_state::failed));
-            transition_grant(g, grant_state::confirmed);
-        }
-        for (const auto& c : p.closings) {
-            auto& g = grant_of(one, c.grant_id);
-            CHECK(g.state == grant_state::confirmed);
-            g.closing = true;
-            g.revoked = c.why;
-        }
-        for (const auto& c : p.revoked) {
-            auto& g = grant_of(one, c.grant_id);
-            transition_grant(g, grant_state::revoked);
-            g.closing = false;
-            g.revoked = c.why;
-        }
-        for (const auto& d : p.decisions)
-            one.decisions[{d.course_id, d.lesson_id}] = d.verdict;
-        one.recheck_at = p.recheck_at;
-        store_unlocks(one.done.history, p);
-        for (const auto& a : p.responses)
-            if (a.state != request_state::pending)
-                std::erase_if(one.requests, [&](const auto& o) { return o.request_id == a.request_id; });
+        const auto found = std::ranges::find(one.buyers, id, &buyer::buyer_id);
+        REQUIRE(found != one.buyers.end());
+        return *found;
+    }
 
-        for (const auto& code : {"SHARED", "SUB1", "SUB2", "SUB3", "SUB4", "SUB5", "SUB6"}) {
-            int live = 0, coming = 0;
-            for (const auto& b : one.buyers)
-                if (b.subscription == code) {
-                    live += b.state == buyer_state::live;
-                    coming += b.state == buyer_state::pending || b.state == buyer_state::requested;
-                }
-            CHECK(live <= 1);
-            CHECK(coming <= 1);
+    void apply_buyer_changes(person& one, const buyer_changes& changes) const
+    {
+        for (const auto& id : changes.dropped)
+            std::erase_if(one.buyers, [&](const buyer& stored) { return stored.buyer_id == id; });
+        for (const auto& id : changes.reopened) {
+            auto& reopened = buyer_of(one, id);
+            CHECK_FALSE(reopened.is_in_flight());
+            reopened.state = buyer_state::live;
+            reopened.due_at.reset();
         }
+        for (const auto& [id, priority] : changes.closed) {
+            buyer_of(one, id).state = buyer_state::closing;
+            buyer_of(one, id).due_at = now_;
+        }
+        for (const auto& next_call : changes.rescheduled) {
+            auto& waiting = buyer_of(one, next_call.buyer_id);
+            waiting.boom_media = next_call.boom_media;
+            waiting.priority = next_call.priority;
+            if (next_call.is_due_now) {
+                waiting.due_at = now_;
+                waiting.failures = waiting.unsent_count = 0;
+            }
+        }
+        for (const auto& added : changes.added)
+            one.buyers.push_back({added.row});
+
+        std::set<std::pair<std::string, bool>>
+            taken; // a subscription has one live and one incoming buyer at most
+        for (const auto& stored : one.buyers)
+            if (stored.state != buyer_state::closing)
+                CHECK(taken.emplace(stored.subscription_code, stored.state == buyer_state::live).second);
+    }
+
+    void apply_plan(person& one, const plan& changes) const
+    {
+        apply_buyer_changes(one, changes.buyers);
+        for (const auto& id : changes.grants.deleted)
+            std::erase_if(one.grants, [&](const auto& entry) { return entry.second.grant_id == id; });
+        for (const auto& row : changes.grants.saved) {
+            auto& stored = one.grants.try_emplace(row.key(), row).first->second;
+            CHECK(stored.grant_id == row.grant_id);
+            stored = row;
+        }
+        CHECK(one.grants == changes.grants.after);
+        for (const auto& event : changes.grants.events)
+            if (event.row.state == grant_state::confirmed)
+                CHECK(one.issued.insert(event.row.grant_id).second);
+            else if (event.row.state == grant_state::revoked)
+                one.issued.erase(event.row.grant_id);
+        for (const auto& [lesson, verdict] : changes.verdicts)
+            one.verdicts[lesson] = verdict;
+        one.recheck_at = changes.recheck_at;
+        store_unlocks(one.done.history, changes);
+        for (const auto& response : changes.responses)
+            if (response.state != request_state::pending)
+                std::erase_if(
+                    one.requests, [&](const auto& open) { return open.request_id == response.request_id; });
+    }
+
+    static bool must_wait(const person& one, const buyer& due)
+    {
+        return std::ranges::any_of(one.buyers, [&](const buyer& other) {
+            const bool would_delete_it = due.state == buyer_state::pending &&
+                                         other.state == buyer_state::closing &&
+                                         other.boom_code_version == due.boom_code_version;
+            return other.subscription_code == due.subscription_code &&
+                   (other.is_in_flight() || would_delete_it);
+        });
     }
 
     void claim_due_call()
     {
         for (std::size_t p = 0; p < people_.size(); ++p)
-            for (auto& b : people_[p].buyers) {
-                if (!b.due || *b.due > now_ || b.in_flight || !people_[p].who.has_code ||
-                    random_below(2) == 0)
+            for (auto& due : people_[p].buyers) {
+                if (!due.due_at || *due.due_at > now_ || random_below(2) == 0 || must_wait(people_[p], due))
                     continue;
-                const bool busy = std::any_of(people_[p].buyers.begin(), people_[p].buyers.end(),
-                    [&](const auto& o) { return o.subscription == b.subscription && o.in_flight; });
-                const bool would_be_deleted =
-                    std::any_of(people_[p].buyers.begin(), people_[p].buyers.end(), [&](const auto& o) {
-                        return o.subscription == b.subscription && o.state == buyer_state::closing &&
-                               o.boom_code_version == b.boom_code_version;
-                    });
-                if (busy || (b.state == buyer_state::pending && would_be_deleted))
+                due.due_at.reset();
+                due.request_deadline = now_ + 20s;
+                flights_.emplace_back(p, due.buyer_id);
+                if (due.state != buyer_state::pending)
                     continue;
-                b.due.reset();
-                b.in_flight = true;
-                if (b.state == buyer_state::pending) {
-                    b.state = buyer_state::requested;
-                    for (auto& g : people_[p].grants)
-                        if (g.subscription == b.subscription &&
-                            (g.state == grant_state::pending || g.state == grant_state::failed))
-                        {
-                            transition_grant(g, grant_state::requested);
-                            send_unlocks(people_[p].done.history, g.lesson_id);
-                        }
-                }
-                flights_.emplace_back(p, b.id);
-                int now_in_flight = 0;
-                for (const auto& [who, id] : flights_)
-                    now_in_flight += who == p && buyer_of(people_[who], id).subscription == b.subscription;
-                calls_at_once_ = std::max(calls_at_once_, now_in_flight);
+                due.state = buyer_state::requested;
+                for (auto& [key, row] : people_[p].grants)
+                    if (row.subscription_code == due.subscription_code && row.awaits_call()) {
+                        row.state = grant_state::requested;
+                        row.request_deadline = due.request_deadline;
+                        send_unlocks(people_[p].done.history, row.lesson_id);
+                    }
             }
     }
 
@@ -536,121 +450,64 @@ private:
     {
         const auto [p, id] = flights_[i];
         flights_.erase(flights_.begin() + static_cast<std::ptrdiff_t>(i));
-        auto& one = people_[p];
-        auto& b = buyer_of(one, id);
-        mark_dirty_for_grants(p);
-        const bool closing = b.state == buyer_state::closing;
-        const provider_key key{p, b.subscription, b.boom_code_version};
-        const auto effect = [&] {
+        auto& called = buyer_of(people_[p], id);
+        const bool closing = called.state == buyer_state::closing;
+        const provider_key key{p, called.subscription_code, called.boom_code_version};
+        const auto take_effect = [&] {
             if (closing)
                 provider_.erase(key);
             else
                 provider_[key] = 1; // idempotent by (subscription, code)
         };
-        const auto nobody_knows = [&] {
-            b.unknown = true;
-            b.certain_from = now_ + 20s;
-        };
         switch (with_faults ? random_below(9) : 0) {
         default:
-            effect();
-            settle_call(p, b, closing);
+            take_effect();
+            record_success(people_[p], called);
             break;
         case 5: // rejected
-            b.in_flight = false;
-            b.due = now_ + backoff_after_rejection(++b.failures, 0.5);
-            if (!closing) {
-                b.state = buyer_state::pending;
-                for (auto& g : one.grants)
-                    if (g.subscription == b.subscription && g.state == grant_state::requested) {
-                        transition_grant(g, grant_state::failed);
-                        g.next_attempt_at = b.due;
-                        g.failed_at = now_;
-                    }
-            }
-            mark_dirty_after_call(p);
+            release_call(called, now_ + backoff_after_rejection(++called.failures, 0.5));
+            called.unsent_count = 0;
             break;
         case 6: // effect, no response (or our own crash)
-            effect();
-            nobody_knows();
+            take_effect();
+            called.unknown_until = now_ + 20s;
             break;
         case 7: // no effect, no response
-            nobody_knows();
+            called.unknown_until = now_ + 20s;
             break;
         case 8: // no response, and the effect comes later
-            nobody_knows();
+            called.unknown_until = now_ + 20s;
             late_.push_back({key, closing, now_ + std::chrono::seconds(1 + random_below(19))});
             break;
         }
+        reconcile_student(p);
     }
 
-    void settle_call(std::size_t p, model_buyer& b, bool closing)
+    void record_success(person& one, model_buyer& called) const
     {
-        auto& one = people_[p];
-        b.in_flight = b.unknown = b.is_uncertain = false;
-        if (closing) {
-            const auto code = b.subscription;
-            const auto id = b.id;
-            std::erase_if(one.buyers, [&](const auto& o) { return o.id == id; });
-            const bool another = std::any_of(one.buyers.begin(), one.buyers.end(), [&](const auto& o) {
-                return o.subscription == code &&
-                       (o.state == buyer_state::live || o.state == buyer_state::requested);
-            });
-            if (!another)
-                for (auto& g : one.grants)
-                    if (g.subscription == code && g.closing) {
-                        g.closing = false;
-                        transition_grant(g, grant_state::revoked);
-                    }
+        if (called.state == buyer_state::closing) {
+            std::erase_if(
+                one.buyers, [id = called.buyer_id](const buyer& stored) { return stored.buyer_id == id; });
+            return;
         }
-        else {
-            for (auto& o : one.buyers)
-                if (o.subscription == b.subscription && o.state == buyer_state::live) {
-                    o.state = buyer_state::closing;
-                    o.due = now_;
-                }
-            b.state = buyer_state::live;
-            b.failures = 0;
-            for (auto& g : one.grants)
-                if (g.subscription == b.subscription &&
-                    (g.state == grant_state::pending || g.state == grant_state::requested ||
-                        g.state == grant_state::failed))
-                    transition_grant(g, grant_state::confirmed);
-        }
-        mark_dirty_after_call(p);
+        for (auto& replaced : one.buyers)
+            if (replaced.subscription_code == called.subscription_code && replaced.state == buyer_state::live)
+            {
+                replaced.state = buyer_state::closing;
+                replaced.due_at = now_;
+            }
+        called.state = buyer_state::live;
+        called.request_deadline.reset();
+        called.is_uncertain = false;
+        called.failures = called.unsent_count = 0;
     }
 
-    // Entitlements may have changed while a call was in flight, and a lesson leaves its former subscription.
-    void mark_dirty_for_grants(std::size_t p)
+    static void release_call(model_buyer& called, base::time_point due_at)
     {
-        for (const auto& g : people_[p].grants) {
-            if (!g.entitled_by.empty() && (g.state == grant_state::requested || g.closing))
-                dirty_.insert(p);
-            if (g.state == grant_state::confirmed || g.state == grant_state::revoked)
-                continue;
-            for (const auto& o : people_[p].grants)
-                if (o.id != g.id && o.lesson_id == g.lesson_id &&
-                    (o.state == grant_state::requested || o.state == grant_state::confirmed))
-                    dirty_.insert(p);
-        }
-    }
-
-    // After a call: requests that waited for it, a code that changed while it was in flight, and a buyer that nothing
-    // needs any more.
-    void mark_dirty_after_call(std::size_t p)
-    {
-        const auto& grants = people_[p].grants;
-        for (const auto& b : people_[p].buyers) {
-            const bool needed = std::any_of(grants.begin(), grants.end(), [&](const grant& g) {
-                return g.subscription == b.subscription && g.state != grant_state::revoked;
-            });
-            if (b.state != buyer_state::closing &&
-                (!needed || (b.state != buyer_state::pending &&
-                                b.boom_code_version != people_[p].who.boom_code_version)))
-                dirty_.insert(p);
-        }
-        if (!people_[p].requests.empty())
-            dirty_.insert(p);
+        if (called.state == buyer_state::requested)
+            called.state = buyer_state::pending; // with the same code
+        called.request_deadline = called.unknown_until = std::nullopt;
+        called.due_at = due_at;
     }
 
     // What Boomstream carries out after our deadline.
@@ -675,24 +532,17 @@ private:
 
     void retry_unknown_outcome_calls()
     {
-        for (std::size_t p = 0; p < people_.size(); ++p)
-            for (std::size_t i = 0; i < people_[p].buyers.size(); ++i) {
-                auto& b = people_[p].buyers[i];
-                if (!b.unknown || now_ < b.certain_from)
-                    continue;
-                mark_dirty_for_grants(p);
-                const bool closing = b.state == buyer_state::closing;
-                b.is_uncertain = true;
-                b.in_flight = b.unknown = false;
-                b.due = now_;
-                if (!closing) {
-                    b.state = buyer_state::pending; // with the same code
-                    for (auto& g : people_[p].grants)
-                        if (g.subscription == b.subscription && g.state == grant_state::requested)
-                            transition_grant(g, grant_state::pending);
-                    mark_dirty_after_call(p);
+        for (std::size_t p = 0; p < people_.size(); ++p) {
+            bool has_expired_call = false;
+            for (auto& called : people_[p].buyers)
+                if (called.unknown_until && *called.unknown_until <= now_) {
+                    release_call(called, now_);
+                    called.is_uncertain = has_expired_call = true;
+                    ++called.unsent_count;
                 }
-            }
+            if (has_expired_call)
+                reconcile_student(p);
+        }
     }
 
     std::mt19937_64 random_;
@@ -712,7 +562,6 @@ private:
         base::time_point at{};
     };
     std::vector<late_effect> late_;
-    int calls_at_once_ = 0;
 };
 
 } // namespace

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "course_builder.hpp"
+#include "domain/plan/wanted_grants.hpp"
 
 #include <catch2/catch.hpp>
 
@@ -33,20 +34,20 @@ inline authored_course make_sample_course()
     return out;
 }
 
-inline account linked_student()
+inline student_account linked_student()
 {
-    account a;
+    student_account a;
     a.user_id = base::new_uuid();
     a.stepik_user_id = 900000101;
     a.has_code = true;
     a.boom_code_version = 1;
-    a.since = t0 - 500h;
+    a.linked_at = t0 - 500h;
     return a;
 }
 
-inline progress enrolled_progress(base::time_point joined = t0 - 100h)
+inline course_progress enrolled_progress(base::time_point joined = t0 - 100h)
 {
-    progress p;
+    course_progress p;
     p.enrolled = enrollment{joined, t0 - 100h, false};
     return p;
 }
@@ -54,10 +55,10 @@ inline progress enrolled_progress(base::time_point joined = t0 - 100h)
 inline pass passed_at(base::time_point seen, bool backfill = false)
 {
     pass p;
-    p.after = seen - 5min;
-    p.before = seen;
+    p.earliest_at = seen - 5min;
+    p.latest_at = seen;
     p.seen_at = seen;
-    p.backfill = backfill;
+    p.in_first_sweep = backfill;
     return p;
 }
 
@@ -70,40 +71,60 @@ struct had_lesson
     bool is_bought = false;
 };
 
+// A lesson's verdict, with the grants that a student who has none would get for it.
+struct decided_lesson : courses::verdict
+{
+    std::string detail;
+    std::vector<grant> grants;
+};
+
 struct world
 {
     authored_course course = make_sample_course();
-    std::optional<account> who = linked_student();
-    progress done = enrolled_progress();
+    student_account account = linked_student();
+    course_progress done = enrolled_progress();
     std::map<std::int64_t, had_lesson> held;
     std::map<std::int64_t, courses::manual_request> manual;
     base::time_point now = t0;
 
-    existing_access existing() const
+    courses::held_lessons held_lessons() const
     {
-        existing_access out;
+        courses::held_lessons lessons;
         for (const auto& [lesson_id, had] : held) {
-            if (had.confirmed)
-                out.confirmed.insert(lesson_id);
-            auto& unlocks = out.held[lesson_id].unlocks;
+            auto& unlocks = lessons[lesson_id].unlocks;
             if (had.is_permanent)
                 unlocks.push_back({.lesson_id = lesson_id, .unlocked_at = had.since});
             if (had.is_bought)
                 unlocks.push_back({.lesson_id = lesson_id, .entitled_by = "shop", .unlocked_at = had.since});
         }
         for (const auto& [lesson_id, request] : manual)
-            out.held[lesson_id].decision = request;
-        return out;
+            lessons[lesson_id].decision = request;
+        return lessons;
     }
 
-    lesson_decision decision_for(std::int64_t lesson_id) const
+    lesson_decisions decide_all() const
     {
-        const auto settings = course.settings();
-        for (const auto& d : decide_lesson_access(settings, who ? &*who : nullptr, done, existing(), now))
-            if (d.lesson_id == lesson_id)
-                return d;
-        FAIL("no decision about lesson " << lesson_id);
-        return {};
+        const student_record student{.account = account, .progress = {{course.id, done}}};
+        grant_map grants;
+        for (const auto& [lesson_id, had] : held)
+            if (had.confirmed)
+                grants[{{course.id, lesson_id}, "SUB"}] = {
+                    .course_id = course.id, .lesson_id = lesson_id, .state = grant_state::confirmed};
+        return decide_lessons(
+            {student, {{course.id, course.settings()}}, now, grants}, {{course.id, held_lessons()}});
+    }
+
+    decided_lesson decision_for(std::int64_t lesson_id) const
+    {
+        const auto lessons = decide_all();
+        const auto* lesson = find_decision(lessons, {course.id, lesson_id});
+        REQUIRE(lesson != nullptr);
+        decided_lesson decided{lesson->verdict, lesson->published.detail, {}};
+        const student_record student{.account = account, .progress = {{course.id, done}}};
+        for (const auto& wanted :
+            wanted_grants({student, {{course.id, course.settings()}}, now, {}}, {*lesson}).wanted)
+            decided.grants.push_back(wanted.row);
+        return decided;
     }
 };
 

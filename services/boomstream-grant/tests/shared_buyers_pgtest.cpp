@@ -84,7 +84,8 @@ TEST_CASE_METHOD(two_courses, "a failing buyer of another project does not hold 
         co_await record_and_deliver_pass(101, 11);
         co_await wait_until_seen(course_id);
         co_await wait_for_grant_state(anna, 11, "confirmed");
-        CHECK(grant_states_of(anna, 21) == "failed");
+        CHECK(grant_states_of(anna, 21) ==
+              "pending"); // Its own buyer has given way, and it may not use the other.
     });
     CHECK(
         query_value("select string_agg(course_id || ' ' || state, ',') from access.buyers") == "247644 live");

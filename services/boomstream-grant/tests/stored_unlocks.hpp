@@ -1,7 +1,7 @@
 // What the storage does to access.unlocks, for tests that carry plans out in memory.
 #pragma once
 
-#include "domain/reconcile.hpp"
+#include "domain/plan/plan_student.hpp"
 
 namespace coursegate::boomstream_grant {
 
@@ -9,12 +9,12 @@ inline void store_unlocks(courses::unlock_history& history, const plan& planned)
 {
     static std::int64_t last_id = 0;
     std::erase_if(history.unlocks, [&](const courses::unlock& stored) {
-        return std::ranges::count(planned.withdrawn_unlocks, stored.id) > 0;
+        return std::ranges::count(planned.unlocks.withdrawn, stored.id) > 0;
     });
     for (auto& stored : history.unlocks)
-        stored.is_sent |= std::ranges::count(planned.sent_unlocks, stored.id) > 0;
-    for (const auto& added : planned.unlocks)
-        history.unlocks.emplace_back(added.what).id = ++last_id;
+        stored.is_sent |= std::ranges::count(planned.unlocks.sent, stored.id) > 0;
+    for (const auto& added : planned.unlocks.added)
+        history.unlocks.emplace_back(added.earned).id = ++last_id;
 }
 
 // As the claim of the lesson's call does.

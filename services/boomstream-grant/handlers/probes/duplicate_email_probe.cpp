@@ -1,7 +1,7 @@
 #include "handlers/probes/duplicate_email_probe.hpp"
 
 #include "coursegate/log/log.hpp"
-#include "domain/grant_transitions.hpp"
+#include "domain/retry_backoff.hpp"
 #include "domain/synthetic_emails.hpp"
 #include "handlers/workers/call_sequence.hpp"
 #include "storage/calls/duplicate_email_probes.hpp"

@@ -1,6 +1,6 @@
 #include "handlers/videos/sync_preview_buyers.hpp"
 
-#include "domain/grant_transitions.hpp"
+#include "domain/retry_backoff.hpp"
 #include "domain/synthetic_emails.hpp"
 #include "handlers/workers/call_sequence.hpp"
 #include "storage/videos/preview_buyers.hpp"

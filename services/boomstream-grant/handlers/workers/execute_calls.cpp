@@ -1,6 +1,5 @@
 // Makes calls to Boomstream and stores their outcomes.
 #include "handlers/workers/workers.hpp"
-#include "storage/calls/unconfirmed_calls.hpp"
 
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
@@ -20,6 +19,11 @@ void record_response(call_outcome& result, const call_result<granted>& response)
     }
     else
         result.error = response.error();
+}
+
+bool has_unknown_outcome(const call_outcome& result)
+{
+    return result.error && result.error->code == outcome::unknown;
 }
 
 } // namespace
@@ -119,11 +123,12 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
     for (int attempt_count = 1;; ++attempt_count) {
         try {
             const auto recently_healthy = context_.recently_healthy_courses();
-            const auto done =
-                co_await context_.db.transact([&results, &recently_healthy](db::transaction& tx) {
-                    return save_call_results(tx, results, recently_healthy);
-                });
-            after_settlement(done);
+            const auto key_health = co_await context_.db.transact([&](db::transaction& tx) {
+                return settle_calls(tx, known_courses_, context_.keys, results, recently_healthy);
+            });
+            context_.remember_key_health(key_health.good, key_health.bad);
+            if (std::ranges::any_of(results, has_unknown_outcome))
+                on_unknown_outcome_();
             co_return;
         }
         catch (const base::dependency_down& e) {
@@ -139,27 +144,17 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
     }
 }
 
-void workers::after_settlement(const settlement_result& settled)
-{
-    record_confirmation_metrics(settled.confirmed);
-    context_.remember_key_health(settled.good, settled.bad);
-    if (settled.unknown)
-        on_unknown_outcome_();
-    if (settled.has_due_calls)
-        wake_queues();
-}
-
 async::task<void> workers::retry_unknown_outcome_calls()
 {
     const std::vector<base::uuid> awaited(awaited_.begin(), awaited_.end());
-    const auto repeated = co_await context_.db.transact(
-        [&](db::transaction& tx) { return requeue_unknown_outcome_calls(tx, context_.keys, awaited); });
-    if (repeated.count > 0)
-        log::info("retrying requests with unknown outcome", {{"calls", repeated.count}});
+    const auto repeated = co_await context_.db.transact([&](db::transaction& tx) {
+        return settle_expired_calls(tx, known_courses_, context_.keys, awaited);
+    });
+    if (repeated > 0)
+        log::info("retrying requests with unknown outcome", {{"calls", repeated}});
     metrics::get_counter(
         "coursegate_calls_retried_total", "Boomstream requests retried after an unknown outcome")
-        .increment(repeated.count);
-    after_settlement(repeated.settled);
+        .increment(repeated);
 }
 
 } // namespace coursegate::boomstream_grant

@@ -1,61 +1,89 @@
 #include "handlers/workers/reconciler.hpp"
 
 #include "storage/calls/awaited_lesson_priority.hpp"
-#include "storage/planning/access_codes.hpp"
+#include "storage/calls/unconfirmed_calls.hpp"
 #include "storage/planning/deleted_accounts.hpp"
 #include "storage/planning/plan_writer.hpp"
-#include "storage/students/dirty_students.hpp"
+#include "storage/planning/student_batch.hpp"
 
 #include <algorithm>
 
 namespace coursegate::boomstream_grant {
-
 namespace {
 
-batch_plan plan_batch(db::transaction& tx, const base::keyring& keys, batch& loaded)
+// Returns the queues in which calls have become due.
+std::set<call_priority> plan_and_write(db::transaction& tx, const base::keyring& keys, student_batch& batch)
 {
-    std::map<std::int64_t, const course_settings*> settings;
-    for (const auto& [course_id, cached] : loaded.settings.all)
-        settings.emplace(course_id, cached.get());
-    const std::function<base::uuid()> new_id = base::new_uuid;
-    project_codes codes(tx, keys, loaded.courses);
+    std::map<base::uuid, plan> plans;
+    for (const auto& [user_id, student] : batch.students)
+        plans.emplace(user_id, plan_student(student.record, batch.settings, batch.now, base::new_uuid));
+    auto queues_with_calls = write_plans(tx, keys, batch, plans);
+    forget_deleted_accounts(tx, batch);
+    return queues_with_calls;
+}
 
-    batch_plan out;
-    for (const auto& learner : loaded.students) {
-        out.plans.push_back(reconcile(learner, settings, loaded.now, new_id));
-        for (const auto& added : out.plans.back().buyers)
-            out.codes[added.id] =
-                codes.choose_code(loaded.codes[learner.who.user_id], added.id, added.course_id,
-                    learner.who.boom_code_version, code_sharing_key(added.subscription, added.scope));
-    }
-    return out;
+void plan_again(db::transaction& tx, settings_cache& settings, const base::keyring& keys,
+    const student_priorities& students)
+{
+    auto batch = load_locked_students(tx, settings, students);
+    for (const auto queue : plan_and_write(tx, keys, batch))
+        wake_queue(tx, queue);
+}
+
+void wake_both_queues(db::transaction& tx)
+{
+    wake_queue(tx, call_priority::fresh);
+    wake_queue(tx, call_priority::backfill);
+}
+
+// A retry, the deletion of a replaced code, or an addition that has waited for a deletion.
+bool may_make_call_due(const call_outcome& result)
+{
+    return result.error || result.made.kind != call_kind::grant || result.made.replaces;
 }
 
 } // namespace
 
-round_result reconcile_round(db::transaction& tx, settings_cache& cache, const base::keyring& keys,
+round_result reconcile_round(db::transaction& tx, settings_cache& settings, const base::keyring& keys,
     int max_students, claim_options options)
 {
-    auto loaded = claim_dirty_students(tx, cache, options.priority, max_students);
-
-    round_result out;
-    out.more_students = loaded.full;
-    out.has_locked_students = loaded.has_locked_students;
-    if (!loaded.dirty_ids.empty()) {
-        auto written = write_plans(tx, loaded, plan_batch(tx, keys, loaded));
-        forget_deleted_accounts(tx, loaded);
-        prioritize_awaited_lessons(tx, loaded.dirty_ids);
-        for (const auto queue : written.queues_with_calls)
+    auto students = claim_dirty_students(tx, settings, options.priority, max_students);
+    if (!students.user_ids.empty()) {
+        for (const auto queue : plan_and_write(tx, keys, students.batch))
             if (queue != options.priority) // this round claims its own queue's calls
                 wake_queue(tx, queue);
-        out.confirmed = std::move(written.confirmed);
-        out.settings = std::move(loaded.settings.fresh);
+        prioritize_awaited_lessons(tx, students.user_ids);
     }
 
-    options.limiter.set_course_count(std::ranges::count_if(
-        loaded.courses, [](const course_row& course) { return !course.api_key_box.empty(); }));
-    out.claimed = claim_calls(tx, keys, loaded.courses, std::move(options));
-    return out;
+    const auto& courses = students.batch.courses;
+    options.limiter.set_course_count(
+        std::ranges::count_if(courses, [](const course_row& course) { return !course.api_key_box.empty(); }));
+    return {
+        claim_calls(tx, keys, courses, std::move(options)), students.is_full, students.has_locked_students};
+}
+
+key_health_changes settle_calls(db::transaction& tx, settings_cache& settings, const base::keyring& keys,
+    const std::vector<call_outcome>& results, const std::set<std::int64_t>& recently_healthy)
+{
+    auto key_health = save_call_results(tx, results, recently_healthy);
+    student_priorities students;
+    for (const auto& result : results)
+        students.emplace(result.made.user_id, result.made.priority);
+    plan_again(tx, settings, keys, students);
+    if (std::ranges::any_of(results, may_make_call_due))
+        wake_both_queues(tx);
+    return key_health;
+}
+
+int settle_expired_calls(db::transaction& tx, settings_cache& settings, const base::keyring& keys,
+    const std::vector<base::uuid>& awaited)
+{
+    const auto requeued = requeue_unknown_outcome_calls(tx, keys, awaited);
+    if (!requeued.students.empty()) {
+        plan_again(tx, settings, keys, requeued.students);
+        wake_both_queues(tx);
+    }
+    return requeued.count;
 }
 
 } // namespace coursegate::boomstream_grant

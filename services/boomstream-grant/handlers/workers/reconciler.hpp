@@ -1,30 +1,33 @@
-// One transaction of a worker: take dirty students, compute and write their plans, and claim the calls that
-// are due, whether this plan or an earlier one has queued them.
+// The transactions that plan students. A round plans the students whom events have marked, and claims the calls that are
+// due. A settlement stores what has become of calls, and plans their students again.
 //
-// Crash before the commit: the students are still dirty, and nothing is claimed. Crash after the commit: the
-// claimed calls are rows with a request_deadline, see storage/calls/provider_call_queue.hpp.
+// A crash before a round's commit leaves its students marked and nothing claimed. After that commit, the calls' rows take
+// over: see storage/calls/call.hpp.
 #pragma once
 
-#include "coursegate/base/keyring.hpp"
-#include "coursegate/db/pool.hpp"
-#include "storage/calls/provider_call_queue.hpp"
-#include "storage/courses/course_settings.hpp"
-
-#include <vector>
+#include "storage/calls/call_results.hpp"
+#include "storage/calls/claim_calls.hpp"
 
 namespace coursegate::boomstream_grant {
 
 struct round_result
 {
-    claimed_calls claimed;                 // to be made after the commit
-    std::vector<confirmation> confirmed;   // without a call
-    std::vector<cached_settings> settings; // read in this round; cache them after the commit
+    claimed_calls claimed; // to be sent after the commit
     bool more_students = false;
     bool has_locked_students = false; // try again in a moment
 };
 
 // Takes the students and the calls from the queue `options.priority`.
-round_result reconcile_round(db::transaction& tx, settings_cache& cache, const base::keyring& keys,
+round_result reconcile_round(db::transaction& tx, settings_cache& settings, const base::keyring& keys,
     int max_students, claim_options options);
+
+// `recently_healthy` and the result are those of save_call_results().
+key_health_changes settle_calls(db::transaction& tx, settings_cache& settings, const base::keyring& keys,
+    const std::vector<call_outcome>& results, const std::set<std::int64_t>& recently_healthy);
+
+// The same for calls whose claim has expired without a response, except those of the `awaited` buyers
+// (storage/calls/unconfirmed_calls.hpp). Returns how many are due again.
+int settle_expired_calls(db::transaction& tx, settings_cache& settings, const base::keyring& keys,
+    const std::vector<base::uuid>& awaited);
 
 } // namespace coursegate::boomstream_grant

@@ -1,5 +1,6 @@
 #include "handlers/workers/workers.hpp"
 
+#include "storage/calls/due_calls.hpp"
 #include "storage/students/dirty_students.hpp"
 
 #include <algorithm>
@@ -81,8 +82,6 @@ async::task<bool> workers::run_round(work_queue& queue)
         context_.budget.return_unused(queue.priority, permit.calls);
         throw;
     }
-    known_courses_.store(std::move(round.settings));
-    record_confirmation_metrics(round.confirmed);
     const int started = static_cast<int>(round.claimed.calls.size());
     const bool more_calls = round.claimed.more;
     for (const auto& claimed : round.claimed.calls)

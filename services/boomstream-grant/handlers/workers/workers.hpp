@@ -23,8 +23,6 @@ public:
 
     // Call it when calls have become due without a commit that wakes their queue.
     void wake_queues();
-    // Call it after the commit of a transaction that has stored the outcomes of calls.
-    void after_settlement(const settlement_result& settled);
     // Makes the calls due again whose claim has expired without an outcome.
     async::task<void> retry_unknown_outcome_calls();
 

@@ -69,7 +69,7 @@ create or replace view v_trials as
     from grants
     where entitled_by = 'canary';
 
--- The students whom this transaction has taken from `reconcile_queue` (storage/planning/student_batch_loader.cpp).
+-- The students whom this transaction is planning (storage/planning/student_batch.cpp).
 create or replace view named_students as
     select unnest(nullif(current_setting('coursegate.named', true), '')::uuid[]) as user_id;
 

@@ -1,10 +1,12 @@
+#include "storage/calls/claim_calls.hpp"
+
 #include "coursegate/db/rows.hpp"
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/log/log.hpp"
 #include "domain/synthetic_emails.hpp"
 #include "storage/calls/bulk_calls.hpp"
-#include "storage/calls/call_settlement.hpp"
 #include "storage/calls/device_activations.hpp"
+#include "storage/calls/due_calls.hpp"
 #include "storage/courses/secret_encryption.hpp"
 #include "storage/courses/seen_subscriptions.hpp"
 #include "storage/students/dirty_students.hpp"
@@ -12,7 +14,6 @@
 
 #include <algorithm>
 
-#include <boost/algorithm/string/replace.hpp>
 #include <fmt/format.h>
 
 namespace coursegate::boomstream_grant {
@@ -21,128 +22,6 @@ using db::get;
 using db::get_optional;
 
 namespace {
-
-// The conditions under which the due call of buyer `b` in course `c` may be sent. They are SQL fragments, because
-// PostgreSQL does not inline a function that has a subquery.
-
-// Nothing is added that has expired, or for a paused course, but revocations and expiry changes are still sent. So are the
-// buyers of lessons that a paused course keeps unlocked. Its other buyers stop here at once, before the planner has
-// dropped them.
-const std::string course_allows_call = R"(
-    (
-      b.state in ('closing', 'live')
-      or b.ends_at > now()
-        and (
-          c.connected
-          or exists (
-            select from kept_scopes k
-            where (k.user_id, k.subscription_code, k.scope) = (b.user_id, b.subscription_code, b.scope)
-            offset 0
-          )
-        )
-    ))";
-
-// The rejection of the key that made this call due may be newer than the list of courses.
-const std::string api_key_works =
-    "not exists (select from provider_health h where h.course_id = c.course_id and not h.ok)";
-
-const std::string no_call_in_flight = R"(
-    b.request_deadline is null
-    and not exists (
-      select from buyers o
-      where o.user_id = b.user_id
-        and o.subscription_code = b.subscription_code
-        and o.scope = b.scope
-        and o.request_deadline is not null
-    ))";
-
-// Deleting an old buyer after adding one with the same code would delete the new one.
-const std::string code_awaits_no_deletion = R"(
-    not (
-      b.state = 'pending'
-      and exists (
-        select from buyers o
-        where o.user_id = b.user_id
-          and o.subscription_code = b.subscription_code
-          and o.scope = b.scope
-          and o.state = 'closing'
-          and coalesce(o.hash_hmac = b.hash_hmac, true)
-      )
-    ))";
-
-// In a single subscription, the duplicate email probe decides which address a new buyer gets.
-const std::string email_is_decided = R"(
-    (
-      b.scope = '*'
-      or b.state <> 'pending'
-      or b.subscription_code = any (array(
-        select subscription_code
-        from duplicate_email_probes a
-        where a.course_id = c.course_id and a.admits_buyers
-      ))
-    ))";
-
-// Reads course by course, so that the query never scans the backlog of a course with a broken key.
-const std::string select_due_calls_sql = fmt::format(R"(
-    select d.*
-    from unnest($1::bigint[], $2::boolean[]) as c (course_id, connected)
-    cross join lateral (
-      select b.buyer_id, b.user_id, b.course_id, b.subscription_code, b.boom_media, b.scope, b.state,
-        b.call_number, b.rank, b.due_at, b.position
-      from buyers b
-      where b.course_id = c.course_id
-        and b.priority = $3
-        and b.due_at <= now()
-        and {}
-        and {}
-        and {}
-        and {}
-        and {}
-      order by b.rank, b.due_at, b.position
-      limit $4
-      for update of b skip locked
-    ) d
-    order by rank, due_at, position)",
-    course_allows_call, api_key_works, no_call_in_flight, code_awaits_no_deletion, email_is_decided);
-const db::statement select_due_calls{"access.select_due_calls", select_due_calls_sql, db::plan_each_call};
-
-constexpr db::statement select_pending_work{"access.select_pending_work", R"(
-    select
-      exists (
-        select from reconcile_queue
-        where priority = $1
-      )
-      or exists (
-        select from catalog.v_courses c
-        left join provider_health h using (course_id)
-        where coalesce(h.ok, true)
-          and not exists (select from accounts.v_boomstream_pause)
-          and c.boomstream_api_key_ciphertext is not null
-          and exists (
-            select from buyers b
-            where b.course_id = c.course_id
-              and b.priority = $1
-              and b.due_at <= now()
-              and (
-                c.state = 'connected'
-                or b.state in ('closing', 'live')
-                or exists (
-                  select from kept_scopes k
-                  where (k.user_id, k.subscription_code, k.scope) = (b.user_id, b.subscription_code, b.scope)
-                  offset 0
-                )
-              )
-          )
-      ) as any)"};
-
-constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls", R"(
-    update buyers
-    set due_at = now(),
-        failures = 0
-    where course_id = $1
-      and state = 'pending'
-      and (due_at is null or failures > 0)
-      and request_deadline is null)"};
 
 // OFFSET keeps the planner from hashing all live buyers instead of looking one up.
 constexpr db::statement select_call_parameters{"access.select_call_parameters", R"(
@@ -239,9 +118,9 @@ const std::string mark_in_flight_sql = fmt::format(R"(
           )
         )
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
-    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and {} and {}
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and {}
     returning b.buyer_id, b.call_number, b.uses_alias_email, b.alias_domain)",
-    no_call_in_flight, code_awaits_no_deletion);
+    is_turn_of_buyer());
 const db::statement mark_in_flight{"access.mark_in_flight", mark_in_flight_sql};
 
 // Drops buyers whose code can't be decrypted, or that never had one (rows from before this daemon made
@@ -251,8 +130,8 @@ constexpr db::statement drop_buyers_without_code{"access.drop_buyers_without_cod
     where buyer_id = any($1::uuid[]) and state = 'pending' and request_deadline is null
     returning user_id)"};
 
-// For buyers whose code was chosen under another key (access_codes.hpp). No student has code version 0, so the planner
-// replaces them.
+// For buyers whose code was chosen under another key (access_codes.hpp). No student has code version 0, so the next
+// plan replaces them.
 constexpr db::statement outdate_codes{"access.outdate_codes", R"(
     update buyers
     set boom_code_version = 0,
@@ -290,7 +169,7 @@ constexpr db::statement mark_grants_requested{"access.mark_grants_requested", R"
     from requested g
     where (k.user_id, k.course_id, k.lesson_id) = (g.user_id, g.course_id, g.lesson_id)
       and not k.is_sent
-      -- The planner no longer sees a row whose Stepik ID has left the account, so it could not withdraw it.
+      -- A plan no longer sees a row whose Stepik ID has left the account, so it could not withdraw it.
       and (k.stepik_user_id is null or exists (
         select from accounts.v_stepik_unlocks own
         where (own.user_id, own.unlock_id) = (k.user_id, k.unlock_id)
@@ -320,7 +199,7 @@ call_kind call_kind_for(buyer_state state)
     return call_kind::grant;
 }
 
-// `rows` is the result of select_due_calls.
+// `rows` is the result of lock_due_calls().
 std::vector<call> read_calls_in_turn(const pqxx::result& rows, const claim_options& options)
 {
     std::vector<fair_scheduler::due_call> due;
@@ -356,17 +235,20 @@ void read_call_columns(const pqxx::row& row, call& due_call)
 }
 
 // A call whose buyer has changed meanwhile is left out.
-std::vector<call> mark_calls_claimed(db::transaction& tx, const call_attempts& attempts,
+std::vector<call> mark_calls_claimed(db::transaction& tx, const std::vector<base::uuid>& ready,
     std::map<base::uuid, call>& chosen, const claim_options& options)
 {
     const std::int64_t claim_ms = options.duration.count();
     std::vector<base::uuid> without_email, added;
-    for (const auto& buyer_id : attempts.ids)
+    std::vector<std::int64_t> call_numbers;
+    for (const auto& buyer_id : ready) {
+        call_numbers.push_back(chosen.at(buyer_id).call_number);
         if (!is_usable_email(chosen.at(buyer_id).request.email))
             without_email.push_back(buyer_id);
+    }
     std::vector<call> out;
-    for (const auto& row : tx.exec(mark_in_flight, attempts.ids, attempts.numbers, claim_ms,
-             options.placeholder_domain, without_email))
+    for (const auto& row :
+        tx.exec(mark_in_flight, ready, call_numbers, claim_ms, options.placeholder_domain, without_email))
     {
         auto& due_call = chosen.at(get<base::uuid>(row, "buyer_id"));
         due_call.call_number = get<int>(row, "call_number");
@@ -399,9 +281,9 @@ std::map<base::uuid, call> choose_calls(std::vector<call> candidates, int limit,
     return chosen;
 }
 
-// Locks the students and fills in the calls' parameters. Returns the calls that can be sent.
-call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys, const callable_courses& courses,
-    call_priority priority, std::map<base::uuid, call>& chosen)
+// Locks the students and fills in the calls' parameters. Returns the buyers whose calls can be sent.
+std::vector<base::uuid> prepare_calls(db::transaction& tx, const base::keyring& keys,
+    const callable_courses& courses, call_priority priority, std::map<base::uuid, call>& chosen)
 {
     std::vector<base::uuid> users, buyer_ids;
     for (const auto& [buyer_id, due_call] : chosen) {
@@ -412,8 +294,7 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys, cons
     for (const auto& row : tx.exec(lock_free_students, users))
         locked.insert(get<base::uuid>(row, "user_id"));
 
-    call_attempts attempts;
-    std::vector<base::uuid> outdated, codeless, postponed;
+    std::vector<base::uuid> ready, outdated, codeless, postponed;
     for (const auto& row : tx.exec(select_call_parameters, buyer_ids)) {
         auto& due_call = chosen.at(get<base::uuid>(row, "buyer_id"));
         if (!locked.contains(due_call.user_id))
@@ -438,7 +319,7 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys, cons
             continue;
         }
         due_call.request.hash = std::move(*hash);
-        attempts.add(due_call.buyer_id, due_call.call_number);
+        ready.push_back(due_call.buyer_id);
     }
     const auto replace = [&](const db::statement& discard, const std::vector<base::uuid>& buyers) {
         if (!buyers.empty())
@@ -449,7 +330,7 @@ call_attempts prepare_calls(db::transaction& tx, const base::keyring& keys, cons
     replace(drop_buyers_without_code, codeless);
     if (!postponed.empty())
         tx.exec(postpone_calls, postponed, unreadable_code);
-    return attempts;
+    return ready;
 }
 
 } // namespace
@@ -474,45 +355,20 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
         course_ids.push_back(course.course_id);
         connected.push_back(course.connected);
     }
-    const auto due = read_calls_in_turn(
-        tx.exec(select_due_calls, course_ids, connected, priority, options.max_calls), options);
+    const auto due =
+        read_calls_in_turn(lock_due_calls(tx, course_ids, connected, priority, options.max_calls), options);
     if (due.empty())
         return {};
 
     claimed_calls out;
     auto chosen = choose_calls(due, options.max_calls, options.limiter);
-    if (const auto attempts = prepare_calls(tx, keys, callable, priority, chosen); !attempts.empty())
-        out.calls = mark_calls_claimed(tx, attempts, chosen, options);
+    if (const auto ready = prepare_calls(tx, keys, callable, priority, chosen); !ready.empty())
+        out.calls = mark_calls_claimed(tx, ready, chosen, options);
     const bool has_backlog = std::ssize(due) >= options.max_calls;
     if (has_backlog && priority == call_priority::fresh)
         defer_bulk_calls(tx, course_ids);
     out.more = has_backlog || out.calls.size() < due.size();
     return out;
-}
-
-void retry_blocked_calls(db::transaction& tx, std::int64_t course_id)
-{
-    if (tx.exec(retry_waiting_calls, course_id).affected_rows() > 0) {
-        tx.wake_after_commit(fresh_topic);
-        tx.wake_after_commit(backfill_topic);
-    }
-}
-
-db::due_condition work_is_pending(call_priority priority)
-{
-    const auto sql_for = [](call_priority queue) {
-        return "(" +
-               boost::replace_all_copy(std::string(select_pending_work.sql), "$1",
-                   "'" + std::string(base::name_of(queue)) + "'") +
-               ")";
-    };
-    static const auto fresh = sql_for(call_priority::fresh), backfill = sql_for(call_priority::backfill);
-    return {std::chrono::seconds(1), priority == call_priority::fresh ? fresh : backfill};
-}
-
-bool has_pending_work(db::transaction& tx, call_priority priority)
-{
-    return get<bool>(tx.exec(select_pending_work, priority)[0], "any");
 }
 
 } // namespace coursegate::boomstream_grant

@@ -2,7 +2,7 @@
 
 #include "coursegate/db/transaction.hpp"
 #include "domain/synthetic_emails.hpp"
-#include "storage/calls/provider_call_queue.hpp"
+#include "storage/calls/call.hpp"
 #include "storage/courses/secret_encryption.hpp"
 #include "storage/students/dirty_students.hpp"
 #include "storage/students/student_locks.hpp"

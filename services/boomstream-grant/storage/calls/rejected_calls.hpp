@@ -3,7 +3,8 @@
 // the others. Both functions skip locked rows, and a crash only leaves calls to their backoff.
 #pragma once
 
-#include "storage/calls/provider_call_queue.hpp"
+#include "coursegate/db/pool.hpp"
+#include "storage/calls/call.hpp"
 
 namespace coursegate::boomstream_grant {
 

@@ -1,13 +1,14 @@
 // A player that does not start repeats its buyer's addbuyer with the same code, at most once a minute if the student asks
 // for help. If only the page asks, it is backfill, and happens at most once an hour. That restores a
 // buyer that Boomstream has lost, and the response says how many devices are left. The repeat is an ordinary due call
-// (provider_call_queue.hpp), so a crash retries it, and a lock that comes first turns it into a deletion.
+// (call.hpp), so a crash retries it, and a lock that comes first turns it into a deletion.
 //
 // What else a repeat does at Boomstream is unknown. If it ever adds devices or returns another code, the subscription
 // gets updatebuyer instead, and the author is told. A repeat that has failed is retried as updatebuyer, too.
 #pragma once
 
-#include "storage/calls/provider_call_queue.hpp"
+#include "coursegate/db/pool.hpp"
+#include "storage/calls/call.hpp"
 
 namespace coursegate::boomstream_grant {
 

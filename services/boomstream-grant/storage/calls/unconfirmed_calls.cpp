@@ -1,10 +1,11 @@
 #include "storage/calls/unconfirmed_calls.hpp"
 
+#include "coursegate/db/bulk_write.hpp"
+#include "coursegate/db/exec_by_key.hpp"
 #include "coursegate/log/log.hpp"
-#include "storage/calls/call_settlement.hpp"
 #include "storage/courses/api_key_health.hpp"
 #include "storage/courses/secret_encryption.hpp"
-#include "storage/students/dirty_students.hpp"
+#include "storage/students/student_locks.hpp"
 
 namespace coursegate::boomstream_grant {
 
@@ -53,61 +54,46 @@ constexpr db::statement select_unresolved{"access.select_unresolved", R"(
       ) as buyers)"};
 
 constexpr db::statement select_expired{"access.select_expired", R"(
-    select buyer_id, call_number, user_id, hash_ciphertext
+    select buyer_id, call_number, user_id, priority, hash_ciphertext
     from buyers
     where request_deadline <= now() and buyer_id <> all($1::uuid[]))"};
 
 // After two minutes of failures the pauses grow, so that unreadable responses do not use up the budget.
 constexpr db::statement repeat_calls{"access.repeat_calls", R"(
-    with b as (
-      update buyers x
-      set state = case when x.state = 'requested' then 'pending' else x.state end,
-          is_uncertain = x.state <> 'live',
-          request_deadline = null,
-          unsent_count = x.unsent_count + 1,
-          rank = case when x.priority = 'backfill' then 'awaited' else x.rank end,
-          settled_at = now(),
-          due_at = now() + least(interval '30 minutes',
-            greatest(interval '0', now() - x.failing_since - interval '2 minutes') / 2)
-      from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
-      where x.buyer_id = t.buyer_id
-        and x.call_number = t.call_number
-        and x.request_deadline is not null
-      returning x.user_id, x.subscription_code, x.scope, x.state, x.reason
-    )
-    update grants g
-    set state = 'pending',
-        attempts = g.attempts + 1,
-        provider_reason = b.reason,
+    update buyers b
+    set state = case when b.state = 'requested' then 'pending' else b.state end,
+        is_uncertain = b.state <> 'live',
         request_deadline = null,
-        updated_at = now()
-    from b
-    where g.user_id = b.user_id
-      and g.subscription_code = b.subscription_code
-      and b.scope = any (g.scopes)
-      and b.state = 'pending'
-      and g.state = 'requested')"};
+        unsent_count = b.unsent_count + 1,
+        rank = case when b.priority = 'backfill' then 'awaited' else b.rank end,
+        settled_at = now(),
+        due_at = now() + least(interval '30 minutes',
+          greatest(interval '0', now() - b.failing_since - interval '2 minutes') / 2)
+    from jsonb_to_recordset($1) as t (buyer_id uuid, call_number int)
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and (b.request_deadline is not null) is true)"};
 
-// Empty if the code cannot be decrypted.
-base::secret decrypt_row_code(const pqxx::row& row, const base::keyring& keys)
-{
-    const auto id = get<base::uuid>(row, "buyer_id");
-    auto hash = decrypt_access_code(keys, id, db::get_bytes(row, "hash_ciphertext"));
-    if (hash.has_value())
-        return std::move(*hash);
-    log::error(
-        "could not decrypt access code of buyer", {{"buyer_id", id}, {"error", hash.error().code.message()}});
-    return {};
-}
+// A call whose code cannot be decrypted cannot be repeated, so it waits for a person.
+constexpr db::statement give_up_calls{"access.give_up_calls", R"(
+    update buyers b
+    set state = case when b.state = 'requested' then 'pending' else b.state end,
+        extend = b.extend and (b.state <> 'requested' or b.is_uncertain),
+        request_deadline = null,
+        due_at = null,
+        failures = b.failures + 1,
+        unsent_count = 0,
+        reason = t.reason,
+        settled_at = now()
+    from jsonb_to_recordset($1) as t (buyer_id uuid, call_number int, reason text)
+    where b.buyer_id = t.buyer_id and b.call_number = t.call_number and (b.request_deadline is not null) is true)"};
 
-// A call whose code cannot be decrypted cannot be repeated, so it waits for manual action.
-void fail_undecryptable_calls(settlement& s, const call_attempts& f)
+bool has_readable_code(const pqxx::row& row, const base::keyring& keys)
 {
-    const auto n = f.ids.size();
-    const auto failing = s.reschedule_calls(
-        f, times(n), std::vector<bool>(n, true), std::vector<std::string>(n, unreadable_code));
-    const std::vector<std::string> reasons(failing.size(), unreadable_code);
-    s.record_rejections(failing, reasons, times(failing.size()));
+    const auto buyer_id = get<base::uuid>(row, "buyer_id");
+    const auto code = decrypt_access_code(keys, buyer_id, db::get_bytes(row, "hash_ciphertext"));
+    if (!code.has_value())
+        log::error("could not decrypt access code of buyer",
+            {{"buyer_id", buyer_id}, {"error", code.error().code.message()}});
+    return code.has_value() && !code->empty();
 }
 
 } // namespace
@@ -121,30 +107,30 @@ db::due_condition work_is_unresolved()
 
 unresolved_work find_unresolved_work(db::transaction& tx)
 {
-    const auto r = tx.exec(select_unresolved);
-    return {get<bool>(r[0], "calls"), get<bool>(r[0], "courses"), get<bool>(r[0], "buyers")};
+    const auto row = tx.exec(select_unresolved).at(0);
+    return {get<bool>(row, "calls"), get<bool>(row, "courses"), get<bool>(row, "buyers")};
 }
 
 requeued_calls requeue_unknown_outcome_calls(
     db::transaction& tx, const base::keyring& keys, const std::vector<base::uuid>& awaited)
 {
-    std::vector<base::uuid> users;
-    call_attempts repeated, unreadable;
+    requeued_calls requeued;
+    std::vector<base::uuid> user_ids;
+    db::bulk_write writes{repeat_calls, give_up_calls};
     for (const auto& row : tx.exec(select_expired, awaited)) {
-        users.push_back(get<base::uuid>(row, "user_id"));
-        auto& calls = decrypt_row_code(row, keys).empty() ? unreadable : repeated;
-        calls.add(get<base::uuid>(row, "buyer_id"), get<int>(row, "call_number"));
+        user_ids.push_back(get<base::uuid>(row, "user_id"));
+        requeued.students.emplace(user_ids.back(), get<call_priority>(row, "priority"));
+        const bool can_repeat = has_readable_code(row, keys);
+        requeued.count += can_repeat ? 1 : 0;
+        writes.add(can_repeat ? repeat_calls : give_up_calls,
+            {{"buyer_id", get<base::uuid>(row, "buyer_id")}, {"call_number", get<int>(row, "call_number")},
+                {"reason", unreadable_code}});
     }
-    if (users.empty())
-        return {};
-    settlement s(tx);
-    s.lock_and_confirm(users, repeated.ids, {});
-    fail_undecryptable_calls(s, unreadable);
-    tx.exec(repeat_calls, repeated.ids, repeated.numbers);
-    // Plans leave a call in flight alone, so whatever has changed meanwhile is planned now.
-    mark_users_dirty(tx, users, student_rank::single_change);
-    s.out.has_due_calls = true;
-    return {static_cast<int>(repeated.ids.size()), s.finish()};
+    if (!user_ids.empty()) {
+        tx.exec(lock_students, user_ids);
+        db::exec_by_key(tx, "access.requeue_calls", writes.queries());
+    }
+    return requeued;
 }
 
 } // namespace coursegate::boomstream_grant

@@ -6,8 +6,9 @@
 // deleted at Boomstream if no longer needed, and added again if needed again.
 #pragma once
 
+#include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
-#include "storage/calls/provider_call_queue.hpp"
+#include "storage/students/dirty_students.hpp"
 
 #include <vector>
 
@@ -25,7 +26,7 @@ db::due_condition work_is_unresolved(); // any of it, for pool::wake_when
 struct requeued_calls
 {
     int count = 0;
-    settlement_result settled;
+    student_priorities students; // They are locked, and the caller plans them again.
 };
 // Makes the calls of unknown outcome due whose request_deadline has passed. A crash before the commit changes nothing.
 // `awaited`: buyers whose responses this process has yet to receive or store. They are left out, because their

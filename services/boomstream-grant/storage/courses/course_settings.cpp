@@ -45,13 +45,38 @@ void read_subscriptions(db::transaction& tx, course_settings& course)
     }
 }
 
+void read_media_first_seen(db::transaction& tx, course_settings& course)
+{
+    for (const auto& row : tx.exec(select_media_first_seen, course.id))
+        course.media_first_seen.emplace(
+            std::pair{get<std::int64_t>(row, "lesson_id"), get<std::string>(row, "subscription_code")},
+            get<base::time_point>(row, "since"));
+}
+
+// Returns whether some lesson has a video in a subscription for the first time.
+bool record_new_media(db::transaction& tx, const course_settings& course)
+{
+    std::vector<std::int64_t> lesson_ids;
+    std::vector<std::string> subscriptions;
+    for (const auto& [lesson_id, parts] : course.media)
+        for (const auto& part : parts)
+            if (const auto& code = course.subscription_of(part);
+                code && !course.media_first_seen.contains({lesson_id, *code}))
+            {
+                lesson_ids.push_back(lesson_id);
+                subscriptions.push_back(*code);
+            }
+    if (!lesson_ids.empty())
+        tx.exec(insert_media_first_seen, course.id, lesson_ids, subscriptions);
+    return !lesson_ids.empty();
+}
+
 std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx, const course_row& course)
 {
     auto out = std::make_shared<course_settings>();
     out->id = course.course_id;
     out->state = course.connected ? courses::course_state::connected : courses::course_state::paused;
     out->default_subscription = course.default_subscription;
-    out->ends_at = course.ends_at;
     if (course.ends_at != no_expiry_date())
         out->access_until = course.ends_at;
     out->reserved = course.reserved;
@@ -61,35 +86,13 @@ std::shared_ptr<const course_settings> load_course_settings(db::transaction& tx,
     const auto media = courses::load_course_media(tx, course.course_id);
     out->moves = courses::load_video_moves(tx, course.course_id);
     read_subscriptions(tx, *out); // after the videos, so that a subscription that they name has its row
-    out->terms = unlock_conditions_of(courses::load_course_lessons(tx, course.course_id),
+    out->conditions = unlock_conditions_of(courses::load_course_lessons(tx, course.course_id),
         courses::load_access_rules(tx, course.course_id), media);
     for (const auto& part : media)
         out->media[part.lesson_id].push_back(part);
-    for (const auto& row : tx.exec(select_media_first_seen, course.course_id))
-        out->media_first_seen.emplace(
-            std::pair{get<std::int64_t>(row, "lesson_id"), get<std::string>(row, "subscription_code")},
-            get<base::time_point>(row, "since"));
-
-    std::set<std::pair<std::int64_t, std::string>> fresh;
-    for (const auto& [lesson_id, parts] : out->media)
-        for (const auto& part : parts)
-            if (const auto& code =
-                    part.subscription_code ? part.subscription_code : course.default_subscription)
-                if (!out->media_first_seen.contains({lesson_id, *code}))
-                    fresh.emplace(lesson_id, *code);
-    if (!fresh.empty()) {
-        std::vector<std::int64_t> lessons;
-        std::vector<std::string> codes;
-        for (const auto& [lesson_id, code] : fresh) {
-            lessons.push_back(lesson_id);
-            codes.push_back(code);
-        }
-        tx.exec(insert_media_first_seen, course.course_id, lessons, codes);
-        for (const auto& row : tx.exec(select_media_first_seen, course.course_id))
-            out->media_first_seen.emplace(
-                std::pair{get<std::int64_t>(row, "lesson_id"), get<std::string>(row, "subscription_code")},
-                get<base::time_point>(row, "since"));
-    }
+    read_media_first_seen(tx, *out);
+    if (record_new_media(tx, *out))
+        read_media_first_seen(tx, *out);
     return out;
 }
 
@@ -138,45 +141,33 @@ std::vector<course_row> parse_course_rows(const pqxx::result& rows)
     return out;
 }
 
-loaded_settings settings_cache::get(
+course_map settings_cache::get(
     db::transaction& tx, const std::vector<course_row>& courses, const std::set<std::int64_t>& course_ids)
 {
-    loaded_settings out;
-    const auto now = std::chrono::steady_clock::now();
+    course_map found;
     for (const auto& course : courses) {
         if (!course_ids.contains(course.course_id))
             continue;
-        {
+        auto& settings = found[course.course_id] = find(course);
+        if (settings)
+            continue;
+        const auto read_at = std::chrono::steady_clock::now();
+        settings = load_course_settings(tx, course);
+        tx.after_commit([this, loaded = entry{course, settings, read_at}] {
             const std::lock_guard lock(mutex_);
-            const auto it = known_.find(course.course_id);
-            // The course's row is read each time. A cache entry that differs from the row is stale, like an
-            // entry of another version.
-            if (it != known_.end() && it->second.version == course.version &&
-                now - it->second.read_at < cache_ttl && it->second.api_key_box == course.api_key_box &&
-                (it->second.what->state == courses::course_state::connected) == course.connected &&
-                it->second.what->ends_at == course.ends_at && it->second.what->reserved == course.reserved &&
-                it->second.what->unlock_on_review == course.unlock_on_review &&
-                it->second.what->key_dead_since == course.key_dead_since &&
-                it->second.what->default_subscription == course.default_subscription)
-            {
-                out.all.emplace(course.course_id, it->second.what);
-                continue;
-            }
-        }
-        auto what = load_course_settings(tx, course);
-        out.all.emplace(course.course_id, what);
-        out.fresh.push_back({std::move(what), course.version, now, course.api_key_box});
+            entries_[loaded.row.course_id] = loaded;
+        });
     }
-    return out;
+    return found;
 }
 
-void settings_cache::store(std::vector<cached_settings> fresh)
+std::shared_ptr<const course_settings> settings_cache::find(const course_row& course)
 {
     const std::lock_guard lock(mutex_);
-    for (auto& one : fresh) {
-        const auto id = one.what->id;
-        known_[id] = std::move(one);
-    }
+    const auto* cached = find_value(entries_, course.course_id);
+    const bool is_valid =
+        cached && cached->row == course && std::chrono::steady_clock::now() - cached->read_at < cache_ttl;
+    return is_valid ? cached->settings : nullptr;
 }
 
 } // namespace coursegate::boomstream_grant

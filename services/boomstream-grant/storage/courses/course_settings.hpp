@@ -1,15 +1,15 @@
 // Course configuration and structure, read from the views of catalog and learning.
 //
 // Settings are the same for all students of a course and seldom change, so a worker caches them. An entry is valid
-// while the course's version is unchanged, and for a minute at most: if an event is lost, the next sweep still sees the
-// change. The version is the sum of two counters. The catalog raises its own with each change of videos, rules or dates.
+// while the course's row is unchanged, and for a minute at most: if an event is lost, the next sweep still sees the
+// change. The row's version is the sum of two counters. The catalog raises its own with each change of videos, rules or dates.
 // access.course_versions is raised in the transaction that marks the affected students dirty.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/db/statement.hpp"
-#include "domain/desired_grants.hpp"
+#include "domain/facts/course.hpp"
 
 #include <chrono>
 #include <map>
@@ -42,6 +42,8 @@ struct course_row
     bool opens_to_all = false;
     std::int64_t version = 0;
     bool unlock_on_review = false;
+
+    bool operator==(const course_row&) const = default;
 };
 
 // Every course of the catalog; the result is small.
@@ -51,35 +53,28 @@ std::vector<course_row> read_courses(db::transaction& tx);
 extern const db::statement select_courses;
 std::vector<course_row> parse_course_rows(const pqxx::result& rows);
 
-struct cached_settings
-{
-    std::shared_ptr<const course_settings> what;
-    std::int64_t version = 0;
-    std::chrono::steady_clock::time_point read_at;
-    std::string api_key_box; // for which the sightings were read
-};
-
-struct loaded_settings
-{
-    std::map<std::int64_t, std::shared_ptr<const course_settings>> all;
-    std::vector<cached_settings> fresh; // read just now: for store(), after the commit
-};
-
 // Thread safe. One per process.
 class settings_cache
 {
 public:
-    // The settings of each course in `course_ids`. Writes media_first_seen for videos seen for the first time.
-    loaded_settings get(db::transaction& tx, const std::vector<course_row>& courses,
+    // The settings of each course in `course_ids`. Writes media_first_seen for videos seen for the first time, so what it
+    // reads is cached only once the transaction has committed.
+    course_map get(db::transaction& tx, const std::vector<course_row>& courses,
         const std::set<std::int64_t>& course_ids);
 
-    // Call only after the commit: a rollback would undo get()'s writes and invalidate the settings read with
-    // them.
-    void store(std::vector<cached_settings> fresh);
-
 private:
+    struct entry
+    {
+        course_row row; // for which the settings were read
+        std::shared_ptr<const course_settings> settings;
+        std::chrono::steady_clock::time_point read_at;
+    };
+
+    // Null if there is no entry, or it is stale.
+    std::shared_ptr<const course_settings> find(const course_row& course);
+
     std::mutex mutex_;
-    std::map<std::int64_t, cached_settings> known_;
+    std::map<std::int64_t, entry> entries_; // by course
 };
 
 } // namespace coursegate::boomstream_grant

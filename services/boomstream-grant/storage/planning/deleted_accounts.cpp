@@ -55,12 +55,12 @@ constexpr db::statement redact_reasons{"access.redact_reasons", R"(
 
 } // namespace
 
-void forget_deleted_accounts(db::transaction& tx, const batch& loaded)
+void forget_deleted_accounts(db::transaction& tx, const student_batch& batch)
 {
     std::vector<base::uuid> deleted;
-    for (const auto& learner : loaded.students)
-        if (!learner.who.has_code)
-            deleted.push_back(learner.who.user_id);
+    for (const auto& [user_id, student] : batch.students)
+        if (!student.record.account.has_code)
+            deleted.push_back(user_id);
     if (deleted.empty())
         return;
     for (const auto& statement : {follow_merged_requests, erase_unlocks, redact_reasons})

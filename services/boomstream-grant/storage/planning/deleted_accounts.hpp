@@ -1,13 +1,13 @@
 // What this slice forgets about an account that was erased, or merged into another.
 #pragma once
 
-#include "storage/planning/student_batch_loader.hpp"
+#include "storage/planning/student_rows.hpp"
 
 namespace coursegate::boomstream_grant {
 
 // Deletes the unlocks of the batch's erased accounts, and of those merged into them, unless a Stepik ID has taken them to
 // another account. Erases the reasons and the explanations for students. It runs in the round that holds the students'
 // locks, so after a crash the students are still marked.
-void forget_deleted_accounts(db::transaction& tx, const batch& loaded);
+void forget_deleted_accounts(db::transaction& tx, const student_batch& batch);
 
 } // namespace coursegate::boomstream_grant

@@ -7,6 +7,7 @@
 #include "domain/grant_enums.hpp"
 
 #include <chrono>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,8 @@ constexpr const char* topic_of(call_priority queue)
 {
     return queue == call_priority::fresh ? fresh_topic : backfill_topic;
 }
+
+using student_priorities = std::map<base::uuid, call_priority>; // by user
 
 struct dirty_pass
 {
@@ -47,14 +50,14 @@ int mark_students_dirty(db::transaction& tx, const std::vector<dirty_student>& s
 
 // Marks all students affected by a course change, with backfill priority, and increments the course's version.
 int mark_course_dirty(db::transaction& tx, std::int64_t course_id);
-// Like that, but only the students whose grant waits for the right to share a buyer (domain/shared_buyers.cpp).
+// Like that, but only the students whose grant waits for the right to share a buyer (domain/plan/wanted_buyers.hpp).
 int mark_withheld_grants_dirty(db::transaction& tx, std::int64_t course_id, const std::string& subscription);
 
 // The students who use one subscription both in this course and in another.
 int mark_shared_students_dirty(db::transaction& tx, std::int64_t course_id);
 
 // Marks students who have requests without an outcome. (Due calls and calls of unknown outcome have their own
-// lists, see provider_call_queue.hpp.)
+// lists, see storage/calls/call.hpp.)
 int mark_unfinished_dirty(db::transaction& tx);
 
 // Marks students whose recheck_at has come: an unlock date, or the start or end of an entitlement.

@@ -28,10 +28,10 @@ TEST_CASE("a purchased grant names its entitling slice, and ends only with that 
     w.done.entitlements[1].slice = "shop"; // lasts longer
     const auto d = w.decision_for(12);
     CHECK(d.detail == "unlocked by shop: 17");
-    REQUIRE(d.desired.size() == 1);
-    CHECK(d.desired[0].grant_cause == cause::entitled);
-    CHECK(d.desired[0].entitled_by == "shop");
-    CHECK(d.desired[0].priority == call_priority::fresh);
+    REQUIRE(d.grants.size() == 1);
+    CHECK(d.grants[0].cause == grant_cause::entitled);
+    CHECK(d.grants[0].entitled_by == "shop");
+    CHECK(d.grants[0].priority == call_priority::fresh);
 
     w.done.entitlements.clear();
     w.held[12] = {true, t0 - 1h, false, true};
@@ -42,7 +42,7 @@ TEST_CASE("a purchased grant names its entitling slice, and ends only with that 
     w.held[12].is_bought = false; // reset
     CHECK(w.decision_for(12).detail == "Unlocks when all tasks in the lesson are passed on Stepik.");
     pass_lesson(w, 12);
-    CHECK(w.decision_for(12).desired.at(0).entitled_by.empty());
+    CHECK_FALSE(w.decision_for(12).grants.at(0).entitled_by);
     CHECK_FALSE(w.decision_for(12).has_lost_access);
 }
 
@@ -54,7 +54,7 @@ TEST_CASE("a closure outweighs passes, purchases and manual grants, but locks an
     w.done.entitlements = {gift_entitlement(12)};
     w.manual[12] = make_manual_decision(true);
     CHECK(w.decision_for(12).reason == reason::course_closed);
-    CHECK(w.decision_for(12).desired.empty());
+    CHECK(w.decision_for(12).grants.empty());
     w.manual[12] = make_manual_decision(false);
     CHECK(w.decision_for(12).reason == reason::locked_manually);
     w.held[13] = {true, t0 - 1h, false, true};
@@ -68,19 +68,18 @@ TEST_CASE("in a paid course a pass keeps its timestamps, and its grant ends with
     w.done.entitlements = {purchase_entitlement(0)}; // two hours ago
     pass_lesson(w, 12);
     auto d = w.decision_for(12);
-    REQUIRE(d.desired.size() == 1);
-    CHECK(d.desired[0].grant_cause == cause::on_pass);
-    CHECK(d.desired[0].entitled_by == "shop");
-    REQUIRE(d.clocks);
-    CHECK(d.clocks->seen_at == t0 - 1h);
+    REQUIRE(d.grants.size() == 1);
+    CHECK(d.grants[0].cause == grant_cause::on_pass);
+    CHECK(d.grants[0].entitled_by == "shop");
+    CHECK(d.grants[0].seen_at == t0 - 1h);
 
     pass_lesson(w, 12, t0 - 3h); // and waited for the purchase, not for us
     d = w.decision_for(12);
-    CHECK_FALSE(d.clocks);
-    CHECK(d.desired.at(0).priority == call_priority::fresh);
+    CHECK_FALSE(d.grants.at(0).seen_at);
+    CHECK(d.grants.at(0).priority == call_priority::fresh);
 
     w.manual[12] = make_manual_decision(true); // lasts longer
-    CHECK(w.decision_for(12).desired.at(0).entitled_by.empty());
+    CHECK_FALSE(w.decision_for(12).grants.at(0).entitled_by);
 
     w.manual.clear();
     w.done.entitlements.clear();
@@ -89,7 +88,7 @@ TEST_CASE("in a paid course a pass keeps its timestamps, and its grant ends with
     CHECK(w.decision_for(12).reason == reason::purchase_required);
 }
 
-TEST_CASE("a lesson has one desired grant per subscription, however many parts it has")
+TEST_CASE("a lesson has one grant per subscription, however many parts it has")
 {
     world w;
     pass_lesson(w, 12);
@@ -99,11 +98,11 @@ TEST_CASE("a lesson has one desired grant per subscription, however many parts i
     w.course.add_part(12, "PARTTHR3", "OTHER");
     w.course.media_first_seen[{12, "OTHER"}] = t0 - 1000h;
     const auto d = w.decision_for(12);
-    REQUIRE(d.desired.size() == 2);
-    CHECK(d.desired[0].subscription == "SUB");
-    CHECK(d.desired[0].boom_media == "PARTONE1");
-    CHECK(d.desired[1].subscription == "OTHER");
-    CHECK(d.desired[1].boom_media == "PARTTHR3");
+    REQUIRE(d.grants.size() == 2);
+    CHECK(d.grants[0].subscription_code == "SUB");
+    CHECK(d.grants[0].boom_media == "PARTONE1");
+    CHECK(d.grants[1].subscription_code == "OTHER");
+    CHECK(d.grants[1].boom_media == "PARTTHR3");
 }
 
 TEST_CASE("a new pass has fresh priority and keeps its timestamps")
@@ -111,21 +110,20 @@ TEST_CASE("a new pass has fresh priority and keeps its timestamps")
     world w;
     pass_lesson(w, 12);
     const auto d = w.decision_for(12);
-    REQUIRE(d.desired.size() == 1);
-    CHECK(d.desired[0].priority == call_priority::fresh);
-    CHECK(d.desired[0].grant_cause == cause::on_pass);
-    REQUIRE(d.clocks);
-    CHECK(d.clocks->seen_at == t0 - 1h);
+    REQUIRE(d.grants.size() == 1);
+    CHECK(d.grants[0].priority == call_priority::fresh);
+    CHECK(d.grants[0].cause == grant_cause::on_pass);
+    CHECK(d.grants[0].seen_at == t0 - 1h);
 }
 
 TEST_CASE("backfill: found by the first sweep, or older than the account or the video")
 {
     const auto priority_of = [](const world& w, std::int64_t id) {
         const auto d = w.decision_for(id);
-        REQUIRE(d.desired.size() == 1);
-        CHECK((d.desired[0].priority == call_priority::backfill) ==
-              (d.desired[0].grant_cause == cause::backfill));
-        return d.desired[0].priority;
+        REQUIRE(d.grants.size() == 1);
+        CHECK((d.grants[0].priority == call_priority::backfill) ==
+              (d.grants[0].cause == grant_cause::backfill));
+        return d.grants[0].priority;
     };
     world w;
     w.done.passed[12] = passed_at(t0 - 1h, true);
@@ -133,7 +131,7 @@ TEST_CASE("backfill: found by the first sweep, or older than the account or the 
 
     w = world{};
     pass_lesson(w, 12);
-    w.who->since = t0 - 30min;
+    w.account.linked_at = t0 - 30min;
     CHECK(priority_of(w, 12) == call_priority::backfill);
 
     w = world{};
@@ -151,19 +149,19 @@ TEST_CASE("backfill: found by the first sweep, or older than the account or the 
     CHECK(priority_of(w, 21) == call_priority::backfill); // a lesson unlocked by an old pass is backfill too
 
     w = world{};
-    w.who->since = t0;
+    w.account.linked_at = t0;
     w.manual[12] = make_manual_decision(true);
     const auto d = w.decision_for(12);
-    CHECK(d.desired[0].grant_cause == cause::manual); // a manual grant is never backfill
-    CHECK(d.desired[0].priority == call_priority::fresh);
+    CHECK(d.grants[0].cause == grant_cause::manual); // a manual grant is never backfill
+    CHECK(d.grants[0].priority == call_priority::fresh);
 }
 
 TEST_CASE("decisions come in course order, and every lesson has one")
 {
     world w;
     std::vector<std::int64_t> ids;
-    for (const auto& d : decide_lesson_access(w.course.settings(), &*w.who, w.done, w.existing(), w.now))
-        ids.push_back(d.lesson_id);
+    for (const auto& d : w.decide_all())
+        ids.push_back(d.key.lesson_id);
     CHECK(ids == std::vector<std::int64_t>{11, 12, 13, 21, 22, 23});
 }
 

@@ -1,4 +1,4 @@
-#include "domain/grant_transitions.hpp"
+#include "domain/retry_backoff.hpp"
 
 #include <algorithm>
 
@@ -18,24 +18,6 @@ std::chrono::milliseconds exponential_backoff(
 }
 
 } // namespace
-
-bool is_valid_transition(grant_state from, grant_state to)
-{
-    using enum grant_state;
-    switch (from) {
-    case pending:
-        return to == requested || to == confirmed || to == failed || to == revoked;
-    case requested:
-        return to == confirmed || to == failed || to == pending;
-    case failed:
-        return to == pending || to == requested || to == confirmed || to == revoked;
-    case confirmed:
-        return to == revoked;
-    case revoked:
-        return to == pending;
-    }
-    return false;
-}
 
 std::chrono::milliseconds backoff_after_rejection(int failures, double spread)
 {

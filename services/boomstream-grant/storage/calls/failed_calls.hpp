@@ -1,0 +1,14 @@
+// Calls that have had no effect: Boomstream has rejected them, or they have never reached it.
+#pragma once
+
+#include "coursegate/db/transaction.hpp"
+#include "storage/calls/call.hpp"
+
+#include <vector>
+
+namespace coursegate::boomstream_grant {
+
+// Makes them due again after a backoff, unless only a person can help. The transaction must hold the students' locks.
+void record_failed_calls(db::transaction& tx, const std::vector<const call_outcome*>& results);
+
+} // namespace coursegate::boomstream_grant

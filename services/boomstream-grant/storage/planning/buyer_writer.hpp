@@ -1,0 +1,27 @@
+// Stores what plans change about buyers. A buyer's row is also its next call: `due_at` puts it into the queue.
+#pragma once
+
+#include "coursegate/db/bulk_write.hpp"
+#include "domain/plan/diff_buyers.hpp"
+#include "storage/planning/student_rows.hpp"
+
+namespace coursegate::boomstream_grant {
+
+class buyer_writer
+{
+public:
+    buyer_writer();
+
+    // Takes the codes of new buyers from `codes`, which adds them to the student's.
+    void add(loaded_student& student, const buyer_changes& changes, project_codes& codes);
+
+    std::vector<db::query> queries() const { return writes_.queries(); }
+    const std::set<call_priority>& queues_with_calls() const { return queues_with_calls_; }
+
+private:
+    db::bulk_write writes_;
+    std::set<call_priority> queues_with_calls_;
+    int added_count_ = 0;
+};
+
+} // namespace coursegate::boomstream_grant

@@ -1,0 +1,25 @@
+// Locks a batch of students, and loads all that their plans need.
+#pragma once
+
+#include "storage/planning/student_rows.hpp"
+
+namespace coursegate::boomstream_grant {
+
+struct claimed_students
+{
+    student_batch batch;
+    std::vector<base::uuid> user_ids; // of the marks that were taken, with or without an account
+    bool is_full = false;             // the limit was reached, so there may be more
+    bool has_locked_students = false; // some were left for the next round, because a response is being stored
+};
+
+// Takes up to `limit` marked students that no other worker has, and locks them until the transaction ends. It never waits
+// for a student's lock.
+claimed_students claim_dirty_students(
+    db::transaction& tx, settings_cache& settings, call_priority priority, int limit);
+
+// For students whom this transaction has locked already. Their marks stay.
+student_batch load_locked_students(
+    db::transaction& tx, settings_cache& settings, const student_priorities& students);
+
+} // namespace coursegate::boomstream_grant
