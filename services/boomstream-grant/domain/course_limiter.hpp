@@ -1,4 +1,5 @@
 // A bulkhead: it keeps a course whose calls hang, fail or are rate limited from using up what all courses share.
+// Two courses that fail together can still delay the others.
 #pragma once
 
 #include "domain/grant_enums.hpp"

@@ -1,5 +1,9 @@
 // Audit records: requested by a user or scheduled daily, claimed by one instance, finished with their findings.
 //
+// A daily audit is a dry run, followed by repairs up to a limit, and is retried after an hour if it fails. It repairs
+// buyers that are missing, expire too early, or were deleted here but are still listed. Findings that need a person stay
+// in v_problems until they are resolved.
+//
 // Crash during an audit: its claim expires and some instance starts it again. Committed repairs are due calls by then:
 // they count against the budget and are not found again.
 #pragma once

@@ -112,7 +112,7 @@ constexpr db::statement select_lessons{"access.select_lessons", R"(
     group by m.course_id, m.lesson_id
     order by m.lesson_id)"};
 
-// No student has code version 0, so the planner sees that the student needs a code of their own.
+// No student has code version 0, so the next plan sees that the student needs a code of their own.
 // $1 buyer, $2 student, $3 course, $4 subscription, $5 video, $6 state, $7 the encrypted code, $8 its HMAC,
 // $9 the course's expiry, $10 the expiry at Boomstream, $11 activations left, $12 scope
 constexpr db::statement insert_imported{"access.insert_imported", R"(
@@ -202,7 +202,7 @@ std::string import_external_buyer(
     if (lessons.empty())
         return std::string(texts::say("No lesson in this course uses this subscription."));
     // Boomstream's list does not name a buyer's video. Where it may be one of several, no grant uses the buyer, and
-    // the planner deletes it.
+    // the next plan deletes it.
     const auto videos = get<std::vector<std::string>>(found[0], "single_videos");
     const std::string scope = videos.size() == 1 ? videos.front() : whole_group;
     if (t.keep && !videos.empty() && lessons.size() > 1)

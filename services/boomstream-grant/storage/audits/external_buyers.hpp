@@ -1,5 +1,8 @@
 // External buyers: listed by Boomstream, but created manually or by a legacy system. They are stored and shown to the
 // author, and never changed until they are imported.
+//
+// Boomstream does not list which video a buyer has. So an import cannot keep the lessons of a buyer in a single
+// subscription with several lessons, and is refused if it asks for that.
 #pragma once
 
 #include "coursegate/base/keyring.hpp"

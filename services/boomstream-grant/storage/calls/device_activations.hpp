@@ -3,6 +3,8 @@
 //
 // 0 means "used up" only if a higher value was seen before: a new buyer may begin with 0, and then gets the
 // subscription's number of activations.
+//
+// Only staff add devices to a buyer that has used them up, because they are the only limit on sharing a code.
 #pragma once
 
 #include "clients/video_provider.hpp"

@@ -1,4 +1,8 @@
 // Calls that have had no effect: Boomstream has rejected them, or they have never reached it.
+//
+// It is not known what Boomstream does when a new buyer has an existing buyer's email address. It may create a second
+// buyer, replace the code, or keep the old code. In the last case the student is added again with a generated address.
+// If the code still differs, the call waits for a person.
 #pragma once
 
 #include "coursegate/db/transaction.hpp"
