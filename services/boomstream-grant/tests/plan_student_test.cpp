@@ -257,3 +257,12 @@ TEST_CASE("a subscription shared by two courses uses the key of the course that 
     REQUIRE(p.buyers.added.size() == 1);
     CHECK(p.buyers.added[0].row.course_id == 8);
 }
+
+TEST_CASE("a response from Boomstream does not make a backfill grant urgent")
+{
+    one_lesson w(courses::rule_kind::on_enrollment, call_priority::fresh);
+    w.anna.is_for_response = GENERATE(false, true);
+    w.given_grant(grant_state::pending, call_priority::backfill);
+    w.given_buyer({.course_id = 7, .priority = call_priority::backfill, .due_at = now});
+    CHECK(w.make_plan().buyers.rescheduled.empty() == w.anna.is_for_response);
+}

@@ -80,9 +80,10 @@ struct grant
 
     grant_key key() const { return {{course_id, lesson_id}, subscription_code}; }
     bool is_active() const { return state != grant_state::revoked && !closing; }
-    bool is_confirmed() const { return state == grant_state::confirmed && !closing; }
+    bool is_confirmed() const { return state == grant_state::confirmed && !closing; } // and is to stay so
     bool awaits_call() const { return state == grant_state::pending || state == grant_state::failed; }
 
+    // A grant *has* what the student is to get, and *plays* the part of it that Boomstream has confirmed.
     bool has_video(const std::string& video) const { return std::ranges::count(videos, video) > 0; }
     bool has_scope(const std::string& scope) const { return std::ranges::count(scopes, scope) > 0; }
     bool plays_scope(const std::string& scope) const

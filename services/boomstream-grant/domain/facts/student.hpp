@@ -66,7 +66,8 @@ BOOST_DESCRIBE_STRUCT(published_verdict, (), (open, reason, detail, is_undeliver
 struct student_record
 {
     student_account account{};
-    call_priority priority = call_priority::fresh;      // of the change that makes us plan the student
+    call_priority priority = call_priority::fresh; // of the student's mark; fresh without one
+    bool is_for_response = false; // The plan follows a response from Boomstream, and not a mark.
     std::map<std::int64_t, course_progress> progress{}; // by course
     std::vector<pending_request> requests{};
 
@@ -88,7 +89,9 @@ struct plan_facts
     const student_record& student;
     const course_map& courses; // all that concern the student
     base::time_point now;
-    grant_map grants; // the student's, with the outcomes of the latest calls: see refresh_grants()
+    // `student.grants` are the rows as they are stored, and only diff_grants() compares with those. These are the same
+    // grants after the latest responses (refresh_grants()), so they say what plays now.
+    grant_map current_grants;
 
     // Null if the course is no longer in the catalog.
     const course_settings* find_course(std::int64_t course_id) const

@@ -13,9 +13,9 @@ std::vector<unlock_conditions> list_all_lessons(
     const plan_facts& facts, const course_settings& course, const courses::held_lessons& held)
 {
     std::set<std::int64_t> unlisted;
-    for (const auto& [key, stored] : facts.grants)
-        if (stored.course_id == course.id)
-            unlisted.insert(stored.lesson_id);
+    for (const auto& [key, existing] : facts.current_grants)
+        if (existing.course_id == course.id)
+            unlisted.insert(existing.lesson_id);
     for (const auto lesson_id : course.media | std::views::keys)
         unlisted.insert(lesson_id);
     for (const auto lesson_id : held | std::views::keys)
@@ -55,8 +55,8 @@ courses::student_status verdict_input(const plan_facts& facts, std::int64_t cour
         auto& status = student.lessons.emplace_back();
         status.passed = progress.passed.contains(lesson.lesson_id);
         status.in_review = progress.in_review_since.contains(lesson.lesson_id);
-        status.confirmed =
-            std::ranges::any_of(grants_of(facts.grants, {course_id, lesson.lesson_id}), &grant::is_confirmed);
+        status.confirmed = std::ranges::any_of(
+            grants_of(facts.current_grants, {course_id, lesson.lesson_id}), &grant::is_confirmed);
         courses::apply_history(held, lesson.lesson_id, status);
     }
     return student;

@@ -1,5 +1,6 @@
 #include "domain/plan/diff_buyers.hpp"
 
+#include <limits>
 #include <utility>
 
 // Each function here changes one scope's buyers in memory, and notes that in `changes`.
@@ -47,7 +48,7 @@ void reopen_closing_buyer(
         };
         return !closing.is_in_flight() && !closing.is_uncertain &&
                closing.boom_code_version == code_version &&
-               (wanted.is_verified || std::ranges::any_of(wanted.users, is_of_its_course));
+               (wanted.keys.is_verified || std::ranges::any_of(wanted.users, is_of_its_course));
     });
     if (kept == buyers.closing.end())
         return;
@@ -61,8 +62,7 @@ void reopen_closing_buyer(
 void update_expiry(
     const plan_facts& facts, const wanted_buyer& wanted, buyer& existing, buyer_changes& changes)
 {
-    const auto ends_at =
-        has_dead_key(facts, existing.course_id) ? wanted.ends_at : wanted.ends_at_for_working_keys;
+    const auto ends_at = expiry_of(facts, wanted, existing.course_id);
     if (ends_at && *ends_at != existing.ends_at)
         changes.new_expiries[existing.buyer_id] = existing.ends_at = *ends_at;
 }
@@ -74,8 +74,8 @@ void reschedule_waiting_buyer(const plan_facts& facts, const wanted_buyer& wante
         waiting.buyer_id, priority == call_priority::fresh ? priority : waiting.priority, waiting.boom_media};
     next.is_due_now =
         wanted.retry == retry_mode::now || (wanted.retry == retry_mode::if_given_up && !waiting.due_at);
-    if (waiting.scope == whole_group && wanted.added_for->retry != retry_mode::after_backoff)
-        next.boom_media = wanted.added_for->row.boom_media;
+    if (waiting.scope == whole_group && wanted.keys.added_for->retry != retry_mode::after_backoff)
+        next.boom_media = wanted.keys.added_for->row.boom_media;
     if (!next.is_due_now && next.priority == waiting.priority && next.boom_media == waiting.boom_media)
         return;
     if (next.is_due_now) {
@@ -88,15 +88,14 @@ void reschedule_waiting_buyer(const plan_facts& facts, const wanted_buyer& wante
 buyer make_buyer(const plan_facts& facts, const scope_key& key, const wanted_buyer& wanted,
     call_priority priority, const base::uuid& buyer_id)
 {
-    const auto& first_user = wanted.added_for->row;
+    const auto& first_user = wanted.keys.added_for->row;
     return {.buyer_id = buyer_id,
         .course_id = first_user.course_id,
         .subscription_code = key.subscription,
         .scope = key.scope,
         .boom_media = key.scope == whole_group ? first_user.boom_media : key.scope,
         .boom_code_version = facts.student.account.boom_code_version,
-        .ends_at =
-            *(has_dead_key(facts, first_user.course_id) ? wanted.ends_at : wanted.ends_at_for_working_keys),
+        .ends_at = *expiry_of(facts, wanted, first_user.course_id),
         .priority = priority,
         .due_at = facts.now};
 }
@@ -107,18 +106,19 @@ void provide_buyer(const plan_facts& facts, const scope_key& key, const wanted_b
     const int code_version = facts.student.account.boom_code_version;
     // A course that may never make its call must not hold up another with the same video.
     if (has_waiting_buyer(buyers) && (buyers.incoming->boom_code_version != code_version ||
-                                         !wanted.callers.contains(buyers.incoming->course_id)))
+                                         !wanted.keys.callers.contains(buyers.incoming->course_id)))
         discard_waiting_buyer(buyers, changes);
-    if (!wanted.revoked_by_course)
+    if (!wanted.keys.revoked_by_course)
         reopen_closing_buyer(wanted, code_version, buyers, changes);
     else if (buyers.live) {
-        hand_over(*buyers.live, *wanted.revoked_by_course, changes);
+        hand_over(*buyers.live, *wanted.keys.revoked_by_course, changes);
         close_buyer(buyers.live, call_priority::fresh, buyers, changes);
     }
 
     if (buyers.live) {
-        if (wanted.is_verified && wanted.added_for && !wanted.owners.contains(buyers.live->course_id))
-            hand_over(*buyers.live, wanted.added_for->row.course_id, changes);
+        if (wanted.keys.is_verified && wanted.keys.added_for &&
+            !wanted.keys.owners.contains(buyers.live->course_id))
+            hand_over(*buyers.live, wanted.keys.added_for->row.course_id, changes);
         update_expiry(facts, wanted, *buyers.live, changes);
     }
 
@@ -129,7 +129,7 @@ void provide_buyer(const plan_facts& facts, const scope_key& key, const wanted_b
         reschedule_waiting_buyer(facts, wanted, priority, *buyers.incoming, changes);
     if (buyers.incoming)
         update_expiry(facts, wanted, *buyers.incoming, changes);
-    else if (wanted.added_for && (!buyers.live || has_old_code)) {
+    else if (wanted.keys.added_for && (!buyers.live || has_old_code)) {
         buyers.incoming = make_buyer(facts, key, wanted, priority, new_id());
         changes.added.push_back({*buyers.incoming});
     }
@@ -138,7 +138,7 @@ void provide_buyer(const plan_facts& facts, const scope_key& key, const wanted_b
 void remove_buyers(const wanted_buyer& wanted, scope_buyers& buyers, buyer_changes& changes)
 {
     if (buyers.live)
-        close_buyer(buyers.live, wanted.deletion_priority, buyers, changes);
+        close_buyer(buyers.live, wanted.priority, buyers, changes);
     if (has_waiting_buyer(buyers))
         discard_waiting_buyer(buyers, changes);
 }
@@ -153,8 +153,7 @@ void order_new_buyers(const wanted_buyer_map& wanted, std::vector<new_buyer>& ad
     };
     std::ranges::stable_sort(added, {}, [&](const new_buyer& one) {
         auto grants = new_grants_of(one);
-        return std::pair(
-            grants.empty(), grants.empty() ? nullptr : grants.front()); // all point into one vector
+        return grants.empty() ? std::numeric_limits<std::size_t>::max() : grants.front()->position;
     });
     std::map<std::int64_t, std::int64_t> first_purchased_lessons; // by course
     for (auto& one : added) {
@@ -183,8 +182,8 @@ buyer_changes diff_buyers(const plan_facts& facts, const wanted_buyer_map& wante
         else
             remove_buyers(target, buyers, changes);
         for (auto& closing : buyers.closing)
-            if (target.deleting_course && has_dead_key(facts, closing.course_id))
-                hand_over(closing, *target.deleting_course, changes);
+            if (target.keys.deleting_course && has_dead_key(facts, closing.course_id))
+                hand_over(closing, *target.keys.deleting_course, changes);
 
         if (!buyers.live && (!buyers.closing.empty() || (!is_needed && buyers.incoming)))
             changes.closing_scopes.insert(key);

@@ -54,7 +54,7 @@ grant_changes diff_grants(const plan_facts& facts, const grant_targets& targets,
         if (changes.after.contains(key))
             continue;
         const auto* revoked = find_value(targets.revocations, key);
-        auto row = with_state_of_unwanted(facts.grants.at(key), revoked, buyers, facts.now);
+        auto row = with_state_of_unwanted(facts.current_grants.at(key), revoked, buyers, facts.now);
         if (row && needs_event(&stored, *row))
             changes.events.push_back({*row, revoked ? revoked->message_to_student : std::nullopt});
         // An undone request leaves no trace, as if it had never been made.

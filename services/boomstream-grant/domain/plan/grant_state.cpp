@@ -81,7 +81,7 @@ grant with_state_of_buyers(grant row, const buyer_map& buyers, base::time_point 
         waiting && waiting->failures + waiting->unsent_count > 0 ? waiting->due_at : std::nullopt;
     if (state != grant_state::requested) // during a retry, pages go on showing why it is needed
         row.provider_reason = waiting ? waiting->reason : std::nullopt;
-    if (state == grant_state::confirmed && found.live && row.buyer_id != found.live->buyer_id) {
+    if (state == grant_state::confirmed && found.live) {
         row.buyer_id = found.live->buyer_id;
         row.end_date = found.live->end_date;
     }

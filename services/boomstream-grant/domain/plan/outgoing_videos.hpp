@@ -1,14 +1,14 @@
 // Replacing a video, or moving it to another lesson or subscription, takes nothing from a student before its successor
-// works for them. The reasons are in decision 110.
+// works for them. See docs/development/decisions/0110-earned-videos.md.
 #pragma once
 
 #include "domain/plan/decide_lessons.hpp"
 
 namespace coursegate::boomstream_grant {
 
-// Adds to `wanted` the videos of `stored` whose successors do not play yet, with their scopes. Returns whether there are
+// Adds to `wanted` the videos of `existing` whose successors do not play yet, with their scopes. Returns whether there are
 // any.
 bool keep_outgoing_videos(
-    const plan_facts& facts, const lesson_decisions& lessons, const grant& stored, grant& wanted);
+    const plan_facts& facts, const lesson_decisions& lessons, const grant& existing, grant& wanted);
 
 } // namespace coursegate::boomstream_grant

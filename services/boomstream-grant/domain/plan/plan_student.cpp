@@ -17,7 +17,32 @@ std::map<lesson_key, published_verdict> changed_verdicts(
     return changed;
 }
 
-// No event announces these times.
+// A grant that may not use another course's buyer lacks that scope, and nothing tells us when the buyer is gone. It
+// waits as long again as it has waited so far, because a course that names a foreign subscription may wait forever.
+std::optional<base::time_point> recheck_for_missing_scope(
+    const wanted_grant& wanted, const grant& after, base::time_point now)
+{
+    if (after.scopes == wanted.row.scopes)
+        return std::nullopt;
+    const auto waited = now - std::min(after.queued_at, now);
+    return now + waited + 1s;
+}
+
+// An outgoing video goes in the first plan that begins with its successor playing. Usually the successor's response
+// brings that plan. But this plan may have given the successor a buyer that exists already, and then no response comes.
+bool has_started_successor(
+    const plan_facts& facts, const grant_targets& targets, const grant_map& grants_after)
+{
+    const auto has_new_scopes = [&](const wanted_grant& wanted) {
+        const auto key = wanted.row.key();
+        return grants_after.at(key).playable_scopes !=
+               value_or_empty(facts.current_grants, key).playable_scopes;
+    };
+    return std::ranges::any_of(targets.wanted, &wanted_grant::awaits_successor) &&
+           std::ranges::any_of(targets.wanted, has_new_scopes);
+}
+
+// The earliest change that no event will announce.
 std::optional<base::time_point> next_recheck(const plan_facts& facts, const lesson_decisions& lessons,
     const grant_targets& targets, const grant_map& grants_after)
 {
@@ -33,18 +58,10 @@ std::optional<base::time_point> next_recheck(const plan_facts& facts, const less
     }
     for (const auto& lesson : lessons)
         recheck_at(lesson.verdict.opens_at);
-
-    const bool awaits_successor = std::ranges::any_of(targets.wanted, &wanted_grant::awaits_successor);
-    for (const auto& wanted : targets.wanted) {
-        const auto key = wanted.row.key();
-        const auto& after = grants_after.at(key);
-        // It may not use another course's buyer. The pauses double, because that may never change.
-        if (after.scopes != wanted.row.scopes)
-            recheck_at(facts.now + (facts.now - std::min(after.queued_at, facts.now)) + 1s);
-        // It plays without a call of its own, so no response will tell the video that it replaces to go.
-        if (awaits_successor && after.playable_scopes != value_or_empty(facts.grants, key).playable_scopes)
-            recheck_at(facts.now + 1s);
-    }
+    for (const auto& wanted : targets.wanted)
+        recheck_at(recheck_for_missing_scope(wanted, grants_after.at(wanted.row.key()), facts.now));
+    if (has_started_successor(facts, targets, grants_after))
+        recheck_at(facts.now + 1s);
     return earliest;
 }
 

@@ -104,21 +104,22 @@ wanted_grant restarted_grant(const plan_facts& facts, const lesson_decision& les
     return {.row = std::move(row), .awaited_in = call_priority::fresh, .retry = retry_mode::now};
 }
 
-wanted_grant continued_grant(const plan_facts& facts, const lesson_decision& lesson, const grant& stored,
+wanted_grant continued_grant(const plan_facts& facts, const lesson_decision& lesson, const grant& existing,
     const std::string& first_video)
 {
-    const auto terms = terms_of(facts, lesson, stored.subscription_code);
-    wanted_grant wanted{.row = stored};
+    const auto terms = terms_of(facts, lesson, existing.subscription_code);
+    wanted_grant wanted{.row = existing};
     update_cause(wanted.row, lesson, terms.cause, facts.now);
-    if (stored.awaits_call() && terms.priority == call_priority::fresh)
+    // A response is no news about the lesson, so it makes nothing more urgent.
+    if (existing.awaits_call() && terms.priority == call_priority::fresh && !facts.student.is_for_response)
         wanted.row.priority = call_priority::fresh;
-    if (stored.closing) // unlocked again, perhaps too late to keep its buyers
+    if (existing.closing) // unlocked again, perhaps too late to keep its buyers
         wanted.awaited_in = call_priority::fresh;
-    else if (!stored.is_confirmed())
+    else if (!existing.is_confirmed())
         wanted.awaited_in = wanted.row.priority;
     const auto& request = lesson.held.decision;
-    if (stored.state == grant_state::failed &&
-        (stored.boom_media != first_video || (request && request->requested_at > stored.failed_at)))
+    if (existing.state == grant_state::failed &&
+        (existing.boom_media != first_video || (request && request->requested_at > existing.failed_at)))
         wanted.retry = retry_mode::now;
     return wanted;
 }
@@ -126,13 +127,13 @@ wanted_grant continued_grant(const plan_facts& facts, const lesson_decision& les
 wanted_grant delivering_grant(
     const plan_facts& facts, const lesson_decision& lesson, const subscription_videos& current)
 {
-    const auto* stored = find_value(facts.grants, {lesson.key, current.subscription});
+    const auto* existing = find_value(facts.current_grants, {lesson.key, current.subscription});
     const auto& first_video = current.videos.front();
     wanted_grant wanted;
-    if (stored && stored->state != grant_state::revoked)
-        wanted = continued_grant(facts, lesson, *stored, first_video);
-    else if (stored && stored->revocation_kind == revocation_kind::manual)
-        wanted = restarted_grant(facts, lesson, *stored);
+    if (existing && existing->state != grant_state::revoked)
+        wanted = continued_grant(facts, lesson, *existing, first_video);
+    else if (existing && existing->revocation_kind == revocation_kind::manual)
+        wanted = restarted_grant(facts, lesson, *existing);
     else // a grant that has ended by itself is replaced
         wanted = new_grant(facts, lesson, current.subscription);
 
@@ -167,37 +168,44 @@ bool has_left_subscription(const course_settings& course, const std::string& sub
     return !course.media.empty();
 }
 
-// `has_successor`: the lesson's videos are being delivered through other subscriptions.
-wanted_grant kept_grant(
-    const plan_facts& facts, const lesson_decision& lesson, const grant& stored, bool has_successor)
+// While the course is closed for the student, the grant remembers its videos, and needs no buyers.
+grant suspended_grant(const course_settings& course, grant row)
 {
-    const auto& course = *facts.courses.at(stored.course_id);
-    const auto current_videos = course.videos_of(stored.lesson_id);
-    wanted_grant wanted{.row = stored, .awaits_successor = has_successor};
-    auto& row = wanted.row;
+    row.videos = course.videos_of(row.lesson_id);
+    row.scopes.clear();
+    return row;
+}
+
+// The scopes of a kept grant whose `videos` are up to date.
+std::vector<std::string> kept_scopes(const course_settings& course, const grant& row, bool has_successor)
+{
+    const auto type = course.type_of(row.subscription_code);
+    // It was suspended, or could not share a buyer. It gets buyers again, unless another grant is about to replace it.
+    if (row.scopes.empty() && !row.videos.empty())
+        return has_successor || type == subscription_type::unknown ? row.scopes
+                                                                   : scopes_for(type, row.videos);
+    // A group's code is kept for the lesson's next video, as long as the course uses that group.
+    const bool is_group_abandoned =
+        row.videos.empty() && has_left_subscription(course, row.subscription_code);
+    if (row.has_scope(whole_group) && type != subscription_type::single && !is_group_abandoned)
+        return row.scopes;
+    return row.videos;
+}
+
+// `has_successor`: the lesson's videos are being delivered through other subscriptions.
+wanted_grant kept_grant(const plan_facts& facts, const lesson_decision& lesson, grant row, bool has_successor)
+{
+    const auto& course = *facts.courses.at(row.course_id);
+    if (lesson.verdict.action == access_action::suspend)
+        return {.row = suspended_grant(course, std::move(row))};
     if (lesson.verdict.basis && lesson.verdict.missing)
         update_cause(row, lesson, lesson.origin.cause, facts.now);
-    if (facts.student.progress_in(course.id).closed_at) {
-        row.videos = current_videos;
-        row.scopes.clear();
-        return wanted;
-    }
-
     // A video that has left the lesson may belong to a locked lesson by now.
+    const auto lesson_videos = course.videos_of(row.lesson_id);
     std::erase_if(
-        row.videos, [&](const std::string& video) { return std::ranges::count(current_videos, video) == 0; });
-    const auto type = course.type_of(row.subscription_code);
-    if (row.scopes.empty() && !row.videos.empty()) { // the course was closed, and has been reopened
-        if (!has_successor && type != subscription_type::unknown)
-            row.scopes = scopes_for(type, row.videos);
-        return wanted;
-    }
-    const bool keeps_group_code =
-        row.has_scope(whole_group) && type != subscription_type::single &&
-        !(row.videos.empty() && has_left_subscription(course, row.subscription_code));
-    if (!keeps_group_code)
-        row.scopes = row.videos;
-    return wanted;
+        row.videos, [&](const std::string& video) { return std::ranges::count(lesson_videos, video) == 0; });
+    row.scopes = kept_scopes(course, row, has_successor);
+    return {.row = std::move(row), .awaits_successor = has_successor};
 }
 
 std::vector<wanted_grant> grants_for_lesson(const plan_facts& facts, const lesson_decision& lesson)
@@ -214,10 +222,10 @@ std::vector<wanted_grant> grants_for_lesson(const plan_facts& facts, const lesso
     if (has_successor && std::ranges::all_of(grants, plays_all_scopes) &&
         std::ranges::none_of(course.media.at(lesson.key.lesson_id), &courses::media_part::awaits_replacement))
         return grants;
-    for (const auto& stored : grants_of(facts.grants, lesson.key)) {
-        const auto is_same = [&](const wanted_grant& wanted) { return wanted.row.key() == stored.key(); };
-        if (stored.is_confirmed() && std::ranges::none_of(grants, is_same))
-            grants.push_back(kept_grant(facts, lesson, stored, has_successor));
+    for (const auto& existing : grants_of(facts.current_grants, lesson.key)) {
+        const auto is_same = [&](const wanted_grant& wanted) { return wanted.row.key() == existing.key(); };
+        if (existing.is_confirmed() && std::ranges::none_of(grants, is_same))
+            grants.push_back(kept_grant(facts, lesson, existing, has_successor));
     }
     return grants;
 }
@@ -225,7 +233,7 @@ std::vector<wanted_grant> grants_for_lesson(const plan_facts& facts, const lesso
 // --- Revocations ---
 
 revocation explain_revocation(
-    const student_record& student, const lesson_decision& lesson, const grant& stored)
+    const student_record& student, const lesson_decision& lesson, const grant& existing)
 {
     using enum revocation_kind;
     constexpr auto nobody = "rules";
@@ -233,13 +241,13 @@ revocation explain_revocation(
         return {no_rule, nobody, std::string(texts::say("The account was deleted."))};
     if (const auto& lock = lesson.held.decision)
         return {manual, lock->actor, lock->reason, lock->message_to_student};
-    if (lesson.verdict.has_lost_access && stored.entitled_by)
-        return {entitlement_ended, *stored.entitled_by,
+    if (lesson.verdict.has_lost_access && existing.entitled_by)
+        return {entitlement_ended, *existing.entitled_by,
             std::string(texts::say("The entitlement that granted access has ended."))};
-    if (stored.cause == grant_cause::manual)
-        for (const auto& request : student.progress_in(stored.course_id).history.requests)
+    if (existing.cause == grant_cause::manual)
+        for (const auto& request : student.progress_in(existing.course_id).history.requests)
             if (request.is_undone && request.kind == courses::manual_request_kind::grant &&
-                request.lesson_id == stored.lesson_id)
+                request.lesson_id == existing.lesson_id)
                 return {undone, request.actor,
                     std::string(texts::say("The request that granted access was undone."))};
     return {no_rule, nobody, std::string(texts::say("No access rule unlocks the lesson."))};
@@ -256,17 +264,17 @@ revocation recorded_revocation(const grant& closing, const std::optional<courses
 
 // For a grant that is not wanted.
 std::optional<revocation> revocation_of(
-    const student_record& student, const lesson_decision& lesson, const grant& stored)
+    const student_record& student, const lesson_decision& lesson, const grant& existing)
 {
-    if (stored.closing)
-        return recorded_revocation(stored, lesson.held.decision);
+    if (existing.closing)
+        return recorded_revocation(existing, lesson.held.decision);
     if (lesson.verdict.action != access_action::revoke)
         return std::nullopt;
-    auto revoked = explain_revocation(student, lesson, stored);
+    auto revoked = explain_revocation(student, lesson, existing);
     // The student never had a grant that still waits. Only a lock leaves a trace of it, for the staff who set the lock.
-    const bool needs_change = stored.state == grant_state::revoked
+    const bool needs_change = existing.state == grant_state::revoked
                                   ? revoked.kind == revocation_kind::undone
-                                  : !stored.awaits_call() || revoked.kind == revocation_kind::manual;
+                                  : !existing.awaits_call() || revoked.kind == revocation_kind::manual;
     return needs_change ? std::optional(std::move(revoked)) : std::nullopt;
 }
 
@@ -277,16 +285,17 @@ grant_targets wanted_grants(const plan_facts& facts, const lesson_decisions& les
     grant_targets targets;
     for (const auto& lesson : lessons) {
         auto grants = grants_for_lesson(facts, lesson);
-        for (const auto& stored : grants_of(facts.grants, lesson.key)) {
+        for (const auto& existing : grants_of(facts.current_grants, lesson.key)) {
             const auto wanted = std::ranges::find(
-                grants, stored.key(), [](const wanted_grant& candidate) { return candidate.row.key(); });
+                grants, existing.key(), [](const wanted_grant& candidate) { return candidate.row.key(); });
             if (wanted != grants.end())
-                wanted->awaits_successor |= keep_outgoing_videos(facts, lessons, stored, wanted->row);
-            else if (auto revoked = revocation_of(facts.student, lesson, stored))
-                targets.revocations.emplace(stored.key(), std::move(*revoked));
+                wanted->awaits_successor |= keep_outgoing_videos(facts, lessons, existing, wanted->row);
+            else if (auto revoked = revocation_of(facts.student, lesson, existing))
+                targets.revocations.emplace(existing.key(), std::move(*revoked));
         }
         for (auto& wanted : grants) {
             wanted.ends_at = lesson.verdict.ends_at;
+            wanted.position = targets.wanted.size();
             targets.wanted.push_back(std::move(wanted));
         }
     }

@@ -26,6 +26,7 @@ struct wanted_grant
     // Set while the student waits for the lesson. Any other buyer that it needs, as for a new video, is backfill.
     std::optional<call_priority> awaited_in{};
     retry_mode retry = retry_mode::after_backoff;
+    std::size_t position = 0;      // in grant_targets::wanted
     bool is_scheduled = false;     // it is new, and the lesson has waited for its date
     bool awaits_successor = false; // it keeps a video only until another one plays
 

@@ -5,6 +5,7 @@
 #include "storage/planning/deleted_accounts.hpp"
 #include "storage/planning/plan_writer.hpp"
 #include "storage/planning/student_batch.hpp"
+#include "storage/students/dirty_students.hpp"
 
 #include <algorithm>
 
@@ -23,11 +24,12 @@ std::set<call_priority> plan_and_write(db::transaction& tx, const base::keyring&
 }
 
 void plan_again(db::transaction& tx, settings_cache& settings, const base::keyring& keys,
-    const student_priorities& students)
+    const std::vector<base::uuid>& user_ids)
 {
-    auto batch = load_locked_students(tx, settings, students);
+    auto batch = load_locked_students(tx, settings, user_ids);
     for (const auto queue : plan_and_write(tx, keys, batch))
         wake_queue(tx, queue);
+    prioritize_awaited_lessons(tx, user_ids);
 }
 
 void wake_both_queues(db::transaction& tx)
@@ -66,10 +68,10 @@ key_health_changes settle_calls(db::transaction& tx, settings_cache& settings, c
     const std::vector<call_outcome>& results, const std::set<std::int64_t>& recently_healthy)
 {
     auto key_health = save_call_results(tx, results, recently_healthy);
-    student_priorities students;
+    std::vector<base::uuid> user_ids;
     for (const auto& result : results)
-        students.emplace(result.made.user_id, result.made.priority);
-    plan_again(tx, settings, keys, students);
+        user_ids.push_back(result.made.user_id);
+    plan_again(tx, settings, keys, user_ids);
     if (std::ranges::any_of(results, may_make_call_due))
         wake_both_queues(tx);
     return key_health;
@@ -79,8 +81,8 @@ int settle_expired_calls(db::transaction& tx, settings_cache& settings, const ba
     const std::vector<base::uuid>& awaited)
 {
     const auto requeued = requeue_unknown_outcome_calls(tx, keys, awaited);
-    if (!requeued.students.empty()) {
-        plan_again(tx, settings, keys, requeued.students);
+    if (!requeued.user_ids.empty()) {
+        plan_again(tx, settings, keys, requeued.user_ids);
         wake_both_queues(tx);
     }
     return requeued.count;

@@ -19,7 +19,8 @@ workers::workers(worker_context& context, async::loops& loops, std::function<voi
       backfill_{
           call_priority::backfill, loops.add("backfill priority", [this] { return poll_queue(backfill_); })},
       results_(context.executor, 200,
-          [this](std::vector<call_outcome> results) { return save_results(std::move(results)); })
+          [this](std::vector<call_outcome> results) { return save_results(std::move(results)); },
+          {.isolate_failures = true})
 {
     // A queue that returns unused permits must not wake itself: it would take them again before the other
     // queue's transaction ends. With one database connection, that would repeat forever.

@@ -78,10 +78,12 @@ constexpr db::statement select_call_parameters{"access.select_call_parameters", 
     left join subscription_lists l using (subscription_code)
     where b.buyer_id = any($1::uuid[]))"};
 
-// Checks again for a call in flight for the same student and subscription: the first check ran before the student's
-// row was locked. The first call decides whether the buyer has an alias, and the alias changes only while Boomstream
-// refuses to add it. A probe without a result may have been refused for its placeholder address, so the alias then
-// stays in the student's own domain.
+// Checks again for a call in flight for the same scope, because the first check ran before the student was locked.
+//
+// It also fixes the buyer's email address, which must not change while a call may have reached Boomstream. The buyer
+// gets an alias (domain/synthetic_emails.hpp) if the student has no usable address, or if no probe has shown that one
+// address can hold several codes. `alias_domain` is the site's placeholder domain, or '' for a subaddress of the student's.
+// That is for a probe without a result, which Boomstream may have refused because of the placeholder.
 // $1 buyers, $2 the numbers of their last calls, $3 milliseconds of the claim, $4 the domain of placeholders, $5 the
 // buyers whose student has no usable address
 const std::string mark_in_flight_sql = fmt::format(R"(
@@ -147,7 +149,8 @@ constexpr db::statement postpone_calls{"access.postpone_calls", R"(
         unsent_count = unsent_count + 1
     where buyer_id = any($1::uuid[]) and request_deadline is null)"};
 
-// From here on their lessons stay unlocked, even if the call fails.
+// The one change of state that no plan makes; the next plan would find the same. From here on, these lessons stay
+// unlocked even if the call fails.
 constexpr db::statement mark_grants_requested{"access.mark_grants_requested", R"(
     with requested as (
       update grants g

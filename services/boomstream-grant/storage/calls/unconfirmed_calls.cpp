@@ -54,7 +54,7 @@ constexpr db::statement select_unresolved{"access.select_unresolved", R"(
       ) as buyers)"};
 
 constexpr db::statement select_expired{"access.select_expired", R"(
-    select buyer_id, call_number, user_id, priority, hash_ciphertext
+    select buyer_id, call_number, user_id, hash_ciphertext
     from buyers
     where request_deadline <= now() and buyer_id <> all($1::uuid[]))"};
 
@@ -115,19 +115,17 @@ requeued_calls requeue_unknown_outcome_calls(
     db::transaction& tx, const base::keyring& keys, const std::vector<base::uuid>& awaited)
 {
     requeued_calls requeued;
-    std::vector<base::uuid> user_ids;
     db::bulk_write writes{repeat_calls, give_up_calls};
     for (const auto& row : tx.exec(select_expired, awaited)) {
-        user_ids.push_back(get<base::uuid>(row, "user_id"));
-        requeued.students.emplace(user_ids.back(), get<call_priority>(row, "priority"));
+        requeued.user_ids.push_back(get<base::uuid>(row, "user_id"));
         const bool can_repeat = has_readable_code(row, keys);
         requeued.count += can_repeat ? 1 : 0;
         writes.add(can_repeat ? repeat_calls : give_up_calls,
             {{"buyer_id", get<base::uuid>(row, "buyer_id")}, {"call_number", get<int>(row, "call_number")},
                 {"reason", unreadable_code}});
     }
-    if (!user_ids.empty()) {
-        tx.exec(lock_students, user_ids);
+    if (!requeued.user_ids.empty()) {
+        tx.exec(lock_students, requeued.user_ids);
         db::exec_by_key(tx, "access.requeue_calls", writes.queries());
     }
     return requeued;

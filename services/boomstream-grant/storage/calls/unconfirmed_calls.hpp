@@ -7,8 +7,8 @@
 #pragma once
 
 #include "coursegate/base/keyring.hpp"
+#include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
-#include "storage/students/dirty_students.hpp"
 
 #include <vector>
 
@@ -26,7 +26,7 @@ db::due_condition work_is_unresolved(); // any of it, for pool::wake_when
 struct requeued_calls
 {
     int count = 0;
-    student_priorities students; // They are locked, and the caller plans them again.
+    std::vector<base::uuid> user_ids; // These students are locked, and the caller plans them again.
 };
 // Makes the calls of unknown outcome due whose request_deadline has passed. A crash before the commit changes nothing.
 // `awaited`: buyers whose responses this process has yet to receive or store. They are left out, because their

@@ -6,8 +6,8 @@
 namespace coursegate::boomstream_grant {
 
 // Deletes the unlocks of the batch's erased accounts, and of those merged into them, unless a Stepik ID has taken them to
-// another account. Erases the reasons and the explanations for students. It runs in the round that holds the students'
-// locks, so after a crash the students are still marked.
+// another account. Erases the reasons and the explanations for students. The transaction must hold the students'
+// locks. After a crash, their marks or calls are still there.
 void forget_deleted_accounts(db::transaction& tx, const student_batch& batch);
 
 } // namespace coursegate::boomstream_grant

@@ -112,21 +112,20 @@ claimed_students claim_dirty_students(
         results = db::exec_by_key(tx, "access.read_students", student_queries());
         requeue_locked_students(tx, marks, results.front(), claimed);
     }
-    student_priorities priorities;
-    for (const auto& user_id : claimed.user_ids)
-        priorities.emplace(user_id, priority);
-    claimed.batch = read_student_batch(tx, settings, results, priorities);
+    claimed.batch = read_student_batch(tx, settings, results, priority);
     refuse_requests_without_account(tx, claimed);
     return claimed;
 }
 
 student_batch load_locked_students(
-    db::transaction& tx, settings_cache& settings, const student_priorities& students)
+    db::transaction& tx, settings_cache& settings, const std::vector<base::uuid>& user_ids)
 {
-    const auto user_ids = students | std::views::keys;
-    const auto results =
-        name_and_read(tx, {name_students, {std::vector(user_ids.begin(), user_ids.end())}}).second;
-    return read_student_batch(tx, settings, results, students);
+    const auto results = name_and_read(tx, {name_students, {user_ids}}).second;
+    // This plan may see a change whose event is still on its way. The student may be waiting for that.
+    auto batch = read_student_batch(tx, settings, results, call_priority::fresh);
+    for (auto& [user_id, student] : batch.students)
+        student.record.is_for_response = true;
+    return batch;
 }
 
 } // namespace coursegate::boomstream_grant

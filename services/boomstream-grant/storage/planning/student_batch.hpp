@@ -18,8 +18,8 @@ struct claimed_students
 claimed_students claim_dirty_students(
     db::transaction& tx, settings_cache& settings, call_priority priority, int limit);
 
-// For students whom this transaction has locked already. Their marks stay.
+// For students whom this transaction has locked to store responses. Their marks stay.
 student_batch load_locked_students(
-    db::transaction& tx, settings_cache& settings, const student_priorities& students);
+    db::transaction& tx, settings_cache& settings, const std::vector<base::uuid>& user_ids);
 
 } // namespace coursegate::boomstream_grant

@@ -124,7 +124,7 @@ constexpr db::statement select_decisions{"access.select_decisions", R"(
     from lesson_decisions
     where user_id = any (array(table named_students)))"};
 
-void read_accounts(const pqxx::result& rows, const student_priorities& priorities, student_batch& batch)
+void read_accounts(const pqxx::result& rows, call_priority unmarked, student_batch& batch)
 {
     for (const auto& row : rows) {
         if (!get<bool>(row, "has_account"))
@@ -139,8 +139,7 @@ void read_accounts(const pqxx::result& rows, const student_priorities& prioritie
             .has_code = get<bool>(row, "has_code"),
             .boom_code_version = get<int>(row, "boom_code_version"),
             .linked_at = is_relinked ? batch.now : get<base::time_point>(row, "linked_at")};
-        student.record.priority =
-            get_optional<call_priority>(row, "marked_priority").value_or(priorities.at(user_id));
+        student.record.priority = get_optional<call_priority>(row, "marked_priority").value_or(unmarked);
         student.record.recheck_at = get_optional<base::time_point>(row, "recheck_at");
         student.is_row_outdated = is_relinked || get<bool>(row, "reconciled_long_ago");
     }
@@ -267,7 +266,7 @@ std::vector<db::query> student_queries()
 }
 
 student_batch read_student_batch(db::transaction& tx, settings_cache& settings,
-    const std::vector<pqxx::result>& results, const student_priorities& priorities)
+    const std::vector<pqxx::result>& results, call_priority unmarked)
 {
     student_batch batch;
     batch.courses = parse_course_rows(results.back());
@@ -278,7 +277,7 @@ student_batch read_student_batch(db::transaction& tx, settings_cache& settings,
                 student != batch.students.end())
                 read_row(row, student->second);
     };
-    read_accounts(*next_result++, priorities, batch);
+    read_accounts(*next_result++, unmarked, batch);
     read_next(read_history);
     read_progress(*next_result++, batch);
     read_next(read_entitlements);

@@ -5,7 +5,6 @@
 #include "domain/facts/student.hpp"
 #include "storage/courses/course_settings.hpp"
 #include "storage/planning/access_codes.hpp"
-#include "storage/students/dirty_students.hpp"
 
 namespace coursegate::boomstream_grant {
 
@@ -28,8 +27,8 @@ struct student_batch
 // other transaction holds.
 std::vector<db::query> student_queries();
 
-// `results` are those of student_queries(). A student has the priority of their mark, or else that in `priorities`.
+// `results` are those of student_queries(). A student has the priority of their mark, or else `unmarked`.
 student_batch read_student_batch(db::transaction& tx, settings_cache& settings,
-    const std::vector<pqxx::result>& results, const student_priorities& priorities);
+    const std::vector<pqxx::result>& results, call_priority unmarked);
 
 } // namespace coursegate::boomstream_grant

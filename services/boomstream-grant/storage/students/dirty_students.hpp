@@ -7,7 +7,6 @@
 #include "domain/grant_enums.hpp"
 
 #include <chrono>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -22,8 +21,6 @@ constexpr const char* topic_of(call_priority queue)
 {
     return queue == call_priority::fresh ? fresh_topic : backfill_topic;
 }
-
-using student_priorities = std::map<base::uuid, call_priority>; // by user
 
 struct dirty_pass
 {
@@ -50,7 +47,7 @@ int mark_students_dirty(db::transaction& tx, const std::vector<dirty_student>& s
 
 // Marks all students affected by a course change, with backfill priority, and increments the course's version.
 int mark_course_dirty(db::transaction& tx, std::int64_t course_id);
-// Like that, but only the students whose grant waits for the right to share a buyer (domain/plan/wanted_buyers.hpp).
+// Like that, but only the students whose grant waits for the right to share a buyer (domain/plan/shared_buyers.hpp).
 int mark_withheld_grants_dirty(db::transaction& tx, std::int64_t course_id, const std::string& subscription);
 
 // The students who use one subscription both in this course and in another.
