@@ -13,7 +13,7 @@ from support.world import COURSE, DAEMONS, World, eventually
 
 STUDENTS = 1000  # enough for a scan of their progress, grants or buyers to exceed the bounds
 REPEATS = 30  # each of a pool's four connections plans a statement six times before it keeps the plan
-# A grant takes 64 statements and about 860 buffers, with the event log's writes counted as one batch. The plans are
+# A grant takes 78 statements and about 970 buffers, with the event log's writes counted as one batch. The plans are
 # the five statements of the claim, whose queue grows faster than its statistics, three deletions from outboxes, and
 # libpqxx's SELECT 1 before four pipelines.
 MAX_PER_GRANT = Cost(statements=80, plans=12, buffers=1050)

@@ -35,4 +35,10 @@ std::vector<query> bulk_write::queries() const
     return filled;
 }
 
+void bulk_write::exec_deferred(transaction& tx) const
+{
+    for (const auto& filled : queries())
+        tx.exec_deferred(filled.what, filled.params.front());
+}
+
 } // namespace coursegate::db

@@ -37,9 +37,6 @@ struct buyer
     bool is_in_flight() const { return request_deadline.has_value(); }
     bool was_rejected() const { return failures > 0 && unsent_count == 0; }
 };
-BOOST_DESCRIBE_STRUCT(buyer, (),
-    (buyer_id, course_id, subscription_code, scope, boom_media, state, boom_code_version, ends_at, end_date,
-        priority, due_at, request_deadline, failures, unsent_count, reason, is_uncertain))
 
 // A student's buyers for one scope. There are two or three while the student's code is being replaced.
 struct scope_buyers

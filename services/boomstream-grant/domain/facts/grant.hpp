@@ -3,8 +3,6 @@
 
 #include "domain/grant_enums.hpp"
 
-#include <boost/describe/class.hpp>
-
 #include <algorithm>
 #include <map>
 #include <ranges>
@@ -95,12 +93,6 @@ struct grant
         return plays_scope(video) || (plays_scope(whole_group) && has_video(video));
     }
 };
-BOOST_DESCRIBE_STRUCT(grant, (),
-    (grant_id, user_id, stepik_user_id, course_id, lesson_id, subscription_code, boom_media, videos, scopes,
-        cause, entitled_by, adopted_at, priority, earliest_passed_at, latest_passed_at, seen_at, queued_at,
-        state, playable_scopes, attempts, provider_reason, next_attempt_at, requested_at, request_deadline,
-        failed_at, confirmed_at, buyer_id, end_date, closing, revocation_kind, revoked_by, revoke_reason,
-        revoked_at))
 
 using grant_map = std::map<grant_key, grant>;
 

@@ -61,7 +61,6 @@ struct published_verdict
     bool is_undeliverable = false; // earned, but a video or a subscription is missing
     bool operator==(const published_verdict&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(published_verdict, (), (open, reason, detail, is_undeliverable))
 
 struct student_record
 {

@@ -27,7 +27,6 @@ struct buyer_reschedule
     std::string boom_media;
     bool is_due_now = false;
 };
-BOOST_DESCRIBE_STRUCT(buyer_reschedule, (), (buyer_id, priority, boom_media, is_due_now))
 
 // The maps are by buyer.
 struct buyer_changes

@@ -12,7 +12,6 @@ struct request_response
     std::string detail{};                         // in English
     base::uuid request_id{};
 };
-BOOST_DESCRIBE_STRUCT(request_response, (), (state, detail, request_id))
 
 std::vector<request_response> respond_to_requests(const plan_facts& facts, const lesson_decisions& lessons,
     const grant_map& grants_after, const buyer_changes& buyers);

@@ -27,9 +27,11 @@ void plan_again(db::transaction& tx, settings_cache& settings, const base::keyri
     const std::vector<base::uuid>& user_ids)
 {
     auto batch = load_locked_students(tx, settings, user_ids);
-    for (const auto queue : plan_and_write(tx, keys, batch))
+    const auto queues_with_calls = plan_and_write(tx, keys, batch);
+    for (const auto queue : queues_with_calls)
         wake_queue(tx, queue);
-    prioritize_awaited_lessons(tx, user_ids);
+    if (!queues_with_calls.empty())
+        prioritize_awaited_lessons(tx, user_ids);
 }
 
 void wake_both_queues(db::transaction& tx)

@@ -1,5 +1,7 @@
 #include "storage/planning/buyer_writer.hpp"
 
+#include "storage/planning/row_columns.hpp"
+
 namespace coursegate::boomstream_grant {
 namespace {
 
@@ -82,43 +84,43 @@ constexpr db::statement insert_buyers{"access.insert_buyers", R"(
 
 } // namespace
 
-// A scope has one incoming buyer at most, so the old one goes before the new one comes.
 buyer_writer::buyer_writer()
-    : writes_{drop_buyers, reopen_buyers, close_buyers, reschedule_buyers, change_buyer_courses,
-          update_expiries, insert_buyers}
+    : updates{drop_buyers, reopen_buyers, close_buyers, reschedule_buyers, change_buyer_courses,
+          update_expiries},
+      inserts{insert_buyers}
 {}
 
 void buyer_writer::add(loaded_student& student, const buyer_changes& changes, project_codes& codes)
 {
     for (const auto& buyer_id : changes.dropped)
-        writes_.add(drop_buyers, {{"buyer_id", buyer_id}});
+        updates.add(drop_buyers, {{"buyer_id", buyer_id}});
     for (const auto& buyer_id : changes.reopened)
-        writes_.add(reopen_buyers, {{"buyer_id", buyer_id}});
+        updates.add(reopen_buyers, {{"buyer_id", buyer_id}});
     for (const auto& [buyer_id, priority] : changes.closed) {
-        writes_.add(close_buyers, {{"buyer_id", buyer_id}, {"priority", priority}});
-        queues_with_calls_.insert(priority);
+        updates.add(close_buyers, {{"buyer_id", buyer_id}, {"priority", priority}});
+        queues_with_calls.insert(priority);
     }
     for (const auto& next_call : changes.rescheduled) {
-        writes_.add(reschedule_buyers, db::record_of(next_call));
-        queues_with_calls_.insert(next_call.priority);
+        updates.add(reschedule_buyers, db::record_of(next_call));
+        queues_with_calls.insert(next_call.priority);
     }
     for (const auto& [buyer_id, course_id] : changes.new_courses) {
-        writes_.add(change_buyer_courses, {{"buyer_id", buyer_id}, {"course_id", course_id}});
-        queues_with_calls_ = {call_priority::fresh, call_priority::backfill};
+        updates.add(change_buyer_courses, {{"buyer_id", buyer_id}, {"course_id", course_id}});
+        queues_with_calls = {call_priority::fresh, call_priority::backfill};
     }
     for (const auto& [buyer_id, ends_at] : changes.new_expiries) {
-        writes_.add(update_expiries, {{"buyer_id", buyer_id}, {"ends_at", ends_at}});
-        queues_with_calls_.insert(call_priority::backfill);
+        updates.add(update_expiries, {{"buyer_id", buyer_id}, {"ends_at", ends_at}});
+        queues_with_calls.insert(call_priority::backfill);
     }
     for (const auto& [row, rank] : changes.added) {
         const auto code = codes.choose_code(student.codes, row.buyer_id, row.course_id, row.boom_code_version,
             code_sharing_key(row.subscription_code, row.scope));
-        writes_.add(insert_buyers,
+        inserts.add(insert_buyers,
             db::record_of(row,
                 {{"user_id", student.record.account.user_id}, {"hash_ciphertext", db::bytea_param(code.box)},
                     {"hash_hmac", db::bytea_param(code.hmac)}, {"key_digest", code.key_digest},
                     {"rank", rank}, {"position", ++added_count_}}));
-        queues_with_calls_.insert(row.priority);
+        queues_with_calls.insert(row.priority);
     }
 }
 

@@ -15,12 +15,10 @@ public:
     // Takes the codes of new buyers from `codes`, which adds them to the student's.
     void add(loaded_student& student, const buyer_changes& changes, project_codes& codes);
 
-    std::vector<db::query> queries() const { return writes_.queries(); }
-    const std::set<call_priority>& queues_with_calls() const { return queues_with_calls_; }
+    db::bulk_write updates, inserts;
+    std::set<call_priority> queues_with_calls;
 
 private:
-    db::bulk_write writes_;
-    std::set<call_priority> queues_with_calls_;
     int added_count_ = 0;
 };
 

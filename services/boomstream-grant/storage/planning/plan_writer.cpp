@@ -3,6 +3,7 @@
 #include "coursegate/db/exec_by_key.hpp"
 #include "storage/planning/buyer_writer.hpp"
 #include "storage/planning/grant_events.hpp"
+#include "storage/planning/row_columns.hpp"
 
 #include <fmt/format.h>
 
@@ -74,36 +75,42 @@ constexpr db::statement update_students{"access.update_students", R"(
       as t (user_id uuid, stepik_user_id bigint, linked_at timestamptz, recheck_at timestamptz)
     where s.user_id = t.user_id)"};
 
-void add_unlock_changes(db::bulk_write& writes, const base::uuid& user_id, const unlock_changes& unlocks)
+struct plan_writes
+{
+    db::bulk_write updates{delete_grants, withdraw_unlocks, send_unlocks, update_requests, update_students};
+    db::bulk_write inserts{save_grants, insert_unlocks, upsert_decisions};
+};
+
+void add_unlock_changes(plan_writes& writes, const base::uuid& user_id, const unlock_changes& unlocks)
 {
     for (const auto unlock_id : unlocks.withdrawn)
-        writes.add(withdraw_unlocks, {{"unlock_id", unlock_id}});
+        writes.updates.add(withdraw_unlocks, {{"unlock_id", unlock_id}});
     for (const auto unlock_id : unlocks.sent)
-        writes.add(send_unlocks, {{"unlock_id", unlock_id}});
+        writes.updates.add(send_unlocks, {{"unlock_id", unlock_id}});
     for (const auto& [course_id, earned] : unlocks.added)
-        writes.add(
+        writes.inserts.add(
             insert_unlocks, {{"user_id", user_id}, {"course_id", course_id}, {"lesson_id", earned.lesson_id},
                                 {"basis", earned.basis}, {"stepik_user_id", earned.stepik_user_id},
                                 {"request_id", earned.request_id}, {"entitled_by", earned.entitled_by},
                                 {"unlocked_at", earned.unlocked_at}, {"is_sent", earned.is_sent}});
 }
 
-void add_plan(db::bulk_write& writes, const loaded_student& student, const plan& changes)
+void add_plan(plan_writes& writes, const loaded_student& student, const plan& changes)
 {
     const auto& account = student.record.account;
     for (const auto& grant_id : changes.grants.deleted)
-        writes.add(delete_grants, {{"grant_id", grant_id}});
+        writes.updates.add(delete_grants, {{"grant_id", grant_id}});
     for (const auto& row : changes.grants.saved)
-        writes.add(save_grants, db::record_of(row));
+        writes.inserts.add(save_grants, db::record_of(row));
     add_unlock_changes(writes, account.user_id, changes.unlocks);
     for (const auto& [lesson, verdict] : changes.verdicts)
-        writes.add(upsert_decisions,
+        writes.inserts.add(upsert_decisions,
             db::record_of(verdict, {{"user_id", account.user_id}, {"course_id", lesson.course_id},
                                        {"lesson_id", lesson.lesson_id}}));
     for (const auto& response : changes.responses)
-        writes.add(update_requests, db::record_of(response));
+        writes.updates.add(update_requests, db::record_of(response));
     if (student.is_row_outdated || changes.recheck_at != student.record.recheck_at)
-        writes.add(
+        writes.updates.add(
             update_students, {{"user_id", account.user_id}, {"stepik_user_id", account.stepik_user_id},
                                  {"linked_at", account.linked_at}, {"recheck_at", changes.recheck_at}});
 }
@@ -115,9 +122,7 @@ std::set<call_priority> write_plans(db::transaction& tx, const base::keyring& ke
 {
     project_codes codes(tx, keys, batch.courses);
     buyer_writer buyers;
-    // A new grant may replace a deleted one of the same lesson.
-    db::bulk_write writes{delete_grants, save_grants, withdraw_unlocks, send_unlocks, insert_unlocks,
-        upsert_decisions, update_requests, update_students};
+    plan_writes writes;
     std::vector<grant_event> events;
     for (const auto& [user_id, changes] : plans) {
         auto& student = batch.students.at(user_id);
@@ -126,12 +131,15 @@ std::set<call_priority> write_plans(db::transaction& tx, const base::keyring& ke
         events.insert(events.end(), changes.grants.events.begin(), changes.grants.events.end());
     }
 
-    auto queries = buyers.queries();
-    std::ranges::move(writes.queries(), std::back_inserter(queries));
-    if (!queries.empty())
-        db::exec_by_key(tx, "access.write_plans", queries);
+    // A new buyer or grant may take the place of a deleted one, so the inserts come last.
+    auto updates = buyers.updates.queries();
+    std::ranges::move(writes.updates.queries(), std::back_inserter(updates));
+    if (!updates.empty())
+        db::exec_by_key(tx, "access.write_plans", updates);
+    buyers.inserts.exec_deferred(tx);
+    writes.inserts.exec_deferred(tx);
     publish_grant_events(tx, events);
-    return buyers.queues_with_calls();
+    return buyers.queues_with_calls;
 }
 
 } // namespace coursegate::boomstream_grant

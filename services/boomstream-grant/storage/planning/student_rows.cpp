@@ -3,6 +3,7 @@
 #include "coursegate/courses/entitlements.hpp"
 #include "coursegate/db/rows.hpp"
 #include "storage/courses/seen_subscriptions.hpp"
+#include "storage/planning/row_columns.hpp"
 
 #include <algorithm>
 

@@ -45,6 +45,9 @@ public:
     // One for each statement that has rows.
     std::vector<query> queries() const;
 
+    // Runs them with transaction::exec_deferred(). For statements that need no plan by key, such as inserts.
+    void exec_deferred(transaction& tx) const;
+
 private:
     std::vector<std::pair<const statement*, std::string>> rows_; // JSON objects, each after a comma
 };
