@@ -252,6 +252,24 @@ TEST_CASE("lookups by key are planned once, and later statements as usual", "[by
     stop(f.loop, pool);
 }
 
+TEST_CASE("a lookup by key is planned again after it has been slow")
+{
+    // PostgreSQL calls an immutable function when it makes the plan.
+    static constexpr db::statement look_up{
+        "test.slow_lookup", "select pg_temp.planned_at() as planned_at from pg_sleep($1)"};
+    testkit::database empty{false};
+    empty.owner().transact([](db::transaction& tx) {
+        tx.exec_script("create function pg_temp.planned_at() returns timestamptz immutable language plpgsql"
+                       " as 'begin return clock_timestamp(); end'");
+        const auto time_of_plan = [&](double seconds) {
+            const auto found = db::exec_by_key(tx, "test.by_key", {{look_up, {seconds}}});
+            return db::get<base::time_point>(found[0][0], "planned_at");
+        };
+        const auto first = time_of_plan(0.11);
+        CHECK(time_of_plan(0) > first);
+    });
+}
+
 TEST_CASE("pipelined statements return results in order, and fail as they do alone")
 {
     fixture f;

@@ -8,7 +8,8 @@
 
 namespace coursegate::db {
 
-// Returns and throws what transaction::exec_batch() does. Later statements are planned as usual.
+// Returns and throws what transaction::exec_batch() does. Later statements are planned as usual. If the
+// statements take more than 100 ms, the connection makes all its plans again.
 //
 // PostgreSQL assumes that an array parameter has ten elements. With one element, it therefore either plans the
 // statement again on every call, or keeps a plan that scans tables of up to some thousand rows. Both cost several
