@@ -5,8 +5,8 @@
 
 namespace coursegate::courses {
 
-// pending → requested → confirmed → revoked; requested → failed → pending. boomstream-grant's grant_transitions.hpp has all
-// transitions.
+// pending → requested → confirmed → revoked; requested → failed → pending. boomstream-grant's grant_state.hpp
+// computes it.
 // Column: access.grants.state. API: GrantState.
 enum class grant_state
 {
