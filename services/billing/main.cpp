@@ -97,6 +97,6 @@ try {
     site::inner_server inner_server{daemon, settings.inner, pages, all_routes(context)};
     return daemon.run({payment_worker}, {inner_server});
 }
-catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return coursegate::runtime::report_fatal(error);
 }

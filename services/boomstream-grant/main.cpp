@@ -58,6 +58,6 @@ try {
 
     return daemon.run({runner});
 }
-catch (const std::exception& e) {
-    return runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return runtime::report_fatal(error);
 }

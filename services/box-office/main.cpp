@@ -42,6 +42,6 @@ try {
     site::inner_server inner_server{daemon, inner_settings, pages, routes(context)};
     return daemon.run({delivery_loop}, {inner_server});
 }
-catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return coursegate::runtime::report_fatal(error);
 }

@@ -76,7 +76,7 @@ try {
     fmt::print(stderr, "coursegate-ctl: unknown command '{}'; see coursegate-ctl --help\n", tokens[0]);
     return 2;
 }
-catch (const std::exception& e) {
+catch (const std::exception& error) {
     std::fflush(stdout); // so earlier output precedes the error, also in a pipe
-    return coursegate::runtime::report_fatal(e);
+    return coursegate::runtime::report_fatal(error);
 }

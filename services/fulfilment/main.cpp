@@ -68,6 +68,6 @@ try {
     // for.
     return daemon.run({listener}, {inner_server, task_queue});
 }
-catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return coursegate::runtime::report_fatal(error);
 }

@@ -44,6 +44,6 @@ try {
     site::inner_server inner_server{daemon, inner_settings, pages, std::move(routes)};
     return daemon.run({}, {inner_server});
 }
-catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return coursegate::runtime::report_fatal(error);
 }

@@ -91,6 +91,6 @@ try {
     site::inner_server inner_server{daemon, config.inner_server, pages, monitor::monitor_pages(context)};
     return daemon.run({thread_pool}, {inner_server});
 }
-catch (const std::exception& e) {
-    return runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return runtime::report_fatal(error);
 }

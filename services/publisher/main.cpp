@@ -38,6 +38,6 @@ try {
     site::inner_server server{daemon, settings.inner, pages, std::move(wiring.routes)};
     return daemon.run({}, {server});
 }
-catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return coursegate::runtime::report_fatal(error);
 }

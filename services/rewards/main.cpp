@@ -47,6 +47,6 @@ try {
     site::inner_server server{daemon, inner_settings, pages, routes(ctx)};
     return daemon.run({certificate_worker.listener, certificate_worker.loop, *gift_worker}, {server});
 }
-catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return coursegate::runtime::report_fatal(error);
 }

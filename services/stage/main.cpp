@@ -52,6 +52,6 @@ try {
         workers.emplace_back(*worker);
     return daemon.run(workers, {server, *media_server});
 }
-catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return coursegate::runtime::report_fatal(error);
 }

@@ -82,6 +82,6 @@ try {
     stepik_sync::graceful_shutdown graceful_shutdown{call_budget, sweep_store};
     return daemon.run({call_budget}, {graceful_shutdown});
 }
-catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return coursegate::runtime::report_fatal(error);
 }

@@ -70,9 +70,9 @@ void read_bot_settings(
     const auto prefix = env_prefix(name);
     const auto token =
         runtime::read_bot_token(env, prefix + "TOKEN", "token of " + whose + ", from @BotFather", required);
-    bot b;
-    b.name = name;
-    b.courses = read_course_ids(env, prefix + "COURSES", whose);
+    bot app;
+    app.name = name;
+    app.courses = read_course_ids(env, prefix + "COURSES", whose);
     const auto webhook = env.url(prefix + "WEBHOOK_URL",
         "public HTTPS URL of the webhook /telegram/" + name + " on TELEGRAM_WEBHOOK_PORT; empty: " + whose +
             " uses long polling",
@@ -83,7 +83,7 @@ void read_bot_settings(
         env.add_error(
             prefix +
             "WEBHOOK_URL must begin with https:// and use port 443, 80, 88 or 8443; leave it empty to poll");
-    out.bots.push_back(b);
+    out.bots.push_back(app);
     out.tokens.emplace(name, token);
     if (!webhook.empty())
         out.webhooks.emplace(name, webhook);

@@ -65,6 +65,6 @@ try {
     site::inner_server inner_server{daemon, config.inner, pages, site_routes(site_context, channel_context)};
     return daemon.run(components, {inner_server});
 }
-catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return coursegate::runtime::report_fatal(error);
 }

@@ -8,15 +8,15 @@
 
 namespace coursegate::web_gateway {
 
-integrations enabled_integrations(gateway& g)
+integrations enabled_integrations(gateway& app)
 {
     integrations out;
     if (slices::is_enabled("box-office"))
-        register_event_guests(g, out);
+        register_event_guests(app, out);
     if (slices::is_enabled("guest-list"))
-        register_guest_emails(g, out);
+        register_guest_emails(app, out);
     if (slices::is_enabled("stage"))
-        register_recording_uploads(g, out);
+        register_recording_uploads(app, out);
     return out;
 }
 

@@ -32,7 +32,7 @@ struct integrations
     std::vector<timer> timers;
 };
 
-// Lists the routes and timers for the enabled modules, and starts nothing. `g` must outlive them.
-integrations enabled_integrations(gateway& g);
+// Lists the routes and timers for the enabled modules, and starts nothing. `app` must outlive them.
+integrations enabled_integrations(gateway& app);
 
 } // namespace coursegate::web_gateway

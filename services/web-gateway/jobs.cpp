@@ -53,26 +53,27 @@ void add_gauge_timers(runtime::slice_daemon& daemon)
 
 } // namespace
 
-void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
+void schedule_jobs(runtime::slice_daemon& daemon, gateway& app)
 {
     auto& db = daemon.database();
     daemon.run_periodically(std::chrono::hours(1), "purge", [&db] { return purge_expired_rows(db); });
-    daemon.run_periodically(std::chrono::seconds(2), "school", [&g] { return refresh_branding(g); });
-    if (!g.providers.telegram_bot_token.empty()) // a removed bot's row stays for days
-        daemon.run_periodically(std::chrono::seconds(5), "bot-username", [&g]() -> async::task<void> {
-            g.urls.telegram_bot = co_await g.db.read_once(load_bot_username);
+    daemon.run_periodically(std::chrono::seconds(2), "school", [&app] { return refresh_branding(app); });
+    if (!app.providers.telegram_bot_token.empty()) // a removed bot's row stays for days
+        daemon.run_periodically(std::chrono::seconds(5), "bot-username", [&app]() -> async::task<void> {
+            app.urls.telegram_bot = co_await app.db.read_once(load_bot_username);
         });
-    daemon.run_periodically(std::chrono::seconds(5), "menu", [&g] { return refresh_menu_state_if_used(g); });
     daemon.run_periodically(
-        std::chrono::minutes(1), "at-risk-students", [&g] { return refresh_student_segments(g); });
+        std::chrono::seconds(5), "menu", [&app] { return refresh_menu_state_if_used(app); });
+    daemon.run_periodically(
+        std::chrono::minutes(1), "at-risk-students", [&app] { return refresh_student_segments(app); });
     daemon.run_when(waiting_count_is_due, "waiting-students",
         [&db]() -> async::task<void> { co_await db.transact(count_waiting_students); });
     add_gauge_timers(daemon);
     if (is_database_on_this_machine(daemon.configuration().database.url.expose()))
         daemon.run_periodically(disk_check_interval, "disk-space", [&db] { return check_disk_space(db); });
-    daemon.run_when(security_alert_is_due, "security-alerts", [&g] { return send_security_alerts(g); });
+    daemon.run_when(security_alert_is_due, "security-alerts", [&app] { return send_security_alerts(app); });
     daemon.run_periodically(
-        std::chrono::seconds(15), "invitations", [&g] { return queue_invitation_emails(g); });
+        std::chrono::seconds(15), "invitations", [&app] { return queue_invitation_emails(app); });
     // Crash before COMMIT: the next run writes the event. After COMMIT: the outbox has it.
     daemon.run_when(course_access_has_ended, "expired-access", [&db]() -> async::task<void> {
         co_await db.transact([](db::transaction& tx) { publish_access_ended(tx); });
@@ -82,13 +83,13 @@ void schedule_jobs(runtime::slice_daemon& daemon, gateway& g)
         co_await db.transact([](db::transaction& tx) { finish_course_copy(tx); });
     });
     daemon.run_when(
-        subscription_request_is_due, "subscriptions", [&g] { return create_requested_subscription(g); });
-    daemon.run_when(type_check_is_due, "subscription types", [&g] { return sync_subscription_types(g); });
+        subscription_request_is_due, "subscriptions", [&app] { return create_requested_subscription(app); });
+    daemon.run_when(type_check_is_due, "subscription types", [&app] { return sync_subscription_types(app); });
     daemon.run_when(course_is_untitled, "course-titles",
-        [&g, next = std::make_shared<next_title_lookups>()] { return sync_course_title(g, *next); });
-    for (const auto& timer : enabled_integrations(g).timers)
+        [&app, next = std::make_shared<next_title_lookups>()] { return sync_course_title(app, *next); });
+    for (const auto& timer : enabled_integrations(app).timers)
         daemon.run_when(timer.condition, timer.name, timer.tick);
-    daemon.run_when(import_is_running, "imports", [&g] { return process_imports(g); });
+    daemon.run_when(import_is_running, "imports", [&app] { return process_imports(app); });
 }
 
 } // namespace coursegate::web_gateway

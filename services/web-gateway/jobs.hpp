@@ -7,7 +7,7 @@
 
 namespace coursegate::web_gateway {
 
-// `g` must live as long as the daemon runs.
-void schedule_jobs(runtime::slice_daemon& daemon, gateway& g);
+// `app` must live as long as the daemon runs.
+void schedule_jobs(runtime::slice_daemon& daemon, gateway& app);
 
 } // namespace coursegate::web_gateway

@@ -114,6 +114,6 @@ try {
     return daemon.run({environment_course, listener, feed, page_updater},
         {broker_threads, passwords.hashing, mail_queue, probe_runner.component(), server});
 }
-catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return coursegate::runtime::report_fatal(error);
 }

@@ -9,7 +9,7 @@
 
 namespace coursegate::web_gateway {
 
-// `g` must outlive the server.
-std::vector<http::route> routes(gateway& g);
+// `app` must outlive the server.
+std::vector<http::route> routes(gateway& app);
 
 } // namespace coursegate::web_gateway

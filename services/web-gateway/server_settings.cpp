@@ -9,7 +9,7 @@
 
 namespace coursegate::web_gateway {
 
-http::server_settings make_server_settings(gateway& g, const config& cfg, const std::string& host)
+http::server_settings make_server_settings(gateway& app, const config& cfg, const std::string& host)
 {
     http::server_settings out;
     out.host = host;
@@ -20,12 +20,13 @@ http::server_settings make_server_settings(gateway& g, const config& cfg, const 
     // This is enough for a school behind one address.
     out.connections_per_address = std::min<std::size_t>(2'000, cfg.max_connections / 3);
     out.query_fields = 100;
-    out.plain_cookies = base::split_url(g.urls.site).scheme == "http" && base::has_loopback_host(g.urls.site);
-    out.render_error = [&g](const http::request& request, http::response& response) {
-        render_server_error(g.pages, request, response);
+    out.plain_cookies =
+        base::split_url(app.urls.site).scheme == "http" && base::has_loopback_host(app.urls.site);
+    out.render_error = [&app](const http::request& request, http::response& response) {
+        render_server_error(app.pages, request, response);
     };
-    out.render_not_found = [&g](http::request& request, http::response& response) {
-        return personalize_not_found_page(g, request, response);
+    out.render_not_found = [&app](http::request& request, http::response& response) {
+        return personalize_not_found_page(app, request, response);
     };
     return out;
 }

@@ -10,7 +10,7 @@
 
 namespace coursegate::web_gateway {
 
-// `g` must outlive the server.
-http::server_settings make_server_settings(gateway& g, const config& cfg, const std::string& host);
+// `app` must outlive the server.
+http::server_settings make_server_settings(gateway& app, const config& cfg, const std::string& host);
 
 } // namespace coursegate::web_gateway

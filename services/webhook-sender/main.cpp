@@ -37,6 +37,6 @@ try {
     daemon.run_periodically(std::chrono::hours(1), "purge", [&db] { return purge_old_deliveries(db); });
     return daemon.run({listener, sender}, {server});
 }
-catch (const std::exception& e) {
-    return coursegate::runtime::report_fatal(e);
+catch (const std::exception& error) {
+    return coursegate::runtime::report_fatal(error);
 }

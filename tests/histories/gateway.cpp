@@ -290,7 +290,7 @@ std::vector<shown_video> gateway::read_pages(const model& school)
             const auto snapshot = courses::read_student_snapshot(tx, users_[account]);
             for (const auto& course : snapshot.courses)
                 courses::for_each_lesson(snapshot, course,
-                    [&](const courses::visible_lesson& visible) { read_lesson(tx, account, visible.t); });
+                    [&](const courses::visible_lesson& visible) { read_lesson(tx, account, visible.trail); });
         }
     });
     return out;

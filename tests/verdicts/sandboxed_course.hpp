@@ -140,10 +140,10 @@ public:
             for_each_lesson(view, view.courses.at(0), [&](const courses::visible_lesson& l) {
                 if (l.seen != courses::display_state::open)
                     return;
-                for (const auto& part : l.t.media) {
+                for (const auto& part : l.trail.media) {
                     auto& code = out[part.boom_media];
                     for (const auto& row :
-                        tx.exec(select_code, user, subscription_of(l.t, part), part.boom_media))
+                        tx.exec(select_code, user, subscription_of(l.trail, part), part.boom_media))
                         code = decrypt_access_code(
                             keys, db::get<base::uuid>(row, "buyer_id"), db::get_bytes(row, "hash_ciphertext"))
                                    .value()

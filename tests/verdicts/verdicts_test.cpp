@@ -171,8 +171,8 @@ public:
         // Boomstream expires access itself, on the date shown to the student.
         visible_lessons_matching([&](const courses::visible_lesson& l) {
             if (l.seen == courses::display_state::open)
-                RC_ASSERT(boomstream_.buyers.at(*subscription_of(l.t, l.t.media.at(0))) ==
-                          l.t.course.access_until.value_or(boomstream_grant::no_expiry_date()));
+                RC_ASSERT(boomstream_.buyers.at(*subscription_of(l.trail, l.trail.media.at(0))) ==
+                          l.trail.course.access_until.value_or(boomstream_grant::no_expiry_date()));
             return false;
         });
     }
@@ -384,7 +384,7 @@ private:
         const auto course = student_course_state();
         for_each_lesson(view, course, [&](const courses::visible_lesson& l) {
             if (fits(l))
-                out.insert(l.t.lesson.id);
+                out.insert(l.trail.lesson.id);
         });
         return out;
     }
@@ -396,7 +396,7 @@ private:
     lesson_ids shown_as_unlocked() const
     {
         return visible_lessons_matching([](const courses::visible_lesson& l) {
-            const bool why_reports_unlocked = stage_of(l.t) == courses::stage::open;
+            const bool why_reports_unlocked = stage_of(l.trail) == courses::stage::open;
             RC_ASSERT(why_reports_unlocked == (l.seen == courses::display_state::open));
             return why_reports_unlocked;
         });

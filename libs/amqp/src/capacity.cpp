@@ -14,9 +14,9 @@ constexpr auto role = "capacity check";
 constexpr std::int64_t stand_in_lifetime_ms = 120'000;
 
 // RabbitMQ has no reply code for it: "queue limit in vhost "x" (100) is reached".
-bool is_limit_error(const std::exception& e)
+bool is_limit_error(const std::exception& error)
 {
-    const std::string_view text = e.what();
+    const std::string_view text = error.what();
     return text.find("queue limit") != text.npos || text.find("connection limit") != text.npos;
 }
 

@@ -186,8 +186,8 @@ void worker::run_reconnect_loop()
         catch (const refused_by_broker& e) {
             on_connection_lost(e.what(), std::make_exception_ptr(std::runtime_error(e.what())));
         }
-        catch (const std::exception& e) {
-            on_connection_lost(e.what(), nullptr);
+        catch (const std::exception& error) {
+            on_connection_lost(error.what(), nullptr);
         }
         on_disconnected(false);
         if (stopping_)

@@ -144,12 +144,12 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         try {
             done = co_await process_message(i);
         }
-        catch (const std::exception& e) {
+        catch (const std::exception& error) {
             // Either stop() timed out and interrupted the handler, or this class has a bug. In both cases the
             // message is requeued below.
             if (!stopping)
                 log::error("could not acknowledge or reject message",
-                    {{"event_id", i->content.props.message_id}, {"error", e.what()}});
+                    {{"event_id", i->content.props.message_id}, {"error", error.what()}});
         }
         thread.settle(*i, !done);
     }
@@ -269,8 +269,8 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         catch (const async::busy&) { // too many redrives at once
             has_no_thread = true;
         }
-        catch (const std::exception& e) {
-            error = e.what();
+        catch (const std::exception& failure) {
+            error = failure.what();
         }
         if (has_no_thread) {
             co_await delay_message(i, std::chrono::seconds(1));
@@ -342,8 +342,8 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
             o.interrupted = stopping && e.code() == asio::error::operation_aborted;
             o.failed = e.what();
         }
-        catch (const std::exception& e) {
-            o.failed = e.what();
+        catch (const std::exception& error) {
+            o.failed = error.what();
         }
         catch (...) {
             o.failed = "unknown exception type";

@@ -63,8 +63,8 @@ task<void> loop::run()
             rest = co_await step_();
             is_good = true;
         }
-        catch (const std::exception& e) {
-            record_failure(e);
+        catch (const std::exception& error) {
+            record_failure(error);
         }
         if (!is_good) {
             co_await wait_for_next_step();
@@ -84,15 +84,15 @@ task<void> loop::run()
     }
 }
 
-void loop::record_failure(const std::exception& e)
+void loop::record_failure(const std::exception& error)
 {
     if (is_stopping_)
         return; // the step's dependencies may be stopping, too
     metrics::get_counter(
         "coursegate_loop_failures_total", "Loop iterations that ended with an exception", {{"loop", name_}})
         .increment();
-    const std::string what = e.what();
-    const bool is_away = dynamic_cast<const base::dependency_down*>(&e) != nullptr;
+    const std::string what = error.what();
+    const bool is_away = dynamic_cast<const base::dependency_down*>(&error) != nullptr;
     if (failure_.empty() || (!is_away && failure_ != what))
         log::write(is_away ? log::level::warning : log::level::error,
             is_away ? "loop is waiting for an unavailable dependency" : "loop iteration failed",

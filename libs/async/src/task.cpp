@@ -27,9 +27,9 @@ task<executor> this_executor()
     co_return co_await asio::this_coro::executor;
 }
 
-bool is_cancellation(const std::exception& e)
+bool is_cancellation(const std::exception& error)
 {
-    const auto* const failure = dynamic_cast<const boost::system::system_error*>(&e);
+    const auto* const failure = dynamic_cast<const boost::system::system_error*>(&error);
     return failure != nullptr && failure->code() == asio::error::operation_aborted;
 }
 

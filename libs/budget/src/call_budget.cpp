@@ -218,9 +218,9 @@ async::task<void> call_budget::impl::report_held_slots()
         co_await pool.autocommit(body);
         reported_slots = mine;
     }
-    catch (const std::exception& e) { // after any error, the next renewal retries
+    catch (const std::exception& error) { // after any error, the next renewal retries
         log::debug("could not update the in-flight call count, will retry",
-            {{"provider", options.provider}, {"error", e.what()}});
+            {{"provider", options.provider}, {"error", error.what()}});
     }
 }
 

@@ -33,10 +33,10 @@ constexpr explanation_texts no_connection{
     say("The video for “{lesson}” is waiting for a connection to Boomstream. The author can see this problem."),
     say("The video will unlock automatically when the connection is restored.")};
 
-explanation_texts texts_for_unavailable_video(const access_trail& t)
+explanation_texts texts_for_unavailable_video(const access_trail& trail)
 {
-    const auto status = std::ranges::find_if(t.media, [&](const media_part& part) {
-        return is_unavailable(t, part);
+    const auto status = std::ranges::find_if(trail.media, [&](const media_part& part) {
+        return is_unavailable(trail, part);
     })->status;
     if (status == video_status::processing)
         return {say("Boomstream is still processing the video for “{lesson}”."),
@@ -49,16 +49,16 @@ explanation_texts texts_for_unavailable_video(const access_trail& t)
 }
 
 // NOLINTNEXTLINE(readability-function-size): this is a table.
-explanation_texts texts_for_stage(stage s, const access_trail& t)
+explanation_texts texts_for_stage(stage s, const access_trail& trail)
 {
     switch (s) {
     case stage::open:
-        if (std::any_of(
-                t.grants.begin(), t.grants.end(), [](const trail_grant& g) { return g.has_no_devices; }))
+        if (std::any_of(trail.grants.begin(), trail.grants.end(),
+                [](const trail_grant& g) { return g.has_no_devices; }))
             return {no_devices.sentence, write_to_author};
         return {say("The video for “{lesson}” is unlocked."), say("Open the lesson to watch it.")};
     case stage::revoked:
-        return {t.decision && t.decision->message_to_student
+        return {trail.decision && trail.decision->message_to_student
                     ? say("Access to the video for “{lesson}” was revoked: {reason}")
                     : say("The video for “{lesson}” is locked."),
             write_to_author};
@@ -67,7 +67,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
     case stage::course_closed:
         return {closed_course, write_to_author};
     case stage::no_video:
-        if (t.course.archived_at && !t.current_verdict.open)
+        if (trail.course.archived_at && !trail.current_verdict.open)
             return {say("“{lesson}” has no video yet."),
                 say("You can watch the videos that you have already unlocked.")};
         return {say("“{lesson}” has no video yet."),
@@ -85,7 +85,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
         return {
             say("You do not have a Boomstream code yet. It is required to unlock the video."), ask_for_code};
     case stage::course_paused:
-        if (t.course.archived_at)
+        if (trail.course.archived_at)
             return {say("“{course}” is archived, so no new videos unlock."),
                 say("You can watch the videos that you have already unlocked.")};
         return {say("The author has paused “{course}”."),
@@ -98,7 +98,7 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
             say("Your progress is safe. Lessons you have passed will unlock automatically.")};
     case stage::not_connected:
         return {
-            t.enrollment
+            trail.enrollment
                 ? say("We cannot sync your progress until you connect Stepik. Your unlocked videos remain "
                       "available.")
                 : say("Connect Stepik once so we can see which lessons you have passed."),
@@ -109,15 +109,15 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
             say("Enroll in the course again to pick up where you left off.")};
     case stage::teaches:
         return {say("You teach this course, so Stepik does not track your progress."),
-            t.may_open_own ? say("Grant yourself access to the lessons you need.")
-                           : say("Ask the course author to unlock lessons for you.")};
+            trail.may_open_own ? say("Grant yourself access to the lessons you need.")
+                               : say("Ask the course author to unlock lessons for you.")};
     case stage::stepik_unreadable:
         return {say("We cannot sync your progress from Stepik right now. The author can see this problem."),
             say("Your progress is safe. Lessons you have passed will unlock automatically.")};
     case stage::purchase_required:
         return {say("Buy to unlock the video for “{lesson}”."), say("Buy")};
     case stage::steps_missing:
-        if (!t.progress)
+        if (!trail.progress)
             return {say("The video unlocks when you solve all tasks in “{lesson}”."), solve_tasks};
         return {say("The video unlocks when you solve all tasks in “{lesson}”: {passed} of {total} so far."),
             say("Solve step {step} of this lesson on Stepik.")};
@@ -138,14 +138,14 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
     case stage::waits_for_days:
         return {say("The video for “{lesson}” unlocks on {date}."), say("Check back on that date.")};
     case stage::scheduled:
-        if (t.course.has_ended(t.current_verdict.not_before.value_or(t.now)))
+        if (trail.course.has_ended(trail.current_verdict.not_before.value_or(trail.now)))
             return {say("The video for “{lesson}” unlocks on {time}, but your access ends before that."),
                 write_to_author};
         return {say("The video for “{lesson}” unlocks on {time}."), say("It will unlock automatically.")};
     case stage::waits_for_previous:
         return {say("The video for “{lesson}” unlocks together with “{previous}”."),
-            t.is_previous_blocked ? say("The page of “{previous}” says what it is waiting for.")
-                                  : say("Pass “{previous}” on Stepik.")};
+            trail.is_previous_blocked ? say("The page of “{previous}” says what it is waiting for.")
+                                      : say("Pass “{previous}” on Stepik.")};
     case stage::waits_for_author:
         return {say("The author unlocks the video for “{lesson}” manually."), write_to_author};
     case stage::cannot_be_passed:
@@ -154,20 +154,20 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
         return {say("“{lesson}” is no longer part of “{course}” on Stepik."),
             say("Continue with the next lesson.")};
     case stage::pending:
-        if (t.is_entitlement_only())
+        if (trail.is_entitlement_only())
             return {say("The video for “{lesson}” is queued and will unlock soon."),
                 say("Your videos unlock one at a time, in course order. Open a lesson to unlock its video "
                     "first.")};
-        if (!t.progress || !t.progress->passed) { // the texts below speak of a pass
-            if (t.provider && !t.provider->ok)
+        if (!trail.progress || !trail.progress->passed) { // the texts below speak of a pass
+            if (trail.provider && !trail.provider->ok)
                 return no_connection;
             return {say("The video for “{lesson}” is queued and will unlock soon."),
                 say("Your video will unlock automatically.")};
         }
-        if (t.provider && t.provider->is_paused)
+        if (trail.provider && trail.provider->is_paused)
             return {say("You passed “{lesson}”. New videos are delayed today due to Boomstream maintenance."),
                 say("Your video will unlock automatically.")};
-        if (t.provider && !t.provider->ok)
+        if (trail.provider && !trail.provider->ok)
             return {
                 say("You passed “{lesson}”, but Boomstream is not responding. The author can see this problem."),
                 say("The video will unlock automatically when the connection is restored.")};
@@ -182,9 +182,9 @@ explanation_texts texts_for_stage(stage s, const access_trail& t)
         return {say("The video for “{lesson}” could not be unlocked. The author needs to fix this."),
             write_to_author};
     case stage::video_unavailable:
-        return texts_for_unavailable_video(t);
+        return texts_for_unavailable_video(trail);
     case stage::being_decided:
-        if (t.provider && !t.provider->ok)
+        if (trail.provider && !trail.provider->ok)
             return no_connection;
         return {say("All set. The video for “{lesson}” is about to unlock."),
             say("Reload the page in a minute.")};
@@ -200,36 +200,37 @@ std::string minutes_until(base::time_point now, base::time_point then)
 }
 
 // The values for the {placeholders} of the sentence and the action.
-texts::values placeholder_values(const access_trail& t, stage s, const day_formatter& day)
+texts::values placeholder_values(const access_trail& trail, stage s, const day_formatter& day)
 {
     constexpr std::size_t usual_count = 6;
     texts::values out; // not from a list, which would copy the names again for each lesson of a page
     out.reserve(usual_count);
-    out.emplace_back("lesson", t.lesson.name());
-    out.emplace_back("course", t.course.name());
-    if (t.decision && t.decision->message_to_student)
-        out.emplace_back("reason", *t.decision->message_to_student);
+    out.emplace_back("lesson", trail.lesson.name());
+    out.emplace_back("course", trail.course.name());
+    if (trail.decision && trail.decision->message_to_student)
+        out.emplace_back("reason", *trail.decision->message_to_student);
     if (s == stage::retrying) {
-        const auto failed = std::find_if(t.grants.begin(), t.grants.end(),
+        const auto failed = std::find_if(trail.grants.begin(), trail.grants.end(),
             [](const trail_grant& g) { return g.state == grant_state::failed && g.next_attempt_at; });
-        out.emplace_back("minutes", minutes_until(t.now, *failed->next_attempt_at));
+        out.emplace_back("minutes", minutes_until(trail.now, *failed->next_attempt_at));
     }
-    if (const auto at = s == stage::access_ended ? t.course.access_until : unlock_date(t))
+    if (const auto at = s == stage::access_ended ? trail.course.access_until : unlock_date(trail))
         out.emplace_back("date", day ? day(*at) : base::to_iso8601(*at).substr(0, 10));
     if (s == stage::waits_for_previous)
-        out.emplace_back("previous", t.previous->name());
-    if (s == stage::steps_missing && t.progress) {
-        out.emplace_back("passed", std::to_string(t.progress->steps_passed));
-        out.emplace_back("total", std::to_string(t.progress->steps_total));
+        out.emplace_back("previous", trail.previous->name());
+    if (s == stage::steps_missing && trail.progress) {
+        out.emplace_back("passed", std::to_string(trail.progress->steps_passed));
+        out.emplace_back("total", std::to_string(trail.progress->steps_total));
     }
     return out;
 }
 
 // Adds the date of a lesson that is not open on Stepik to the values for its sentence.
-void add_stepik_date(
-    const texts::localizer& tr, const access_trail& t, stage s, const day_formatter& day, texts::values& args)
+void add_stepik_date(const texts::localizer& tr, const access_trail& trail, stage s, const day_formatter& day,
+    texts::values& args)
 {
-    const auto at = (s == stage::tasks_closed ? t.lesson.closes_at : t.lesson.begins_at).value_or(t.now);
+    const auto at =
+        (s == stage::tasks_closed ? trail.lesson.closes_at : trail.lesson.begins_at).value_or(trail.now);
     args.emplace_back("day", day ? day(at) : tr.format_day(at));
     args.emplace_back("time", tr.format_clock(at));
 }
@@ -244,18 +245,18 @@ std::string caveat_text(const texts::localizer& tr, const next_task& task)
         {{"step", std::to_string(task.exhausted_position.value_or(*task.step.position))}});
 }
 
-std::string format_unlock_date(const texts::localizer& tr, const access_trail& t)
+std::string format_unlock_date(const texts::localizer& tr, const access_trail& trail)
 {
-    return tr.with_full_dates().format_event_time(t.current_verdict.not_before.value_or(t.now));
+    return tr.with_full_dates().format_event_time(trail.current_verdict.not_before.value_or(trail.now));
 }
 
 // The page that offers the lesson. The link names the lesson for the slice that reserves the course.
-std::string purchase_link(const access_trail& t)
+std::string purchase_link(const access_trail& trail)
 {
-    const auto& path = t.course.reserved ? t.course.reserved->path : t.expired->offer_path;
-    return path.empty()
-               ? path
-               : path + (path.find('?') == path.npos ? "?" : "&") + "lesson=" + std::to_string(t.lesson.id);
+    const auto& path = trail.course.reserved ? trail.course.reserved->path : trail.expired->offer_path;
+    return path.empty() ? path
+                        : path + (path.find('?') == path.npos ? "?" : "&") +
+                              "lesson=" + std::to_string(trail.lesson.id);
 }
 
 std::string with_unlock_date(const std::string& sentence, const std::string& note, stage s)
@@ -267,27 +268,27 @@ std::string with_unlock_date(const std::string& sentence, const std::string& not
     return s == stage::tasks_not_open ? note + " " + sentence : sentence + " " + note;
 }
 
-access_explanation explain_stage(const texts::localizer& tr, const access_trail& t, stage s,
+access_explanation explain_stage(const texts::localizer& tr, const access_trail& trail, stage s,
     const day_formatter& day, std::string_view link_stepik)
 {
-    auto args = placeholder_values(t, s, day);
+    auto args = placeholder_values(trail, s, day);
     if (s == stage::scheduled)
-        args.emplace_back("time", format_unlock_date(tr, t));
-    auto [sentence, action] = texts_for_stage(s, t);
+        args.emplace_back("time", format_unlock_date(tr, trail));
+    auto [sentence, action] = texts_for_stage(s, trail);
     access_explanation out;
     if (action == write_to_author || action == ask_for_code) {
-        const auto author = contact_of(t.course);
+        const auto author = contact_of(trail.course);
         out.link = author.link;
-        if (author.label.empty() && t.lesson.id != 0) // our own form passes the lesson on to the author
-            *out.link += "&lesson=" + std::to_string(t.lesson.id);
+        if (author.label.empty() && trail.lesson.id != 0) // our own form passes the lesson on to the author
+            *out.link += "&lesson=" + std::to_string(trail.lesson.id);
         out.to_author = true;
         if (author.label.empty())
             action = action == ask_for_code ? say("Ask the course author for a code.")
                                             : say("Contact the course author.");
         args.emplace_back("contact", author.label);
     }
-    if (s == stage::waits_for_previous && !t.is_previous_blocked)
-        out.link = stepik_step_url(t.previous->id, {});
+    if (s == stage::waits_for_previous && !trail.is_previous_blocked)
+        out.link = stepik_step_url(trail.previous->id, {});
     if (s == stage::no_stepik_account) {
         if (link_stepik.empty())
             action = ask_admin;
@@ -295,20 +296,20 @@ access_explanation explain_stage(const texts::localizer& tr, const access_trail&
             out.link = link_stepik;
     }
     if (s == stage::not_enrolled || s == stage::left_course)
-        out.link = stepik_course_link(t.course.id);
-    if (s == stage::teaches && t.may_open_own)
-        out.link = "/admin/students/" + base::to_string(*t.student.user_id) + "#course-" +
-                   std::to_string(t.course.id);
+        out.link = stepik_course_link(trail.course.id);
+    if (s == stage::teaches && trail.may_open_own)
+        out.link = "/admin/students/" + base::to_string(*trail.student.user_id) + "#course-" +
+                   std::to_string(trail.course.id);
     if (s == stage::not_connected)
         out.link = connect_stepik_path;
     if (s == stage::purchase_required)
-        out.link = purchase_link(t);
+        out.link = purchase_link(trail);
     if (s == stage::tasks_not_open || s == stage::tasks_closed)
-        add_stepik_date(tr, t, s, day, args);
+        add_stepik_date(tr, trail, s, day, args);
     next_task task;
     if (s == stage::steps_missing || s == stage::waiting_for_review) {
-        task = next_task_of(t);
-        out.link = stepik_step_url(t.lesson.id, task.step.position);
+        task = next_task_of(trail);
+        out.link = stepik_step_url(trail.lesson.id, task.step.position);
         if (task.step.position)
             args.emplace_back("step", std::to_string(*task.step.position));
         else if (s == stage::steps_missing)
@@ -317,15 +318,15 @@ access_explanation explain_stage(const texts::localizer& tr, const access_trail&
     out.sentence = tr.text(sentence, args);
     if (s == stage::steps_missing && task.has_caveat())
         out.sentence += " " + caveat_text(tr, task);
-    if (s == stage::open && t.is_entitlement_only() && !t.entitlement->cause.empty())
+    if (s == stage::open && trail.is_entitlement_only() && !trail.entitlement->cause.empty())
         out.sentence = tr.text(say("The video for “{lesson}” is unlocked ({cause})."),
-            {{"lesson", t.lesson.name()}, {"cause", tr.text(t.entitlement->cause)}});
-    if (s == stage::open && t.decision && t.decision->message_to_student)
-        out.sentence += " " + *t.decision->message_to_student;
-    if (t.closure && t.closure->message_to_student)
-        out.sentence += " " + *t.closure->message_to_student;
-    out.sentence = with_unlock_date(out.sentence, unlock_date_note(tr, t), s);
-    if (!t.closure && t.current_verdict.has_lost_access)
+            {{"lesson", trail.lesson.name()}, {"cause", tr.text(trail.entitlement->cause)}});
+    if (s == stage::open && trail.decision && trail.decision->message_to_student)
+        out.sentence += " " + *trail.decision->message_to_student;
+    if (trail.closure && trail.closure->message_to_student)
+        out.sentence += " " + *trail.closure->message_to_student;
+    out.sentence = with_unlock_date(out.sentence, unlock_date_note(tr, trail), s);
+    if (!trail.closure && trail.current_verdict.has_lost_access)
         out.sentence = tr.text(say("Your access has ended.")) + " " + out.sentence;
     out.action = tr.text(action, args);
     return out;
@@ -333,13 +334,13 @@ access_explanation explain_stage(const texts::localizer& tr, const access_trail&
 
 } // namespace
 
-access_explanation explain_access(const texts::localizer& tr, const access_trail& t, stage s,
+access_explanation explain_access(const texts::localizer& tr, const access_trail& trail, stage s,
     const day_formatter& day, std::string_view link_stepik)
 {
-    if (!needs_renewal(t, s))
-        return explain_stage(tr, t, s, day, link_stepik);
-    auto out = explain_expired_access(tr, *t.expired);
-    out.link = purchase_link(t);
+    if (!needs_renewal(trail, s))
+        return explain_stage(tr, trail, s, day, link_stepik);
+    auto out = explain_expired_access(tr, *trail.expired);
+    out.link = purchase_link(trail);
     return out;
 }
 
@@ -353,12 +354,13 @@ access_explanation explain_expired_access(const texts::localizer& tr, const expi
         std::move(sentence), tr.text(expired.was_bought ? say("Buy again") : say("Buy")), expired.offer_path};
 }
 
-std::string unlock_date_note(const texts::localizer& tr, const access_trail& t)
+std::string unlock_date_note(const texts::localizer& tr, const access_trail& trail)
 {
-    const auto& ruling = t.current_verdict;
-    if (!ruling.not_before || ruling.reason == reason::scheduled || t.course.archived_at)
+    const auto& ruling = trail.current_verdict;
+    if (!ruling.not_before || ruling.reason == reason::scheduled || trail.course.archived_at)
         return {};
-    return tr.text(say("The video will not unlock before {time}."), {{"time", format_unlock_date(tr, t)}});
+    return tr.text(
+        say("The video will not unlock before {time}."), {{"time", format_unlock_date(tr, trail)}});
 }
 
 access_explanation explain_no_courses(
@@ -383,10 +385,10 @@ access_explanation explain_no_courses(
 
 access_explanation explain_closure(const texts::localizer& tr, const course& c, const course_closure& closure)
 {
-    access_trail t;
-    t.course = c;
-    t.closure = closure;
-    return explain_access(tr, t, stage::course_closed);
+    access_trail trail;
+    trail.course = c;
+    trail.closure = closure;
+    return explain_access(tr, trail, stage::course_closed);
 }
 
 std::string access_expiry_text(const texts::localizer& tr, const course& c)

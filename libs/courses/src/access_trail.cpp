@@ -9,21 +9,21 @@ namespace {
 
 std::string site_of_stepik = "https://stepik.org";
 
-const std::optional<std::string>& assigned_subscription(const access_trail& t, const media_part& part)
+const std::optional<std::string>& assigned_subscription(const access_trail& trail, const media_part& part)
 {
-    return part.subscription_code ? part.subscription_code : t.course.default_subscription;
+    return part.subscription_code ? part.subscription_code : trail.course.default_subscription;
 }
 
-const trail_grant* grant_of_video(const access_trail& t, const media_part& part, const std::string& video)
+const trail_grant* grant_of_video(const access_trail& trail, const media_part& part, const std::string& video)
 {
     const trail_grant* former = nullptr;
-    for (const auto& g : t.grants) {
+    for (const auto& g : trail.grants) {
         if (g.state != grant_state::confirmed)
             continue;
         const bool has_video = std::ranges::find(g.videos, video) != g.videos.end();
         // A replaced video may never have been in the group, so there the grant has to name it.
         const bool is_in_group = g.has_group_code && video == part.boom_media;
-        if (g.subscription_code == assigned_subscription(t, part) && (has_video || is_in_group))
+        if (g.subscription_code == assigned_subscription(trail, part) && (has_video || is_in_group))
             return &g;
         if (has_video)
             former = &g;
@@ -32,22 +32,24 @@ const trail_grant* grant_of_video(const access_trail& t, const media_part& part,
 }
 
 // The lesson is unlocked, but the video's code is still being created: the video is new, or its buyer is being restored.
-bool awaits_code(const access_trail& t, const media_part& part)
+bool awaits_code(const access_trail& trail, const media_part& part)
 {
-    return playing_grant(t, part) == nullptr && std::ranges::any_of(t.grants, [&](const trail_grant& g) {
-        return g.state == grant_state::confirmed && g.subscription_code == assigned_subscription(t, part);
-    });
+    return playing_grant(trail, part) == nullptr &&
+           std::ranges::any_of(trail.grants, [&](const trail_grant& g) {
+               return g.state == grant_state::confirmed &&
+                      g.subscription_code == assigned_subscription(trail, part);
+           });
 }
 
 // The stage that follows from the grants alone; empty if the rules must decide.
-std::optional<stage> stage_of_grants(const access_trail& t)
+std::optional<stage> stage_of_grants(const access_trail& trail)
 {
-    if (std::ranges::any_of(t.media, [&](const media_part& part) { return is_unavailable(t, part); }))
+    if (std::ranges::any_of(trail.media, [&](const media_part& part) { return is_unavailable(trail, part); }))
         return stage::video_unavailable;
     if (std::ranges::all_of(
-            t.media, [&](const media_part& part) { return playing_grant(t, part) != nullptr; }))
+            trail.media, [&](const media_part& part) { return playing_grant(trail, part) != nullptr; }))
         return stage::open; // even while it moves to another subscription
-    const auto any = [&](auto fits) { return std::any_of(t.grants.begin(), t.grants.end(), fits); };
+    const auto any = [&](auto fits) { return std::any_of(trail.grants.begin(), trail.grants.end(), fits); };
     if (any([](const trail_grant& g) { return g.state == grant_state::failed && !g.next_attempt_at; }))
         return stage::needs_author;
     if (any([](const trail_grant& g) { return g.state == grant_state::failed; }))
@@ -56,8 +58,8 @@ std::optional<stage> stage_of_grants(const access_trail& t)
         return stage::requested;
     if (any([](const trail_grant& g) { return g.state == grant_state::pending; }))
         return stage::pending;
-    if (t.current_verdict.open && !t.current_verdict.missing &&
-        std::ranges::any_of(t.media, [&](const media_part& part) { return awaits_code(t, part); }))
+    if (trail.current_verdict.open && !trail.current_verdict.missing &&
+        std::ranges::any_of(trail.media, [&](const media_part& part) { return awaits_code(trail, part); }))
         return stage::pending;
     return std::nullopt;
 }
@@ -68,9 +70,9 @@ bool waits_for_stepik(reason why)
            why == reason::left_course;
 }
 
-stage stage_of_tasks(const access_trail& t)
+stage stage_of_tasks(const access_trail& trail)
 {
-    switch (next_task_of(t).state) {
+    switch (next_task_of(trail).state) {
     case task_state::not_open:
         return stage::tasks_not_open;
     case task_state::closed:
@@ -86,15 +88,15 @@ stage stage_of_tasks(const access_trail& t)
 }
 
 // The stage that follows from the verdict, when the grants decide nothing.
-stage stage_of_reason(reason why, const access_trail& t)
+stage stage_of_reason(reason why, const access_trail& trail)
 {
-    if (t.course.archived_at && !t.current_verdict.open && why != reason::locked_manually &&
+    if (trail.course.archived_at && !trail.current_verdict.open && why != reason::locked_manually &&
         why != reason::access_ended)
         return stage::course_paused; // nothing that the student does would unlock the lesson
-    if (waits_for_stepik(why) && t.student.must_connect_for(t.course.id))
+    if (waits_for_stepik(why) && trail.student.must_connect_for(trail.course.id))
         return stage::not_connected;
-    const bool can_read = t.reading && t.reading->ok;
-    if (!t.enrollment && (why == reason::not_passed || why == reason::cannot_be_passed))
+    const bool can_read = trail.reading && trail.reading->ok;
+    if (!trail.enrollment && (why == reason::not_passed || why == reason::cannot_be_passed))
         why = reason::not_enrolled; // the student must enrol first
     switch (why) {
     case reason::locked_manually:
@@ -122,7 +124,7 @@ stage stage_of_reason(reason why, const access_trail& t)
     case reason::not_in_course:
         return stage::not_in_course;
     case reason::no_stepik_account:
-        return t.student.is_unchecked(t.course.id) ? stage::not_checked : stage::no_stepik_account;
+        return trail.student.is_unchecked(trail.course.id) ? stage::not_checked : stage::no_stepik_account;
     case reason::waits_for_author:
         return stage::waits_for_author;
     case reason::cannot_be_passed:
@@ -130,17 +132,17 @@ stage stage_of_reason(reason why, const access_trail& t)
     case reason::previous_not_open:
         return stage::waits_for_previous;
     case reason::with_previous: // the previous lesson may itself still be unlocking
-        return t.decision && t.decision->open ? stage::being_decided : stage::waits_for_previous;
+        return trail.decision && trail.decision->open ? stage::being_decided : stage::waits_for_previous;
     case reason::too_early:
         return stage::waits_for_days;
     case reason::scheduled:
         return stage::scheduled;
     case reason::not_enrolled:
-        if (can_read && t.student.is_unchecked(t.course.id))
+        if (can_read && trail.student.is_unchecked(trail.course.id))
             return stage::not_checked;
         return can_read ? stage::not_enrolled : stage::stepik_unreadable;
     case reason::not_passed:
-        return can_read ? stage_of_tasks(t) : stage::stepik_unreadable;
+        return can_read ? stage_of_tasks(trail) : stage::stepik_unreadable;
     case reason::module_not_open:
         return stage::tasks_not_open;
     case reason::passed:
@@ -173,93 +175,96 @@ std::string_view to_string(stage s)
     return base::name_of(s);
 }
 
-const std::string& playing_video(const access_trail& t, const media_part& part)
+const std::string& playing_video(const access_trail& trail, const media_part& part)
 {
     if (part.previous_videos.empty() ||
-        (part.was_ready && grant_of_video(t, part, part.boom_media) != nullptr))
+        (part.was_ready && grant_of_video(trail, part, part.boom_media) != nullptr))
         return part.boom_media;
     for (const auto& previous : part.previous_videos)
-        if (grant_of_video(t, part, previous) != nullptr)
+        if (grant_of_video(trail, part, previous) != nullptr)
             return previous;
     return part.boom_media;
 }
 
-bool is_unavailable(const access_trail& t, const media_part& part)
+bool is_unavailable(const access_trail& trail, const media_part& part)
 {
-    if (!prevents_playback(part.status) || playing_video(t, part) != part.boom_media)
+    if (!prevents_playback(part.status) || playing_video(trail, part) != part.boom_media)
         return false;
     // The status is about the assigned subscription. A student who is still in the former one can watch.
     return part.status != video_status::not_in_subscription ||
-           subscription_of(t, part) == assigned_subscription(t, part);
+           subscription_of(trail, part) == assigned_subscription(trail, part);
 }
 
-const trail_grant* playing_grant(const access_trail& t, const media_part& part)
+const trail_grant* playing_grant(const access_trail& trail, const media_part& part)
 {
-    return grant_of_video(t, part, playing_video(t, part));
+    return grant_of_video(trail, part, playing_video(trail, part));
 }
 
-std::optional<std::string> subscription_of(const access_trail& t, const media_part& part)
+std::optional<std::string> subscription_of(const access_trail& trail, const media_part& part)
 {
-    const auto* grant = playing_grant(t, part);
-    return grant != nullptr ? std::optional(grant->subscription_code) : assigned_subscription(t, part);
+    const auto* grant = playing_grant(trail, part);
+    return grant != nullptr ? std::optional(grant->subscription_code) : assigned_subscription(trail, part);
 }
 
-std::optional<base::time_point> unlock_date(const access_trail& t)
+std::optional<base::time_point> unlock_date(const access_trail& trail)
 {
-    if (t.rule.rule != rule_kind::after_days || !t.rule.days || !t.enrollment || !t.enrollment->joined_at)
+    if (trail.rule.rule != rule_kind::after_days || !trail.rule.days || !trail.enrollment ||
+        !trail.enrollment->joined_at)
         return std::nullopt;
-    return add_days(*t.enrollment->joined_at, *t.rule.days);
+    return add_days(*trail.enrollment->joined_at, *trail.rule.days);
 }
 
-std::string describe_decision(const access_trail& t, const trail_decision& d)
+std::string describe_decision(const access_trail& trail, const trail_decision& d)
 {
     const auto why = parse_reason(d.reason);
     if (!why)
         return {};
     reason_details about;
-    about.previous_id = t.previous ? t.previous->id : 0;
-    about.days = t.rule.days.value_or(0);
-    about.opens_at = *why == reason::scheduled ? t.current_verdict.not_before : unlock_date(t);
+    about.previous_id = trail.previous ? trail.previous->id : 0;
+    about.days = trail.rule.days.value_or(0);
+    about.opens_at = *why == reason::scheduled ? trail.current_verdict.not_before : unlock_date(trail);
     about.by = d.by.value_or("?");
     about.because = d.because.value_or("?");
     if (*why == reason::entitled) {
-        about.by = t.entitlement ? t.entitlement->slice : "?";
-        about.because = t.entitlement ? t.entitlement->source : "";
+        about.by = trail.entitlement ? trail.entitlement->slice : "?";
+        about.because = trail.entitlement ? trail.entitlement->source : "";
     }
-    about.has_lost_access = !d.open && t.current_verdict.has_lost_access;
+    about.has_lost_access = !d.open && trail.current_verdict.has_lost_access;
     return describe_decision(*why, about);
 }
 
-stage stage_of(const access_trail& t)
+stage stage_of(const access_trail& trail)
 {
-    if (t.closure)
+    if (trail.closure)
         return stage::course_closed;
     // A manual close, the end of access or the lesson's removal from the course overrides everything else
     // until it is undone.
-    if (t.current_verdict.reason == reason::locked_manually ||
-        t.current_verdict.reason == reason::access_ended || t.current_verdict.reason == reason::not_in_course)
-        return stage_of_reason(t.current_verdict.reason, t);
-    if (t.media.empty())
-        return t.lesson.is_removed ? stage::not_in_course : stage::no_video;
+    if (trail.current_verdict.reason == reason::locked_manually ||
+        trail.current_verdict.reason == reason::access_ended ||
+        trail.current_verdict.reason == reason::not_in_course)
+        return stage_of_reason(trail.current_verdict.reason, trail);
+    if (trail.media.empty())
+        return trail.lesson.is_removed ? stage::not_in_course : stage::no_video;
     // A grant that has not been requested from Boomstream yet counts only while the current verdict is open;
     // otherwise it is withdrawn. One that is to be revoked does not count, however far Boomstream is with that.
     const bool is_requested =
-        t.current_verdict.action != access_action::revoke &&
-        std::any_of(t.grants.begin(), t.grants.end(), [](const trail_grant& g) {
+        trail.current_verdict.action != access_action::revoke &&
+        std::any_of(trail.grants.begin(), trail.grants.end(), [](const trail_grant& g) {
             return g.state == grant_state::requested || g.state == grant_state::confirmed;
         });
-    if (t.current_verdict.open || is_requested)
-        if (const auto settled = stage_of_grants(t))
+    if (trail.current_verdict.open || is_requested)
+        if (const auto settled = stage_of_grants(trail))
             return *settled;
     // One of several videos may lack a subscription while the others are unlocked.
-    if (std::any_of(t.media.begin(), t.media.end(),
-            [&](const media_part& part) { return !subscription_of(t, part); }))
+    if (std::any_of(trail.media.begin(), trail.media.end(),
+            [&](const media_part& part) { return !subscription_of(trail, part); }))
         return stage::no_subscription;
     // A student who has left, teaches or has to buy is told so, whatever else is missing.
-    if (t.current_verdict.reason == reason::left_course || t.current_verdict.reason == reason::teaches ||
-        t.current_verdict.reason == reason::purchase_required)
-        return stage_of_reason(t.current_verdict.reason, t);
-    return stage_of_reason(t.current_verdict.missing.value_or(t.current_verdict.reason), t);
+    if (trail.current_verdict.reason == reason::left_course ||
+        trail.current_verdict.reason == reason::teaches ||
+        trail.current_verdict.reason == reason::purchase_required)
+        return stage_of_reason(trail.current_verdict.reason, trail);
+    return stage_of_reason(trail.current_verdict.missing.value_or(trail.current_verdict.reason), trail);
 }
 
 bool is_blocked_by_tasks(stage s)

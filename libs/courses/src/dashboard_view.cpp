@@ -11,14 +11,15 @@ namespace {
 
 using texts::say;
 
-bool is_just_earned(const access_trail& t)
+bool is_just_earned(const access_trail& trail)
 {
-    return recently_unlocked_at(t) && t.progress && t.progress->passed && !t.is_entitlement_only();
+    return recently_unlocked_at(trail) && trail.progress && trail.progress->passed &&
+           !trail.is_entitlement_only();
 }
 
-int task_count_of(const access_trail& t)
+int task_count_of(const access_trail& trail)
 {
-    return t.progress ? t.progress->steps_total : t.lesson.gradable_steps;
+    return trail.progress ? trail.progress->steps_total : trail.lesson.gradable_steps;
 }
 
 std::string solved_tasks_text(const texts::localizer& tr, int solved, int total)
@@ -32,8 +33,9 @@ std::string solved_tasks_text(const texts::localizer& tr, int solved, int total)
 class dashboard_builder
 {
 public:
-    dashboard_builder(const texts::localizer& tr, const student_snapshot& v, std::string_view link_stepik)
-        : tr_(tr), view_(v), link_stepik_(link_stepik)
+    dashboard_builder(
+        const texts::localizer& tr, const student_snapshot& snapshot, std::string_view link_stepik)
+        : tr_(tr), view_(snapshot), link_stepik_(link_stepik)
     {
         for (const auto l : {display_state::open, display_state::unlocking, display_state::locked})
             state_labels_[static_cast<std::size_t>(l)] = text(state_label_of(l));
@@ -127,17 +129,17 @@ private:
         }
 
         next_action_chooser chooser(c, view_.now);
-        for_each_lesson(view_, c, [&](const visible_lesson& l) {
-            const auto& about = l.t.lesson;
+        for_each_lesson(view_, c, [&](const visible_lesson& lesson) {
+            const auto& about = lesson.trail.lesson;
             if (out.modules.empty() || out.modules.back().module_id != about.module_id)
                 out.modules.push_back(begin_module(c, about));
             auto& m = out.modules.back();
-            m.lessons.push_back(build_lesson_view(l));
-            chooser.add(l);
-            m.progress.add(l);
-            out.progress.add(l);
+            m.lessons.push_back(build_lesson_view(lesson));
+            chooser.add(lesson);
+            m.progress.add(lesson);
+            out.progress.add(lesson);
             m.lessons.back().number = about.is_removed ? 0 : static_cast<int>(out.progress.lessons);
-            whole.in_progress = whole.in_progress || l.seen == display_state::unlocking;
+            whole.in_progress = whole.in_progress || lesson.seen == display_state::unlocking;
         });
         add_card(chooser, out);
         for (auto& m : out.modules) {
@@ -177,35 +179,35 @@ private:
         return out;
     }
 
-    lesson_view build_lesson_view(const visible_lesson& l) const
+    lesson_view build_lesson_view(const visible_lesson& lesson) const
     {
-        const auto& t = l.t;
+        const auto& t = lesson.trail;
         auto explanation = explain_access(
-            tr_, t, l.at, [this](base::time_point day) { return tr_.format_day(day); }, link_stepik_);
+            tr_, t, lesson.at, [this](base::time_point day) { return tr_.format_day(day); }, link_stepik_);
         lesson_view out;
         out.course_id = t.course.id;
         out.lesson_id = t.lesson.id;
         out.title = t.lesson.name();
         out.path = lesson_path(t);
-        out.state = l.seen;
-        out.icon = icon_of(l.at);
-        out.state_label = l.at == stage::no_video || l.at == stage::video_unavailable
-                              ? text(state_label_of(l.at))
-                              : state_labels_[static_cast<std::size_t>(l.seen)];
+        out.state = lesson.seen;
+        out.icon = icon_of(lesson.at);
+        out.state_label = lesson.at == stage::no_video || lesson.at == stage::video_unavailable
+                              ? text(state_label_of(lesson.at))
+                              : state_labels_[static_cast<std::size_t>(lesson.seen)];
         out.sentence = std::move(explanation.sentence);
-        out.video = make_video_view(t, l.seen == display_state::open);
+        out.video = make_video_view(t, lesson.seen == display_state::open);
         out.solved = t.progress ? t.progress->steps_passed : 0;
         out.tasks = task_count_of(t);
         out.is_done = t.progress && t.progress->passed;
-        out.has_extra_message = l.seen == display_state::open && has_extra_message(t);
-        if (l.seen == display_state::open)
+        out.has_extra_message = lesson.seen == display_state::open && has_extra_message(t);
+        if (lesson.seen == display_state::open)
             out.action = is_just_earned(t) ? text(say("Just unlocked")) : "";
-        else if (!l.follows) {
+        else if (!lesson.follows) {
             out.action = std::move(explanation.action);
             out.link = std::move(explanation.link).value_or("");
             out.to_author = explanation.to_author;
         }
-        if (l.at == stage::steps_missing) {
+        if (lesson.at == stage::steps_missing) {
             if (!next_task_of(t).has_caveat())
                 out.brief = text(say("Solve all tasks to unlock the video: {passed} of {total} so far."),
                     {{"passed", tr_.number(out.solved)}, {"total", tr_.number(out.tasks)}});
@@ -213,34 +215,34 @@ private:
             out.task_count = plural(say("{passed} of {n} task"), say("{passed} of {n} tasks"), out.tasks,
                 {{"passed", tr_.number(out.solved)}});
         }
-        if (out.to_author && t.course.contact.empty() && l.at != stage::no_code)
+        if (out.to_author && t.course.contact.empty() && lesson.at != stage::no_code)
             out.button = text(say("Contact the author"));
-        if (l.at == stage::purchase_required && !needs_renewal(t, l.at))
+        if (lesson.at == stage::purchase_required && !needs_renewal(t, lesson.at))
             out.brief = text(say("Buy to unlock the video."));
         if (t.current_verdict.not_before && !t.course.archived_at)
             add_unlock_date(t, out);
         return out;
     }
 
-    void add_unlock_date(const access_trail& t, lesson_view& out) const
+    void add_unlock_date(const access_trail& trail, lesson_view& out) const
     {
-        out.not_before = t.current_verdict.not_before;
-        if (!t.media.empty())
+        out.not_before = trail.current_verdict.not_before;
+        if (!trail.media.empty())
             out.unlock_day = text(say("from {date}"), {{"date", tr_.format_day(*out.not_before)}});
-        out.date_note = unlock_date_note(tr_, t);
+        out.date_note = unlock_date_note(tr_, trail);
         if (!out.brief.empty() && !out.date_note.empty())
             out.brief += " " + out.date_note;
     }
 
     // If several of the student's courses contain the lesson, the path also names the course.
-    std::string lesson_path(const access_trail& t) const
+    std::string lesson_path(const access_trail& trail) const
     {
         const auto has_it = [&](const student_course& c) {
-            return c.course.id != t.course.id && c.syllabus->index_by_lesson.contains(t.lesson.id);
+            return c.course.id != trail.course.id && c.syllabus->index_by_lesson.contains(trail.lesson.id);
         };
-        auto out = "/lessons/" + std::to_string(t.lesson.id);
+        auto out = "/lessons/" + std::to_string(trail.lesson.id);
         if (std::any_of(view_.courses.begin(), view_.courses.end(), has_it))
-            out += "?course=" + std::to_string(t.course.id);
+            out += "?course=" + std::to_string(trail.course.id);
         return out;
     }
 
@@ -325,27 +327,28 @@ std::optional<expired_access_view> make_expired_access_view(
     return expired_access_view{std::move(why.sentence), std::move(why.action), why.link.value_or("")};
 }
 
-bool has_extra_message(const access_trail& t)
+bool has_extra_message(const access_trail& trail)
 {
-    return (t.decision && t.decision->message_to_student) ||
-           std::any_of(
-               t.grants.begin(), t.grants.end(), [](const trail_grant& g) { return g.has_no_devices; });
+    return (trail.decision && trail.decision->message_to_student) ||
+           std::any_of(trail.grants.begin(), trail.grants.end(),
+               [](const trail_grant& g) { return g.has_no_devices; });
 }
 
-std::string task_progress_text(const texts::localizer& tr, const access_trail& t)
+std::string task_progress_text(const texts::localizer& tr, const access_trail& trail)
 {
-    return solved_tasks_text(tr, t.progress ? t.progress->steps_passed : 0, task_count_of(t));
+    return solved_tasks_text(tr, trail.progress ? trail.progress->steps_passed : 0, task_count_of(trail));
 }
 
 dashboard_view make_dashboard_view(
-    const texts::localizer& tr, const student_snapshot& v, std::string_view link_stepik)
+    const texts::localizer& tr, const student_snapshot& snapshot, std::string_view link_stepik)
 {
-    return dashboard_builder(tr, v, link_stepik).build();
+    return dashboard_builder(tr, snapshot, link_stepik).build();
 }
 
-course_view make_course_view(const texts::localizer& tr, const student_snapshot& v, const student_course& c)
+course_view make_course_view(
+    const texts::localizer& tr, const student_snapshot& snapshot, const student_course& c)
 {
-    return dashboard_builder(tr, v, {}).build(c);
+    return dashboard_builder(tr, snapshot, {}).build(c);
 }
 
 } // namespace coursegate::courses

@@ -17,7 +17,8 @@ constexpr std::chrono::days expired_access_period{14};
 
 next_action action_for(const visible_lesson& lesson, action_kind what, base::time_point active_at = {})
 {
-    return {what, lesson.t.course.id, lesson.t.lesson.id, lesson.t.course.access_until, active_at};
+    return {
+        what, lesson.trail.course.id, lesson.trail.lesson.id, lesson.trail.course.access_until, active_at};
 }
 
 action_kind action_for_locked(const visible_lesson& lesson)
@@ -26,9 +27,9 @@ action_kind action_for_locked(const visible_lesson& lesson)
     case stage::steps_missing:
         return action_kind::solve;
     case stage::waits_for_previous:
-        if (needs_renewal(lesson.t, lesson.at))
+        if (needs_renewal(lesson.trail, lesson.at))
             return action_kind::none;
-        return lesson.t.is_previous_blocked ? action_kind::none : action_kind::solve;
+        return lesson.trail.is_previous_blocked ? action_kind::none : action_kind::solve;
     case stage::no_stepik_account:
     case stage::not_connected:
     case stage::not_enrolled:
@@ -37,7 +38,7 @@ action_kind action_for_locked(const visible_lesson& lesson)
     case stage::course_closed:
         return action_kind::closed;
     case stage::teaches:
-        return lesson.t.may_open_own ? action_kind::join : action_kind::none;
+        return lesson.trail.may_open_own ? action_kind::join : action_kind::none;
     default:
         return action_kind::none;
     }
@@ -45,7 +46,7 @@ action_kind action_for_locked(const visible_lesson& lesson)
 
 bool is_seconds_away(const visible_lesson& lesson)
 {
-    const auto& provider = lesson.t.provider;
+    const auto& provider = lesson.trail.provider;
     return lesson.at == stage::requested ||
            (lesson.at == stage::being_decided && (!provider || provider->ok)) ||
            (lesson.at == stage::pending && (!provider || (provider->ok && !provider->is_paused)));
@@ -89,12 +90,12 @@ void next_action_chooser::add(const visible_lesson& lesson)
         const auto what = is_seconds_away(lesson) ? action_kind::unlocking : action_kind::wait;
         // An earlier new video stays ahead, as it will when this one is ready.
         const bool has_something_to_watch =
-            is_set(new_video_) || (is_set(unwatched_) && is_unlocked_in_advance(lesson.t));
+            is_set(new_video_) || (is_set(unwatched_) && is_unlocked_in_advance(lesson.trail));
         if (!lesson.follows && !has_something_to_watch && what > coming_.what)
             coming_ = action_for(lesson, what);
     }
     else if (lesson.at == stage::scheduled) {
-        if (const auto date = *lesson.t.current_verdict.not_before; date < scheduled_for_) {
+        if (const auto date = *lesson.trail.current_verdict.not_before; date < scheduled_for_) {
             scheduled_ = action_for(lesson, action_kind::scheduled);
             scheduled_for_ = date;
         }
@@ -106,7 +107,7 @@ void next_action_chooser::add(const visible_lesson& lesson)
     else if (is_blocked_by_tasks(lesson.at)) {
         const bool has_work = lesson.at == stage::waiting_for_review || lesson.at == stage::no_attempts_left;
         if (has_work && blocked_work_id_ == 0 && !is_set(locked_))
-            blocked_work_id_ = lesson.t.lesson.id;
+            blocked_work_id_ = lesson.trail.lesson.id;
         // A lesson that has closed for good must not hide one that the student still waits for.
         if (!is_set(blocked_) || (is_blocked_for_good_ && lesson.at != stage::tasks_closed)) {
             blocked_ = action_for(lesson, action_kind::wait);
@@ -116,31 +117,32 @@ void next_action_chooser::add(const visible_lesson& lesson)
     else if (const auto what = action_for_locked(lesson); what != action_kind::none && !is_set(locked_)) {
         locked_ = action_for(lesson, what);
         has_begun_tasks_ =
-            what == action_kind::solve && lesson.t.progress && lesson.t.progress->steps_passed > 0;
-        must_reconnect_ = lesson.at == stage::not_connected && lesson.t.enrollment;
+            what == action_kind::solve && lesson.trail.progress && lesson.trail.progress->steps_passed > 0;
+        must_reconnect_ = lesson.at == stage::not_connected && lesson.trail.enrollment;
     }
 }
 
 void next_action_chooser::add_video(const visible_lesson& lesson)
 {
     base::time_point watched_at{};
-    for (const auto& part : lesson.t.watching)
+    for (const auto& part : lesson.trail.watching)
         watched_at = std::max(watched_at, part.last_at);
     active_at_ = std::max(active_at_, watched_at);
-    for (const auto& grant : lesson.t.grants)
+    for (const auto& grant : lesson.trail.grants)
         active_at_ = std::max(active_at_, grant.confirmed_at.value_or(active_at_));
 
-    const auto video = make_video_view(lesson.t, false);
-    if (lesson.t.media.empty() || (video.is_watched && video.position == 0))
+    const auto video = make_video_view(lesson.trail, false);
+    if (lesson.trail.media.empty() || (video.is_watched && video.position == 0))
         return;
     if (!video.is_watched && !is_set(unwatched_))
         unwatched_ = action_for(lesson, action_kind::catch_up);
-    const auto unlocked_at = recently_unlocked_at(lesson.t);
+    const auto unlocked_at = recently_unlocked_at(lesson.trail);
     if (video.position > 0) {
         if (watched_at >= begun_.active_at)
             begun_ = action_for(lesson, action_kind::resume, watched_at);
     }
-    else if (unlocked_at && !((is_set(new_video_) || is_set(begun_)) && is_unlocked_in_advance(lesson.t))) {
+    else if (unlocked_at && !((is_set(new_video_) || is_set(begun_)) && is_unlocked_in_advance(lesson.trail)))
+    {
         if (!is_set(new_video_))
             new_video_ = action_for(lesson, action_kind::watch);
         new_video_.active_at = std::max(new_video_.active_at, *unlocked_at);

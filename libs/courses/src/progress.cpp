@@ -8,12 +8,12 @@ namespace coursegate::courses {
 
 using texts::say;
 
-void progress_count::add(const visible_lesson& l)
+void progress_count::add(const visible_lesson& lesson)
 {
-    const auto& t = l.t;
+    const auto& t = lesson.trail;
     counts_videos = !t.enrollment;
     lessons += t.lesson.is_removed ? 0 : 1;
-    open += l.seen == display_state::open ? 1 : 0;
+    open += lesson.seen == display_state::open ? 1 : 0;
     const bool counts = counts_videos ? !t.media.empty() && !t.lesson.is_removed
                                       : counts_for_finishing(t.lesson.gradable_steps, t.lesson.is_removed);
     if (!counts)

@@ -9,21 +9,21 @@ namespace {
 
 using texts::say;
 
-std::string_view staff_sentence_for_queue(const access_trail& t)
+std::string_view staff_sentence_for_queue(const access_trail& trail)
 {
-    if (t.provider && t.provider->is_paused)
+    if (trail.provider && trail.provider->is_paused)
         return say("The video is waiting, because Boomstream updates are paused.");
-    if (t.provider && !t.provider->ok)
+    if (trail.provider && !trail.provider->ok)
         return say("The video is waiting for a connection to Boomstream.");
     return say("The video for “{lesson}” is queued and will unlock soon.");
 }
 
 // Empty where the student's sentence addresses nobody, and so suits staff too.
-std::string_view staff_sentence_for_stage(stage s, const access_trail& t)
+std::string_view staff_sentence_for_stage(stage s, const access_trail& trail)
 {
     switch (s) {
     case stage::open:
-        return std::ranges::any_of(t.grants, &trail_grant::has_no_devices)
+        return std::ranges::any_of(trail.grants, &trail_grant::has_no_devices)
                    ? say("The video is unlocked, but the student has reached the device limit.")
                    : std::string_view();
     case stage::course_closed:
@@ -56,7 +56,7 @@ std::string_view staff_sentence_for_stage(stage s, const access_trail& t)
         return say(
             "The student has no attempts left for a task, so the video can only be unlocked manually.");
     case stage::scheduled:
-        return t.course.has_ended(t.current_verdict.not_before.value_or(t.now))
+        return trail.course.has_ended(trail.current_verdict.not_before.value_or(trail.now))
                    ? say("The student’s access ends before the unlock date of this video.")
                    : std::string_view();
     case stage::waits_for_previous:
@@ -67,7 +67,7 @@ std::string_view staff_sentence_for_stage(stage s, const access_trail& t)
         return say("“{lesson}” has no tasks, so only the author can unlock its video.");
     case stage::pending:
     case stage::being_decided:
-        return staff_sentence_for_queue(t);
+        return staff_sentence_for_queue(trail);
     case stage::revoked:
     case stage::access_ended:
     case stage::no_video:
@@ -93,19 +93,20 @@ bool is_generated_reason(const std::string& reason)
 
 } // namespace
 
-std::string explain_access_to_staff(const texts::localizer& tr, access_trail t, stage s)
+std::string explain_access_to_staff(const texts::localizer& tr, access_trail trail, stage s)
 {
     std::string out;
-    if (!t.closure && t.current_verdict.has_lost_access)
+    if (!trail.closure && trail.current_verdict.has_lost_access)
         out = tr.text(say("The student’s access has ended.")) + " ";
-    t.current_verdict.has_lost_access = false; // else explain_access() says so again, to the student
-    const auto sentence = staff_sentence_for_stage(s, t);
+    trail.current_verdict.has_lost_access = false; // else explain_access() says so again, to the student
+    const auto sentence = staff_sentence_for_stage(s, trail);
     if (sentence.empty())
-        return out +
-               explain_access(tr, t, s, [&](base::time_point day) { return tr.format_day(day); }).sentence;
-    out +=
-        tr.text(sentence, {{"lesson", t.lesson.name()}, {"previous", t.previous ? t.previous->name() : ""}});
-    if (const auto note = unlock_date_note(tr, t); !note.empty() && s != stage::no_attempts_left)
+        return out + explain_access(tr, trail, s, [&](base::time_point day) {
+            return tr.format_day(day);
+        }).sentence;
+    out += tr.text(sentence,
+        {{"lesson", trail.lesson.name()}, {"previous", trail.previous ? trail.previous->name() : ""}});
+    if (const auto note = unlock_date_note(tr, trail); !note.empty() && s != stage::no_attempts_left)
         out += " " + note;
     return out;
 }

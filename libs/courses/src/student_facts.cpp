@@ -151,39 +151,39 @@ std::vector<std::string> split_videos(std::string_view joined)
     return out;
 }
 
-student_course read_course(const pqxx::row& r)
+student_course read_course(const pqxx::row& row)
 {
     student_course out;
-    out.course.id = db::get<std::int64_t>(r, "course_id");
-    out.course.title = db::get<std::string>(r, "title");
-    out.course.state = db::get<course_state>(r, "state");
-    out.course.default_subscription = db::get_optional<std::string>(r, "default_subscription");
-    out.course.contact = db::get<std::string>(r, "contact");
-    out.course.archived_at = db::get_optional<base::time_point>(r, "archived_at");
-    out.course.unlock_on_review = db::get<bool>(r, "unlock_on_review");
-    out.course.access_until = db::get_optional<base::time_point>(r, "access_until");
-    out.course.reserved = read_reservation(r);
-    out.own_end = db::get_optional<base::time_point>(r, "own_end");
-    if (const auto closed_at = db::get_optional<base::time_point>(r, "closed_at"))
-        out.closure = course_closure{*closed_at, db::get_optional<std::string>(r, "closure_message")};
-    if (db::get<bool>(r, "enrolled")) {
+    out.course.id = db::get<std::int64_t>(row, "course_id");
+    out.course.title = db::get<std::string>(row, "title");
+    out.course.state = db::get<course_state>(row, "state");
+    out.course.default_subscription = db::get_optional<std::string>(row, "default_subscription");
+    out.course.contact = db::get<std::string>(row, "contact");
+    out.course.archived_at = db::get_optional<base::time_point>(row, "archived_at");
+    out.course.unlock_on_review = db::get<bool>(row, "unlock_on_review");
+    out.course.access_until = db::get_optional<base::time_point>(row, "access_until");
+    out.course.reserved = read_reservation(row);
+    out.own_end = db::get_optional<base::time_point>(row, "own_end");
+    if (const auto closed_at = db::get_optional<base::time_point>(row, "closed_at"))
+        out.closure = course_closure{*closed_at, db::get_optional<std::string>(row, "closure_message")};
+    if (db::get<bool>(row, "enrolled")) {
         auto& e = out.enrollment.emplace();
-        e.date_joined = db::get_optional<base::time_point>(r, "date_joined");
-        e.joined_at = db::get_optional<base::time_point>(r, "joined_at");
-        e.last_read_at = db::get_optional<base::time_point>(r, "last_read_at");
-        e.last_viewed = db::get_optional<base::time_point>(r, "last_viewed");
-        e.left_at = db::get_optional<base::time_point>(r, "left_at");
-        e.is_teacher = db::get<bool>(r, "is_teacher");
+        e.date_joined = db::get_optional<base::time_point>(row, "date_joined");
+        e.joined_at = db::get_optional<base::time_point>(row, "joined_at");
+        e.last_read_at = db::get_optional<base::time_point>(row, "last_read_at");
+        e.last_viewed = db::get_optional<base::time_point>(row, "last_viewed");
+        e.left_at = db::get_optional<base::time_point>(row, "left_at");
+        e.is_teacher = db::get<bool>(row, "is_teacher");
     }
-    if (const auto all = db::get_optional<std::string>(r, "entitlements"))
+    if (const auto all = db::get_optional<std::string>(row, "entitlements"))
         out.entitlements = parse_entitlements(*all);
-    if (const auto ok = db::get_optional<bool>(r, "reading_ok"))
+    if (const auto ok = db::get_optional<bool>(row, "reading_ok"))
         out.reading.emplace().ok = *ok;
-    if (const auto c = db::get_optional<std::vector<std::string>>(r, "certificate"))
+    if (const auto c = db::get_optional<std::vector<std::string>>(row, "certificate"))
         out.certificate =
             course_certificate{*base::find_enum_or_fallback<award_state>(c->at(0)), c->at(1), c->at(2)};
-    else if (!r["award_path"].is_null() && out.enrollment && !out.enrollment->is_teacher)
-        out.certificate = course_certificate{award_state::offered, db::get<std::string>(r, "award_path")};
+    else if (!row["award_path"].is_null() && out.enrollment && !out.enrollment->is_teacher)
+        out.certificate = course_certificate{award_state::offered, db::get<std::string>(row, "award_path")};
     return out;
 }
 
@@ -191,7 +191,7 @@ student_course read_course(const pqxx::row& r)
 class lesson_facts_reader
 {
 public:
-    lesson_facts_reader(const pqxx::row& r, student_course& into) : row_(r), into_(into)
+    lesson_facts_reader(const pqxx::row& row, student_course& into) : row_(row), into_(into)
     {
         into_.lessons.resize(into_.syllabus->lessons.size());
         read_progress();
@@ -379,29 +379,29 @@ void read_home_items(db::transaction& tx, const pqxx::result& rows, facts_by_stu
 
 // Returns false when `at_once` is set and the student must be read from one snapshot.
 bool add_row(
-    db::transaction& tx, const pqxx::row& r, const base::uuid& user_id, bool at_once, student_facts& out)
+    db::transaction& tx, const pqxx::row& row, const base::uuid& user_id, bool at_once, student_facts& out)
 {
-    out.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
-    out.has_code = db::get<bool>(r, "has_code");
-    out.courses_to_connect = db::get<std::vector<std::int64_t>>(r, "to_connect");
-    out.unchecked_courses = db::get<std::vector<std::int64_t>>(r, "unchecked_courses");
-    if (r["course_id"].is_null())
+    out.stepik_user_id = db::get_optional<std::int64_t>(row, "stepik_user_id");
+    out.has_code = db::get<bool>(row, "has_code");
+    out.courses_to_connect = db::get<std::vector<std::int64_t>>(row, "to_connect");
+    out.unchecked_courses = db::get<std::vector<std::int64_t>>(row, "unchecked_courses");
+    if (row["course_id"].is_null())
         return true;
-    auto& c = out.courses.emplace_back(read_course(r));
-    const auto version = db::get<std::string>(r, "syllabus");
+    auto& c = out.courses.emplace_back(read_course(row));
+    const auto version = db::get<std::string>(row, "syllabus");
     c.syllabus = tx.shared_instance<syllabus_cache>().find(c.course.id, version);
     if (!c.syllabus && at_once)
         return false;
     if (!c.syllabus)
         c.syllabus = read_syllabus(tx, c.course, version);
-    lesson_facts_reader(r, c);
-    if (const auto history = db::get_optional<std::string>(r, "history"))
+    lesson_facts_reader(row, c);
+    if (const auto history = db::get_optional<std::string>(row, "history"))
         c.held = replay_unlocks(parse_unlock_history(*history), c.syllabus->moves);
 
     // Facts that few students have need extra statements.
-    const auto last_check = db::get_optional<base::uuid>(r, "last_check");
+    const auto last_check = db::get_optional<base::uuid>(row, "last_check");
     const bool waits = std::any_of(c.lessons.begin(), c.lessons.end(), waits_for_provider);
-    const bool lacks_devices = db::get<bool>(r, "lacks_devices");
+    const bool lacks_devices = db::get<bool>(row, "lacks_devices");
     const bool teaches = c.enrollment && c.enrollment->is_teacher;
     if (last_check && at_once)
         return false;

@@ -45,28 +45,28 @@ student_snapshot make_snapshot(const base::uuid& user_id, student_facts known)
 }
 
 // The facts common to all lessons of a course; the caller fills in the rest for each lesson.
-access_trail make_base_trail(const student_snapshot& v, const student_course& c)
+access_trail make_base_trail(const student_snapshot& snapshot, const student_course& c)
 {
     access_trail out;
-    out.now = v.now;
-    out.student = v.student;
+    out.now = snapshot.now;
+    out.student = snapshot.student;
     out.course = c.course;
     out.enrollment = c.enrollment;
     out.may_open_own = c.may_open_own;
     out.reading = c.reading;
     out.provider = c.provider;
     out.closure = c.closure;
-    out.expired = find_expired_access(c, v.now);
+    out.expired = find_expired_access(c, snapshot.now);
     return out;
 }
 
-void apply_verdict(access_trail& t, const student_course& c, const verdict& decision)
+void apply_verdict(access_trail& trail, const student_course& c, const verdict& decision)
 {
-    t.current_verdict = decision;
-    t.course.access_until = decision.ends_at;
-    t.entitlement.reset();
+    trail.current_verdict = decision;
+    trail.course.access_until = decision.ends_at;
+    trail.entitlement.reset();
     if (decision.entitlement)
-        t.entitlement = c.entitlements[*decision.entitlement];
+        trail.entitlement = c.entitlements[*decision.entitlement];
 }
 
 std::optional<trail_decision> manual_decision_of(const student_course& c, std::int64_t lesson_id)
@@ -82,12 +82,12 @@ std::optional<trail_decision> manual_decision_of(const student_course& c, std::i
 }
 
 // By the verdict, not the stage, because a lesson without a video holds the next one back too.
-bool is_blocked(const access_trail& t)
+bool is_blocked(const access_trail& trail)
 {
-    const auto why = t.current_verdict.reason;
+    const auto why = trail.current_verdict.reason;
     return why == reason::module_not_open || why == reason::cannot_be_passed ||
-           (why == reason::previous_not_open && t.is_previous_blocked) ||
-           (why == reason::not_passed && next_task_of(t).state != task_state::unsolved);
+           (why == reason::previous_not_open && trail.is_previous_blocked) ||
+           (why == reason::not_passed && next_task_of(trail).state != task_state::unsolved);
 }
 
 // Otherwise a finished check could be shown with results from before it.
@@ -254,23 +254,23 @@ std::string access_expiry_text(const texts::localizer& tr, const student_course&
                : out;
 }
 
-void evaluate_lesson_access(db::transaction& tx, access_trail& t)
+void evaluate_lesson_access(db::transaction& tx, access_trail& trail)
 {
-    const auto& who = t.student;
-    const auto& c = t.course;
-    t.course.reserved = load_reservation(tx, c.id);
+    const auto& who = trail.student;
+    const auto& c = trail.course;
+    trail.course.reserved = load_reservation(tx, c.id);
     student_course there;
     if (who.user_id) {
         auto facts = load_student_facts(tx, *who.user_id, false);
-        t.student.courses_to_connect = facts->courses_to_connect;
-        t.student.unchecked_courses = facts->unchecked_courses;
+        trail.student.courses_to_connect = facts->courses_to_connect;
+        trail.student.unchecked_courses = facts->unchecked_courses;
         for (auto& known : facts->courses)
             if (known.course.id == c.id)
                 there = std::move(known);
     }
     if (!there.syllabus) { // as far as we know, the student is not in this course
         there.course = c;
-        there.enrollment = t.enrollment;
+        there.enrollment = trail.enrollment;
         there.syllabus = read_syllabus(tx, c, "");
         there.lessons.resize(there.syllabus->lessons.size());
         if (who.user_id)
@@ -278,26 +278,26 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& t)
     }
     const auto verdicts =
         evaluate_access(c, there.syllabus->terms, student_status_of(who, there), base::now());
-    t.closure = there.closure;
-    t.expired = find_expired_access(there, base::now());
-    apply_verdict(t, there, verdicts.at(there.syllabus->index_by_lesson.at(t.lesson.id)));
-    if (t.current_verdict.reason != reason::previous_not_open)
+    trail.closure = there.closure;
+    trail.expired = find_expired_access(there, base::now());
+    apply_verdict(trail, there, verdicts.at(there.syllabus->index_by_lesson.at(trail.lesson.id)));
+    if (trail.current_verdict.reason != reason::previous_not_open)
         return;
     student_snapshot view;
     view.student = who;
     view.now = base::now();
-    for_each_lesson(view, there, [&](const visible_lesson& l) {
-        if (l.t.lesson.id == t.lesson.id)
-            t.is_previous_blocked = l.t.is_previous_blocked;
+    for_each_lesson(view, there, [&](const visible_lesson& lesson) {
+        if (lesson.trail.lesson.id == trail.lesson.id)
+            trail.is_previous_blocked = lesson.trail.is_previous_blocked;
     });
 }
 
-void for_each_lesson(const student_snapshot& v, const student_course& c,
+void for_each_lesson(const student_snapshot& snapshot, const student_course& c,
     const std::function<void(const visible_lesson&)>& show, std::int64_t named)
 {
-    auto t = make_base_trail(v, c);
+    auto t = make_base_trail(snapshot, c);
     const auto verdicts =
-        evaluate_access(c.course, c.syllabus->terms, student_status_of(v.student, c), v.now);
+        evaluate_access(c.course, c.syllabus->terms, student_status_of(snapshot.student, c), snapshot.now);
     for (std::size_t i = 0; i < c.lessons.size(); ++i) {
         const auto& l = c.syllabus->lessons[i];
         t.lesson = l.lesson;

@@ -17,18 +17,18 @@ task_state task_state_of(const trail_progress::missing_step& task, const lesson&
     return task_state::unsolved;
 }
 
-next_task next_task_of(const access_trail& t)
+next_task next_task_of(const access_trail& trail)
 {
     next_task out;
-    if (!t.progress || t.progress->missing.empty()) {
-        out.state = task_state_of(out.step, t.lesson, t.now);
+    if (!trail.progress || trail.progress->missing.empty()) {
+        out.state = task_state_of(out.step, trail.lesson, trail.now);
         return out;
     }
-    for (const auto& task : t.progress->missing) {
-        const auto state = task_state_of(task, t.lesson, t.now);
+    for (const auto& task : trail.progress->missing) {
+        const auto state = task_state_of(task, trail.lesson, trail.now);
         if (state == task_state::no_attempts_left && !out.exhausted_position)
             out.exhausted_position = task.position;
-        if (&task == &t.progress->missing.front() ||
+        if (&task == &trail.progress->missing.front() ||
             std::pair(state, task.is_reviewed) < std::pair(out.state, out.step.is_reviewed))
         {
             out.state = state;

@@ -6,27 +6,27 @@
 namespace coursegate::courses {
 namespace {
 
-const trail_watching* watch_progress_of(const access_trail& t, int part)
+const trail_watching* watch_progress_of(const access_trail& trail, int part)
 {
-    const auto found = std::find_if(
-        t.watching.begin(), t.watching.end(), [part](const trail_watching& w) { return w.part == part; });
-    return found == t.watching.end() ? nullptr : &*found;
+    const auto found = std::find_if(trail.watching.begin(), trail.watching.end(),
+        [part](const trail_watching& w) { return w.part == part; });
+    return found == trail.watching.end() ? nullptr : &*found;
 }
 
-bool has_ended(const access_trail& t, const media_part& video)
+bool has_ended(const access_trail& trail, const media_part& video)
 {
-    const auto* progress = watch_progress_of(t, video.part);
+    const auto* progress = watch_progress_of(trail, video.part);
     return progress != nullptr && progress->to_the_end;
 }
 
 // The part that the student has left in its middle, else the first that they have not finished. A second viewing goes on
 // with the part after the last one seen. The lesson must have a part.
-const media_part& part_to_watch(const access_trail& t)
+const media_part& part_to_watch(const access_trail& trail)
 {
     const trail_watching* latest = nullptr;
-    auto last_seen = t.media.end();
-    for (auto video = t.media.begin(); video != t.media.end(); ++video) {
-        const auto* progress = watch_progress_of(t, video->part);
+    auto last_seen = trail.media.end();
+    for (auto video = trail.media.begin(); video != trail.media.end(); ++video) {
+        const auto* progress = watch_progress_of(trail, video->part);
         if (progress != nullptr && (latest == nullptr || progress->last_at >= latest->last_at)) {
             latest = progress;
             last_seen = video;
@@ -34,32 +34,32 @@ const media_part& part_to_watch(const access_trail& t)
     }
     if (latest != nullptr && latest->position > 0)
         return *last_seen;
-    for (const auto& video : t.media)
-        if (!has_ended(t, video))
+    for (const auto& video : trail.media)
+        if (!has_ended(trail, video))
             return video;
-    return last_seen + 1 == t.media.end() ? t.media.front() : *(last_seen + 1);
+    return last_seen + 1 == trail.media.end() ? trail.media.front() : *(last_seen + 1);
 }
 
 } // namespace
 
-video_view make_video_view(const access_trail& t, bool is_open)
+video_view make_video_view(const access_trail& trail, bool is_open)
 {
     video_view out;
-    if (t.media.empty())
+    if (trail.media.empty())
         return out;
-    const auto& next = part_to_watch(t);
+    const auto& next = part_to_watch(trail);
     out.part = next.part;
-    if (const auto* progress = watch_progress_of(t, next.part))
+    if (const auto* progress = watch_progress_of(trail, next.part))
         out.elapsed = out.position = progress->position;
-    for (const auto& video : t.media) {
+    for (const auto& video : trail.media) {
         out.seconds += video.seconds.value_or(0);
         if (video.part < next.part)
             out.elapsed += video.seconds.value_or(0);
     }
-    if (std::ranges::any_of(t.media, [](const media_part& video) { return !video.seconds; }))
+    if (std::ranges::any_of(trail.media, [](const media_part& video) { return !video.seconds; }))
         out.seconds = 0;
     out.is_watched =
-        std::ranges::all_of(t.media, [&](const media_part& video) { return has_ended(t, video); });
+        std::ranges::all_of(trail.media, [&](const media_part& video) { return has_ended(trail, video); });
     if (is_open)
         out.poster = next.poster;
     return out;

@@ -148,9 +148,9 @@ void connection::set_up_session()
         const round_trip waiting(*this);
         pqxx::nontransaction(*open_).exec(setup_sql_);
     }
-    catch (const std::exception& e) {
+    catch (const std::exception& error) {
         close();
-        throw pqxx::broken_connection(e.what());
+        throw pqxx::broken_connection(error.what());
     }
 }
 
@@ -293,10 +293,10 @@ std::vector<pqxx::result> connection::run_batch(
         while (!line.empty())
             out.push_back(line.retrieve().second);
     }
-    catch (const std::exception& e) {
+    catch (const std::exception& error) {
         if (work.conn().is_open())
             throw;
-        throw pqxx::broken_connection(e.what()); // a pipeline does not check the connection
+        throw pqxx::broken_connection(error.what()); // a pipeline does not check the connection
     }
     std::int64_t rows = 0;
     for (const auto& one : out)
@@ -347,9 +347,9 @@ void connection::run_transaction_once(
     catch (const pqxx::broken_connection& e) { // after a socket's timeout, the connection may still look open
         throw pqxx::in_doubt_error(e.what());
     }
-    catch (const std::exception& e) { // if the connection broke here, the outcome is unknown
+    catch (const std::exception& error) { // if the connection broke here, the outcome is unknown
         if (!usable.is_open())
-            throw pqxx::in_doubt_error(e.what());
+            throw pqxx::in_doubt_error(error.what());
         roll_back();
         throw;
     }

@@ -17,8 +17,8 @@ async::task<void> transact_each(pool& db, std::vector<base::uuid> ids, std::stri
         catch (const base::dependency_down&) {
             throw;
         }
-        catch (const std::exception& e) {
-            log::error(failure, {{"id", base::to_string(id)}, {"error", e.what()}});
+        catch (const std::exception& error) {
+            log::error(failure, {{"id", base::to_string(id)}, {"error", error.what()}});
         }
     }
 }

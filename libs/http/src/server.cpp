@@ -170,9 +170,9 @@ void server_core::start_connection(tcp::socket socket)
                 try {
                     std::rethrow_exception(failure);
                 }
-                catch (const std::exception& e) {
-                    log::error(
-                        "connection failed", {{"server", self->settings.metrics_name}, {"detail", e.what()}});
+                catch (const std::exception& error) {
+                    log::error("connection failed",
+                        {{"server", self->settings.metrics_name}, {"detail", error.what()}});
                 }
         });
 }
@@ -277,11 +277,11 @@ async::task<void> server::start()
             try {
                 std::rethrow_exception(failure);
             }
-            catch (const std::exception& e) {
+            catch (const std::exception& error) {
                 error_code ignored;
                 core->acceptor.close(ignored); // shows in check()
                 log::error("stopped accepting connections",
-                    {{"server", core->settings.metrics_name}, {"detail", e.what()}});
+                    {{"server", core->settings.metrics_name}, {"detail", error.what()}});
             }
         });
 }

@@ -218,9 +218,9 @@ async::task<bool> connection::run_route_with_deadline(
         x->refusal->headers.set("Retry-After", "2");
         co_return false;
     }
-    catch (const std::exception& e) {
+    catch (const std::exception& error) {
         log.error("handler failed",
-            {{"method", x->request.method}, {"route", x->where.found->pattern}, {"detail", e.what()}});
+            {{"method", x->request.method}, {"route", x->where.found->pattern}, {"detail", error.what()}});
     }
     catch (...) {
         log.error("handler failed", {{"method", x->request.method}, {"route", x->where.found->pattern},

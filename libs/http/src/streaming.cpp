@@ -94,12 +94,12 @@ async::task<void> connection::send_stream(std::shared_ptr<exchange> x)
         try {
             std::rethrow_exception(x->failure);
         }
-        catch (const std::exception& e) {
+        catch (const std::exception& error) {
             // After its reader is gone a stream usually ends by being cancelled.
             failed = writer->is_open();
             if (failed)
                 x->request.log.error(
-                    "stream failed", {{"route", x->where.found->pattern}, {"detail", e.what()}});
+                    "stream failed", {{"route", x->where.found->pattern}, {"detail", error.what()}});
         }
     error_code ignored;
     if (failed || writer->is_broken())

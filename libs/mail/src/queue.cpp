@@ -244,8 +244,8 @@ async::task<result> queue::deliver(queued_email& l)
     catch (const std::invalid_argument& e) { // an address that no mail server would take
         done.why = e.what();
     }
-    catch (const std::exception& e) { // this email must not block the others
-        log::error("could not render email", {{"email_id", base::to_string(l.id)}, {"error", e.what()}});
+    catch (const std::exception& error) { // this email must not block the others
+        log::error("could not render email", {{"email_id", base::to_string(l.id)}, {"error", error.what()}});
         done.outcome = outcome::later;
         done.cause = failure_cause::message;
         done.why = "the email could not be rendered";

@@ -284,9 +284,9 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
             if (rows > 0)
                 log::info("publishing events claimed by a terminated process", {{"rows", rows}});
         }
-        catch (const std::exception& e) {
+        catch (const std::exception& error) {
             log::debug("could not release claims of terminated processes, leaving them to expire",
-                {{"error", e.what()}});
+                {{"error", error.what()}});
         }
     }
 
@@ -323,8 +323,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
             record_activity();
             co_return batch;
         }
-        catch (const std::exception& e) {
-            error = e.what();
+        catch (const std::exception& failure) {
+            error = failure.what();
         }
         // Nothing is lost: the next attempt writes the settlement, and releasing by name frees a claim whose
         // COMMIT is in doubt. Sent rows are deleted by id, so releasing them first does no harm.
@@ -415,8 +415,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
                 more = removed > 0;
             }
         }
-        catch (const std::exception& e) {
-            log::warning("could not delete old inbox rows", {{"error", e.what()}});
+        catch (const std::exception& error) {
+            log::warning("could not delete old inbox rows", {{"error", error.what()}});
         }
         co_return is_empty;
     }

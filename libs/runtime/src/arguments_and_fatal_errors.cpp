@@ -12,10 +12,10 @@
 
 namespace coursegate::runtime {
 
-int report_fatal(const std::exception& e)
+int report_fatal(const std::exception& error)
 {
     log::flush();
-    const auto sentence = log::redact(e.what());
+    const auto sentence = log::redact(error.what());
     fmt::print(stderr, "{}\n", sentence);
     return 1;
 }

@@ -185,8 +185,8 @@ struct daemon::impl
             try {
                 std::rethrow_exception(state->failure);
             }
-            catch (const std::exception& e) {
-                log::error("failed while stopping", {{"component", name}, {"error", e.what()}});
+            catch (const std::exception& error) {
+                log::error("failed while stopping", {{"component", name}, {"error", error.what()}});
             }
         }
         co_return true;
@@ -229,8 +229,8 @@ struct daemon::impl
             catch (const base::bad_configuration&) {
                 throw;
             }
-            catch (const std::exception& e) {
-                throw std::runtime_error(fmt::format("{} failed to start: {}", c.name(), e.what()));
+            catch (const std::exception& error) {
+                throw std::runtime_error(fmt::format("{} failed to start: {}", c.name(), error.what()));
             }
             log::debug("started", {{"component", c.name()}, {"ms", whole_ms(steady_clock::now() - began)}});
         }
@@ -262,12 +262,12 @@ struct daemon::impl
                 t.last_error.clear();
                 good.increment();
             }
-            catch (const std::exception& e) {
-                if (stopping && async::is_cancellation(e))
+            catch (const std::exception& error) {
+                if (stopping && async::is_cancellation(error))
                     co_return;
-                t.last_error = e.what();
+                t.last_error = error.what();
                 failed.increment();
-                const bool ours_is_down = dynamic_cast<const base::dependency_down*>(&e) != nullptr;
+                const bool ours_is_down = dynamic_cast<const base::dependency_down*>(&error) != nullptr;
                 log::write(ours_is_down ? log::level::warning : log::level::error, "timer tick failed",
                     {{"timer", t.name}, {"error", t.last_error}});
             }
@@ -303,8 +303,8 @@ struct daemon::impl
             try {
                 check(extra.name, extra.check());
             }
-            catch (const std::exception& e) {
-                out.push_back(fmt::format("{}: health check failed: {}", extra.name, e.what()));
+            catch (const std::exception& error) {
+                out.push_back(fmt::format("{}: health check failed: {}", extra.name, error.what()));
             }
         }
         if (!started)
@@ -392,8 +392,8 @@ struct daemon::impl
                                200, std::string(log::to_string(log::current_level())) + "\n");
                        }});
         out.push_back(
-            {"PUT", "/log-level", [](http::request& r) -> async::task<http::response> {
-                 std::string_view word = r.body;
+            {"PUT", "/log-level", [](http::request& request) -> async::task<http::response> {
+                 std::string_view word = request.body;
                  while (!word.empty() && (word.back() == '\n' || word.back() == '\r' || word.back() == ' '))
                      word.remove_suffix(1);
                  log::level wanted{};
@@ -519,7 +519,7 @@ void daemon::start_in_order(const components& all)
     try {
         impl_->run_to_end(state, impl_->start_all(all));
     }
-    catch (const std::exception& e) {
+    catch (const std::exception& error) {
         // A stop request during start-up is not a failure: run() stops what was started.
         if (!impl_->stopping)
             failure = std::current_exception();
@@ -535,8 +535,8 @@ void daemon::start_in_order(const components& all)
         try {
             std::rethrow_exception(failure);
         }
-        catch (const std::exception& e) {
-            report_fatal(e);
+        catch (const std::exception& error) {
+            report_fatal(error);
         }
     }
     impl_->drain_event_loop();

@@ -49,10 +49,10 @@ async::task<void> send_heartbeats(db::pool& database, std::string service, const
                     renew_heartbeat(tx, "keep-queues");
             });
         }
-        catch (const std::exception& e) {
-            if (async::is_cancellation(e))
+        catch (const std::exception& error) {
+            if (async::is_cancellation(error))
                 throw;
-            log::warning("could not record the heartbeat", {{"error", e.what()}});
+            log::warning("could not record the heartbeat", {{"error", error.what()}});
         }
         co_await async::sleep_for(heartbeat_interval);
     }

@@ -39,16 +39,16 @@ void announce_body(
 }
 
 bool is_body_announced(
-    const base::secret& token, const http::request& r, std::size_t bytes, base::time_point now)
+    const base::secret& token, const http::request& request, std::size_t bytes, base::time_point now)
 {
-    const auto given = r.headers.get(body_header).value_or("");
+    const auto given = request.headers.get(body_header).value_or("");
     std::int64_t second = 0; // stays 0, which is long ago, if the header begins with no number
     std::from_chars(given.data(), given.data() + given.size(), second);
     const auto here = unix_second_of(now);
     if (token.empty() || second < here - signature_ttl.count() || second > here + signature_ttl.count())
         return false;
     return base::equal_in_constant_time(
-        given, sign_body_announcement(token, second, r.method, r.target, bytes));
+        given, sign_body_announcement(token, second, request.method, request.target, bytes));
 }
 
 } // namespace coursegate::site

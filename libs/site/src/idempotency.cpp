@@ -41,9 +41,9 @@ constexpr db::statement purge_responses{"site.purge_responses", R"(
       where created_at < now() - interval '24 hours' limit $1))"};
 
 // Each slice has its own table, and a stored response is encrypted under that table's name.
-std::string table_of(const pqxx::row& r)
+std::string table_of(const pqxx::row& row)
 {
-    return db::get<std::string>(r, "slice") + ".idempotency_keys";
+    return db::get<std::string>(row, "slice") + ".idempotency_keys";
 }
 
 constexpr std::string_view boxes_column = "response_ciphertext";

@@ -223,11 +223,11 @@ void apply_roles_once(db::session& owner, const std::vector<role_setting>& roles
 // True when a run in another database of the server touched the same role in the meantime: PostgreSQL has no
 // lock for that and ends the later one with an internal error ("tuple concurrently updated") or, when both
 // created the role, with a violated index of its catalogue.
-bool is_concurrent_update(const std::exception& e)
+bool is_concurrent_update(const std::exception& error)
 {
-    if (const auto* const violated = dynamic_cast<const db::constraint_violation*>(&e))
+    if (const auto* const violated = dynamic_cast<const db::constraint_violation*>(&error))
         return violated->constraint == "pg_authid_rolname_index";
-    const auto* const sql = dynamic_cast<const pqxx::sql_error*>(&e);
+    const auto* const sql = dynamic_cast<const pqxx::sql_error*>(&error);
     return sql != nullptr && sql->sqlstate() == "XX000";
 }
 
@@ -261,8 +261,8 @@ void apply_roles(db::session& owner, const std::vector<role_setting>& roles)
             apply_roles_once(owner, roles);
             return;
         }
-        catch (const std::exception& e) {
-            if (i == attempt_count || !is_concurrent_update(e))
+        catch (const std::exception& error) {
+            if (i == attempt_count || !is_concurrent_update(error))
                 throw;
         }
         std::this_thread::sleep_for(backoff.next());

@@ -187,7 +187,9 @@ api_call read_api_call(const object_reader& m, const slice& owner)
     api_call out{m.text("method", method_form), m.text("path", path_form)};
     if (!out.path.starts_with("/v1/"))
         m.throw_invalid("path", "must be under /v1");
-    const auto is_same = [&](const api_call& c) { return c.method == out.method && c.path == out.path; };
+    const auto is_same = [&](const api_call& call) {
+        return call.method == out.method && call.path == out.path;
+    };
     if (std::any_of(owner.calls.begin(), owner.calls.end(), is_same))
         m.throw_invalid("path", fmt::format("'{}' is declared twice", out.path));
     if (const auto as = m.text("as", acting_form); as != "itself")

@@ -45,9 +45,9 @@ broker::~broker()
     try {
         amqp::delete_topology(impl_->options, impl_->topology);
     }
-    catch (const std::exception& e) {
+    catch (const std::exception& error) {
         std::fprintf(stderr, "testkit: queues with prefix %s stay behind: %s\n",
-            impl_->options.prefix.c_str(), e.what());
+            impl_->options.prefix.c_str(), error.what());
     }
 }
 

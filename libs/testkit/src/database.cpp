@@ -219,8 +219,8 @@ struct database::impl
         try {
             exec_on_server("drop database if exists " + name + " with (force)");
         }
-        catch (const std::exception& e) {
-            std::fprintf(stderr, "testkit: %s stays behind: %s\n", name.c_str(), e.what());
+        catch (const std::exception& error) {
+            std::fprintf(stderr, "testkit: %s stays behind: %s\n", name.c_str(), error.what());
         }
     }
 
@@ -275,8 +275,8 @@ database::~database()
             impl::spares.erase(impl::spares.begin());
         impl::spares.push_back(std::move(impl_));
     }
-    catch (const std::exception& e) {
-        std::fprintf(stderr, "testkit: a database is dropped instead of reused: %s\n", e.what());
+    catch (const std::exception& error) {
+        std::fprintf(stderr, "testkit: a database is dropped instead of reused: %s\n", error.what());
     }
 }
 

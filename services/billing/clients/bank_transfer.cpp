@@ -13,20 +13,21 @@ bool bank_transfer::supports_currency(currency c) const
     return c == currency::rub || c == currency::uah || c == currency::usd || c == currency::eur;
 }
 
-async::task<account_mode> bank_transfer::verify_account(const provider_account& a)
+async::task<account_mode> bank_transfer::verify_account(const provider_account& account)
 {
     using texts::say;
-    if (fields::json_text(a.settings, "details").empty())
+    if (fields::json_text(account.settings, "details").empty())
         throw validation_error("details", say("Enter the bank details for transfers."));
-    validate_receipt_issuer(a);
+    validate_receipt_issuer(account);
     co_return account_mode{};
 }
 
-async::task<payment_response> bank_transfer::create_payment(const provider_account& a, const payment_request&)
+async::task<payment_response> bank_transfer::create_payment(
+    const provider_account& account, const payment_request&)
 {
     payment_response out;
     out.transition = payment_trigger::accepted;
-    out.payment_instructions = fields::json_text(a.settings, "details");
+    out.payment_instructions = fields::json_text(account.settings, "details");
     out.next_poll_at = base::time_point::max();
     co_return out;
 }

@@ -13,15 +13,16 @@ public:
     bool supports_currency(currency c) const override;
     std::chrono::minutes payment_window() const override { return std::chrono::hours(72); }
 
-    async::task<account_mode> verify_account(const provider_account& a) override;
+    async::task<account_mode> verify_account(const provider_account& account) override;
     async::task<payment_response> create_payment(
-        const provider_account& a, const payment_request& p) override;
-    async::task<payment_response> fetch_payment(const provider_account& a, const payment_request& p) override;
-    async::task<refund_response> refund(const provider_account& a, const refund_request& r) override;
+        const provider_account& account, const payment_request& request) override;
+    async::task<payment_response> fetch_payment(
+        const provider_account& account, const payment_request& request) override;
+    async::task<refund_response> refund(const provider_account& account, const refund_request& r) override;
     std::optional<webhook_event> parse_webhook(
-        const provider_account& a, const webhook_request& n) const override;
+        const provider_account& account, const webhook_request& n) const override;
     async::task<transaction_page> list_transactions(
-        const provider_account& a, base::time_point since, const std::string& from) override;
+        const provider_account& account, base::time_point since, const std::string& from) override;
 };
 
 } // namespace coursegate::billing

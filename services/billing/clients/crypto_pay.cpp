@@ -52,13 +52,14 @@ payment_response parse_invoice(const nlohmann::json& i)
     return out;
 }
 
-nlohmann::json invoice_request_json(const payment_request& p)
+nlohmann::json invoice_request_json(const payment_request& request)
 {
-    const auto left = std::chrono::duration_cast<std::chrono::seconds>(p.expires_at - base::now()).count();
-    return {{"currency_type", "crypto"}, {"asset", to_string(p.amount.currency)},
-        {"amount", to_decimal_string(p.amount)},
-        {"description", fields::truncate_utf8(title_with_quantity(p.title, p.quantity), 1024)},
-        {"payload", p.reference()}, {"paid_btn_name", "callback"}, {"paid_btn_url", p.return_url},
+    const auto left =
+        std::chrono::duration_cast<std::chrono::seconds>(request.expires_at - base::now()).count();
+    return {{"currency_type", "crypto"}, {"asset", to_string(request.amount.currency)},
+        {"amount", to_decimal_string(request.amount)},
+        {"description", fields::truncate_utf8(title_with_quantity(request.title, request.quantity), 1024)},
+        {"payload", request.reference()}, {"paid_btn_name", "callback"}, {"paid_btn_url", request.return_url},
         {"allow_comments", false}, {"expires_in", std::clamp<std::int64_t>(left, 60, max_invoice_seconds)}};
 }
 
@@ -85,14 +86,14 @@ refund_response completed_refund(const nlohmann::json& transfer)
 crypto_pay::crypto_pay(http::client& web, std::string url) : web_(web), url_(std::move(url)) {}
 
 async::task<provider_reply> crypto_pay::call_api(
-    const provider_account& a, std::string method, nlohmann::json parameters)
+    const provider_account& account, std::string method, nlohmann::json parameters)
 {
     http::client_request request;
     request.method = "POST";
     request.url = url_ + "/" + method;
     request.body = fields::serialize_json(parameters);
     request.headers.set("Content-Type", "application/json");
-    request.headers.set("Crypto-Pay-API-Token", a.secret.expose());
+    request.headers.set("Crypto-Pay-API-Token", account.secret.expose());
     request.deadline = crypto_pay_timeout;
     request.upstream = "crypto-pay";
     auto sent = co_await web_.send(std::move(request));
@@ -108,13 +109,13 @@ async::task<provider_reply> crypto_pay::call_api(
     co_return out;
 }
 
-async::task<account_mode> crypto_pay::verify_account(const provider_account& a)
+async::task<account_mode> crypto_pay::verify_account(const provider_account& account)
 {
     using texts::say;
-    site::validate_key(a.secret.expose(), "secret");
-    validate_receipt_issuer(a);
+    site::validate_key(account.secret.expose(), "secret");
+    validate_receipt_issuer(account);
     auto nothing = nlohmann::json::object();
-    const auto me = co_await call_api(a, "getMe", std::move(nothing));
+    const auto me = co_await call_api(account, "getMe", std::move(nothing));
     if (me.is_auth_error())
         throw validation_error("secret", say("Crypto Pay does not recognize this token."));
     if (!me.is_ok())
@@ -123,24 +124,25 @@ async::task<account_mode> crypto_pay::verify_account(const provider_account& a)
         .is_test = fields::json_text(me.body, "payment_processing_bot_username") == "CryptoTestnetBot"};
 }
 
-async::task<payment_response> crypto_pay::create_payment(const provider_account& a, const payment_request& p)
+async::task<payment_response> crypto_pay::create_payment(
+    const provider_account& account, const payment_request& request)
 {
     // The newest come first.
-    for (int offset = 0; p.is_retry; offset += invoices_per_page) {
+    for (int offset = 0; request.is_retry; offset += invoices_per_page) {
         nlohmann::json wanted{{"offset", offset}, {"count", invoices_per_page}};
-        const auto got = co_await call_api(a, "getInvoices", std::move(wanted));
+        const auto got = co_await call_api(account, "getInvoices", std::move(wanted));
         if (!got.is_ok())
             co_return unknown_outcome_response<payment_response>(got);
         const auto& items = fields::json_member(got.body, "items");
         for (const auto& one : items)
-            if (fields::json_text(one, "payload") == p.reference())
+            if (fields::json_text(one, "payload") == request.reference())
                 co_return parse_invoice(one);
         if (items.size() < invoices_per_page ||
-            invoice_created_at(items.back()) < p.first_asked_at - crypto_pay_clock_skew)
+            invoice_created_at(items.back()) < request.first_asked_at - crypto_pay_clock_skew)
             break;
     }
-    auto payload = invoice_request_json(p);
-    const auto got = co_await call_api(a, "createInvoice", std::move(payload));
+    auto payload = invoice_request_json(request);
+    const auto got = co_await call_api(account, "createInvoice", std::move(payload));
     if (got.is_ok())
         co_return parse_invoice(got.body);
     auto out = unknown_outcome_response<payment_response>(got);
@@ -151,21 +153,22 @@ async::task<payment_response> crypto_pay::create_payment(const provider_account&
     co_return out;
 }
 
-async::task<payment_response> crypto_pay::fetch_payment(const provider_account& a, const payment_request& p)
+async::task<payment_response> crypto_pay::fetch_payment(
+    const provider_account& account, const payment_request& request)
 {
-    nlohmann::json wanted{{"invoice_ids", p.provider_object_id}};
-    const auto got = co_await call_api(a, "getInvoices", std::move(wanted));
+    nlohmann::json wanted{{"invoice_ids", request.provider_object_id}};
+    const auto got = co_await call_api(account, "getInvoices", std::move(wanted));
     if (got.is_ok())
         for (const auto& one : fields::json_member(got.body, "items"))
-            if (fields::json_text(one, "invoice_id") == p.provider_object_id)
+            if (fields::json_text(one, "invoice_id") == request.provider_object_id)
                 co_return parse_invoice(one);
     co_return unknown_outcome_response<payment_response>(got);
 }
 
-async::task<refund_response> crypto_pay::find_refund(const provider_account& a, const refund_request& r)
+async::task<refund_response> crypto_pay::find_refund(const provider_account& account, const refund_request& r)
 {
     nlohmann::json wanted{{"spend_id", base::to_string(r.provider_idempotency_key)}};
-    const auto got = co_await call_api(a, "getTransfers", std::move(wanted));
+    const auto got = co_await call_api(account, "getTransfers", std::move(wanted));
     if (!got.is_ok())
         co_return unknown_outcome_response<refund_response>(got);
     for (const auto& one : fields::json_member(got.body, "items"))
@@ -175,7 +178,7 @@ async::task<refund_response> crypto_pay::find_refund(const provider_account& a, 
     co_return out;
 }
 
-async::task<refund_response> crypto_pay::refund(const provider_account& a, const refund_request& r)
+async::task<refund_response> crypto_pay::refund(const provider_account& account, const refund_request& r)
 {
     refund_response out;
     if (!r.payment.telegram_id) {
@@ -184,21 +187,21 @@ async::task<refund_response> crypto_pay::refund(const provider_account& a, const
         co_return out;
     }
     if (r.is_retry) {
-        out = co_await find_refund(a, r);
+        out = co_await find_refund(account, r);
         if (!out.is_known || out.transition)
             co_return out;
     }
     nlohmann::json payload{{"user_id", *r.payment.telegram_id}, {"asset", to_string(r.amount.currency)},
         {"amount", to_decimal_string(r.amount)}, {"spend_id", base::to_string(r.provider_idempotency_key)},
         {"comment", "#" + std::to_string(r.payment.order_number)}};
-    const auto got = co_await call_api(a, "transfer", std::move(payload));
+    const auto got = co_await call_api(account, "transfer", std::move(payload));
     if (got.is_ok())
         co_return completed_refund(got.body);
     if (!got.is_rejected() || got.is_auth_error())
         co_return unknown_outcome_response<refund_response>(got);
     // Crypto Pay accepts a spend_id only once. An earlier call may have arrived after our search, so search
     // again.
-    out = co_await find_refund(a, r);
+    out = co_await find_refund(account, r);
     if (!out.is_known || out.transition)
         co_return out;
     out.transition = refund_trigger::refused;
@@ -207,11 +210,11 @@ async::task<refund_response> crypto_pay::refund(const provider_account& a, const
 }
 
 std::optional<webhook_event> crypto_pay::parse_webhook(
-    const provider_account& a, const webhook_request& n) const
+    const provider_account& account, const webhook_request& n) const
 {
     const auto signature = base::to_lower(n.headers.get("crypto-pay-api-signature").value_or(""));
-    const auto right = base::to_hex(base::hmac_sha256(base::sha256(a.secret.expose()), n.body));
-    if (a.secret.empty() || !base::equal_in_constant_time(signature, right))
+    const auto right = base::to_hex(base::hmac_sha256(base::sha256(account.secret.expose()), n.body));
+    if (account.secret.empty() || !base::equal_in_constant_time(signature, right))
         return std::nullopt;
     const auto body = nlohmann::json::parse(n.body, nullptr, false);
     webhook_event out;
@@ -224,11 +227,11 @@ std::optional<webhook_event> crypto_pay::parse_webhook(
 }
 
 async::task<transaction_page> crypto_pay::list_transactions(
-    const provider_account& a, base::time_point since, const std::string& from)
+    const provider_account& account, base::time_point since, const std::string& from)
 {
     const int offset = from.empty() ? 0 : std::stoi(from);
     nlohmann::json wanted{{"status", "paid"}, {"offset", offset}, {"count", invoices_per_page}};
-    const auto got = co_await call_api(a, "getInvoices", std::move(wanted));
+    const auto got = co_await call_api(account, "getInvoices", std::move(wanted));
     if (!got.is_ok())
         throw base::dependency_down("could not list Crypto Pay invoices: " + got.problem);
     const auto& items = fields::json_member(got.body, "items");

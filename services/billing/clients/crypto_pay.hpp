@@ -26,22 +26,23 @@ public:
     bool supports_currency(currency c) const override { return c == currency::usdt || c == currency::ton; }
     std::chrono::minutes payment_window() const override { return std::chrono::hours(72); }
 
-    async::task<account_mode> verify_account(const provider_account& a) override;
+    async::task<account_mode> verify_account(const provider_account& account) override;
     async::task<payment_response> create_payment(
-        const provider_account& a, const payment_request& p) override;
-    async::task<payment_response> fetch_payment(const provider_account& a, const payment_request& p) override;
-    async::task<refund_response> refund(const provider_account& a, const refund_request& r) override;
+        const provider_account& account, const payment_request& request) override;
+    async::task<payment_response> fetch_payment(
+        const provider_account& account, const payment_request& request) override;
+    async::task<refund_response> refund(const provider_account& account, const refund_request& r) override;
     std::optional<webhook_event> parse_webhook(
-        const provider_account& a, const webhook_request& n) const override;
+        const provider_account& account, const webhook_request& n) const override;
     async::task<transaction_page> list_transactions(
-        const provider_account& a, base::time_point since, const std::string& from) override;
+        const provider_account& account, base::time_point since, const std::string& from) override;
 
 private:
     // On success the reply's body is the "result" member of the response.
     async::task<provider_reply> call_api(
-        const provider_account& a, std::string method, nlohmann::json parameters);
+        const provider_account& account, std::string method, nlohmann::json parameters);
     // Looks for the refund's transfer. A response without `transition` means that there is no such transfer.
-    async::task<refund_response> find_refund(const provider_account& a, const refund_request& r);
+    async::task<refund_response> find_refund(const provider_account& account, const refund_request& r);
 
     http::client& web_;
     const std::string url_;

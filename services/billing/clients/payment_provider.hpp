@@ -222,14 +222,14 @@ public:
 
     // Tests the settings and the secret. Throws `request_error` naming the wrong setting ("shop_id", "secret"), or
     // base::dependency_down if the provider is unreachable.
-    virtual async::task<account_mode> verify_account(const provider_account& a) = 0;
+    virtual async::task<account_mode> verify_account(const provider_account& account) = 0;
 
     // Creates the payment. A retry with the same key returns the existing payment.
     virtual async::task<payment_response> create_payment(
-        const provider_account& a, const payment_request& p) = 0;
+        const provider_account& account, const payment_request& request) = 0;
     virtual async::task<payment_response> fetch_payment(
-        const provider_account& a, const payment_request& p) = 0;
-    virtual async::task<refund_response> refund(const provider_account& a, const refund_request& r) = 0;
+        const provider_account& account, const payment_request& request) = 0;
+    virtual async::task<refund_response> refund(const provider_account& account, const refund_request& r) = 0;
 
     // Looks for an earlier charge of `p.saved_method` with this reference. If there is none, the response is known and
     // has no transition.
@@ -282,12 +282,12 @@ public:
 
     // Nothing if the webhook is not authentic: it is truncated, or its signature is wrong.
     virtual std::optional<webhook_event> parse_webhook(
-        const provider_account& a, const webhook_request& n) const = 0;
+        const provider_account& account, const webhook_request& n) const = 0;
 
     // One page of the provider's own list from `since` on, for the hourly reconciliation. `from` is the previous
     // page's `next`. Throws base::dependency_down.
     virtual async::task<transaction_page> list_transactions(
-        const provider_account& a, base::time_point since, const std::string& from) = 0;
+        const provider_account& account, base::time_point since, const std::string& from) = 0;
 };
 
 using providers = std::vector<std::unique_ptr<provider>>;

@@ -9,9 +9,9 @@
 
 namespace coursegate::billing {
 
-inline void validate_receipt_issuer(const provider_account& a)
+inline void validate_receipt_issuer(const provider_account& account)
 {
-    const auto who = fields::json_text(a.settings, "receipts");
+    const auto who = fields::json_text(account.settings, "receipts");
     if (who != "seller" && who != "self_employed" && who != "nobody")
         throw validation_error(
             "receipts", texts::say("Select who issues receipts, or that receipts are not required."));

@@ -84,9 +84,9 @@ bool stripe::supports_currency(currency c) const
     return c == currency::usd || c == currency::eur || c == currency::uah;
 }
 
-async::task<provider_reply> stripe::send(const provider_account& a, http::client_request request)
+async::task<provider_reply> stripe::send(const provider_account& account, http::client_request request)
 {
-    request.headers.set("Authorization", "Bearer " + a.secret.expose());
+    request.headers.set("Authorization", "Bearer " + account.secret.expose());
     request.headers.set("Stripe-Version", stripe_version);
     request.deadline = stripe_timeout;
     request.upstream = "stripe";
@@ -98,15 +98,15 @@ async::task<provider_reply> stripe::send(const provider_account& a, http::client
     co_return out;
 }
 
-async::task<provider_reply> stripe::get(const provider_account& a, std::string path)
+async::task<provider_reply> stripe::get(const provider_account& account, std::string path)
 {
     http::client_request request;
     request.url = url_ + path;
-    co_return co_await send(a, std::move(request));
+    co_return co_await send(account, std::move(request));
 }
 
 async::task<provider_reply> stripe::post(
-    const provider_account& a, std::string path, std::string body, base::uuid key)
+    const provider_account& account, std::string path, std::string body, base::uuid key)
 {
     http::client_request request;
     request.method = "POST";
@@ -114,15 +114,15 @@ async::task<provider_reply> stripe::post(
     request.body = std::move(body);
     request.headers.set("Content-Type", "application/x-www-form-urlencoded");
     request.headers.set("Idempotency-Key", base::to_string(key));
-    co_return co_await send(a, std::move(request));
+    co_return co_await send(account, std::move(request));
 }
 
-async::task<provider_reply> stripe::get_all_pages(const provider_account& a, std::string path)
+async::task<provider_reply> stripe::get_all_pages(const provider_account& account, std::string path)
 {
     auto all = nlohmann::json::array();
     for (std::string cursor;;) {
         auto page = path + starting_after_param(cursor);
-        auto got = co_await get(a, std::move(page));
+        auto got = co_await get(account, std::move(page));
         if (!got.is_ok())
             co_return got;
         for (const auto& one : fields::json_member(got.body, "data"))
@@ -135,18 +135,18 @@ async::task<provider_reply> stripe::get_all_pages(const provider_account& a, std
     }
 }
 
-async::task<account_mode> stripe::verify_account(const provider_account& a)
+async::task<account_mode> stripe::verify_account(const provider_account& account)
 {
     using texts::say;
-    const auto key = site::validate_key(a.secret.expose(), "secret");
+    const auto key = site::validate_key(account.secret.expose(), "secret");
     if (!key.starts_with("sk_") && !key.starts_with("rk_"))
         throw validation_error("secret",
             say("A Stripe secret key starts with sk_. A key that starts with pk_ is a publishable key."));
-    if (!a.webhook_secret.empty() &&
-        !site::validate_key(a.webhook_secret.expose(), "webhook_secret").starts_with("whsec_"))
+    if (!account.webhook_secret.empty() &&
+        !site::validate_key(account.webhook_secret.expose(), "webhook_secret").starts_with("whsec_"))
         throw validation_error("webhook_secret", say("A signing secret starts with whsec_."));
-    validate_receipt_issuer(a);
-    const auto got = co_await get(a, "/checkout/sessions?limit=1");
+    validate_receipt_issuer(account);
+    const auto got = co_await get(account, "/checkout/sessions?limit=1");
     if (got.is_auth_error())
         throw validation_error(
             "secret", say("Stripe does not recognize this key, or the key has no access to Checkout."));
@@ -155,18 +155,20 @@ async::task<account_mode> stripe::verify_account(const provider_account& a)
     co_return account_mode{.is_test = key.starts_with("sk_test_") || key.starts_with("rk_test_")};
 }
 
-async::task<payment_response> stripe::create_payment(const provider_account& a, const payment_request& p)
+async::task<payment_response> stripe::create_payment(
+    const provider_account& account, const payment_request& request)
 {
-    const auto age = base::now() - p.first_asked_at;
+    const auto age = base::now() - request.first_asked_at;
     if (age > stripe_objects::checkout_session_ttl)
-        co_return co_await find_in_stripe_list(a, p, "not_found");
-    auto body = stripe_objects::checkout_session_body(p);
-    const auto got = co_await post(a, "/checkout/sessions", std::move(body), p.provider_idempotency_key);
+        co_return co_await find_in_stripe_list(account, request, "not_found");
+    auto body = stripe_objects::checkout_session_body(request);
+    const auto got =
+        co_await post(account, "/checkout/sessions", std::move(body), request.provider_idempotency_key);
     if (got.is_ok())
         co_return stripe_objects::parse_checkout_session(got.body);
     // An earlier call may have created the session, whatever Stripe says of this call.
-    if (p.is_retry && (is_final_rejection(got) || got.status == 500)) {
-        const auto found = co_await find_in_stripe_list(a, p, got.problem);
+    if (request.is_retry && (is_final_rejection(got) || got.status == 500)) {
+        const auto found = co_await find_in_stripe_list(account, request, got.problem);
         if (found.transition != payment_trigger::refused || is_final_rejection(got) ||
             age > session_listing_delay)
             co_return found;
@@ -179,35 +181,38 @@ async::task<payment_response> stripe::create_payment(const provider_account& a, 
     co_return out;
 }
 
-async::task<payment_response> stripe::fetch_intent(const provider_account& a, std::string id)
+async::task<payment_response> stripe::fetch_intent(const provider_account& account, std::string id)
 {
     auto path =
         "/payment_intents/" + base::percent_encode(id) + "?expand%5B0%5D=latest_charge.balance_transaction";
-    const auto got = co_await get(a, std::move(path));
+    const auto got = co_await get(account, std::move(path));
     co_return got.is_ok() ? stripe_objects::parse_renewal_intent(got.body)
                           : unknown_outcome_response<payment_response>(got);
 }
 
-async::task<payment_response> stripe::find_charge(const provider_account& a, const payment_request& p)
+async::task<payment_response> stripe::find_charge(
+    const provider_account& account, const payment_request& request)
 {
     auto path =
-        "/payment_intents" + created_since_param(p.chargeable_since - stripe_tolerance) +
-        "&customer=" + base::percent_encode(stripe_objects::parse_saved_card(p.saved_method).customer);
-    const auto got = co_await get_all_pages(a, std::move(path));
+        "/payment_intents" + created_since_param(request.chargeable_since - stripe_tolerance) +
+        "&customer=" + base::percent_encode(stripe_objects::parse_saved_card(request.saved_method).customer);
+    const auto got = co_await get_all_pages(account, std::move(path));
     const payment_response none;
     if (!got.is_ok()) // the seller may have deleted the customer
         co_return got.problem == "resource_missing" ? none : unknown_outcome_response<payment_response>(got);
     for (const auto& one : got.body)
-        if (fields::json_text(fields::json_member(one, "metadata"), "reference") == p.reference())
-            co_return co_await fetch_intent(a, fields::json_text(one, "id"));
+        if (fields::json_text(fields::json_member(one, "metadata"), "reference") == request.reference())
+            co_return co_await fetch_intent(account, fields::json_text(one, "id"));
     co_return none;
 }
 
 // Only the buyer's side can decline a charge. Any other rejection is the seller's to fix, and is repeated for a while.
-async::task<payment_response> stripe::charge_saved_method(const provider_account& a, const payment_request& p)
+async::task<payment_response> stripe::charge_saved_method(
+    const provider_account& account, const payment_request& request)
 {
-    auto body = stripe_objects::renewal_intent_body(p);
-    const auto got = co_await post(a, "/payment_intents", std::move(body), p.provider_idempotency_key);
+    auto body = stripe_objects::renewal_intent_body(request);
+    const auto got =
+        co_await post(account, "/payment_intents", std::move(body), request.provider_idempotency_key);
     if (got.is_ok())
         co_return stripe_objects::parse_renewal_intent(got.body);
     const auto& declined = fields::json_member(fields::json_member(got.body, "error"), "payment_intent");
@@ -218,9 +223,9 @@ async::task<payment_response> stripe::charge_saved_method(const provider_account
         co_return out;
     out.is_charge_rejected = true;
     // The error for a detached card has no code, so we ask for the card itself.
-    const auto card = stripe_objects::parse_saved_card(p.saved_method);
+    const auto card = stripe_objects::parse_saved_card(request.saved_method);
     auto path = "/payment_methods/" + base::percent_encode(card.payment_method);
-    const auto method = co_await get(a, std::move(path));
+    const auto method = co_await get(account, std::move(path));
     if (method.status == 404 ||
         (method.is_ok() && fields::json_text(method.body, "customer") != card.customer))
     {
@@ -232,35 +237,37 @@ async::task<payment_response> stripe::charge_saved_method(const provider_account
 }
 
 // Stripe rejects the call if the card is detached already.
-async::task<bool> stripe::release_saved_method(const provider_account& a, std::string token)
+async::task<bool> stripe::release_saved_method(const provider_account& account, std::string token)
 {
     auto path = "/payment_methods/" +
                 base::percent_encode(stripe_objects::parse_saved_card(token).payment_method) + "/detach";
-    const auto got = co_await post(a, std::move(path), std::string(), base::new_uuid());
+    const auto got = co_await post(account, std::move(path), std::string(), base::new_uuid());
     co_return got.is_ok() || (is_final_rejection(got) && !got.is_auth_error());
 }
 
-async::task<bool> stripe::knows_saved_method(const provider_account& a, std::string token, std::string)
+async::task<bool> stripe::knows_saved_method(const provider_account& account, std::string token, std::string)
 {
     auto path =
         "/payment_methods/" + base::percent_encode(stripe_objects::parse_saved_card(token).payment_method);
-    const auto got = co_await get(a, std::move(path));
+    const auto got = co_await get(account, std::move(path));
     if (!got.is_ok() && !got.is_rejected())
         throw base::dependency_down("Stripe did not respond: " + got.problem);
     co_return got.is_ok();
 }
 
-async::task<payment_response> stripe::fetch_payment(const provider_account& a, const payment_request& p)
+async::task<payment_response> stripe::fetch_payment(
+    const provider_account& account, const payment_request& request)
 {
-    if (p.provider_object_id.starts_with("pi_"))
-        co_return co_await fetch_intent(a, p.provider_object_id);
-    auto path = "/checkout/sessions/" + base::percent_encode(p.provider_object_id) +
+    if (request.provider_object_id.starts_with("pi_"))
+        co_return co_await fetch_intent(account, request.provider_object_id);
+    auto path = "/checkout/sessions/" + base::percent_encode(request.provider_object_id) +
                 "?expand%5B0%5D=payment_intent.latest_charge.balance_transaction";
-    const auto got = co_await get(a, std::move(path));
-    if (p.should_close && got.is_ok() && fields::json_text(got.body, "status") == "open") { // provider's word
+    const auto got = co_await get(account, std::move(path));
+    if (request.should_close && got.is_ok() && fields::json_text(got.body, "status") == "open")
+    { // provider's word
         // Stripe refuses if the buyer has paid meanwhile. Then, or after a crash, the next poll gets the result.
-        auto expire = "/checkout/sessions/" + base::percent_encode(p.provider_object_id) + "/expire";
-        const auto closed = co_await post(a, std::move(expire), std::string(), base::new_uuid());
+        auto expire = "/checkout/sessions/" + base::percent_encode(request.provider_object_id) + "/expire";
+        const auto closed = co_await post(account, std::move(expire), std::string(), base::new_uuid());
         if (closed.is_ok())
             co_return stripe_objects::parse_checkout_session(closed.body);
     }
@@ -269,14 +276,14 @@ async::task<payment_response> stripe::fetch_payment(const provider_account& a, c
 }
 
 async::task<payment_response> stripe::find_in_stripe_list(
-    const provider_account& a, const payment_request& p, std::string why)
+    const provider_account& account, const payment_request& request, std::string why)
 {
-    auto path = "/checkout/sessions" + created_since_param(p.first_asked_at - stripe_tolerance);
-    const auto got = co_await get_all_pages(a, std::move(path));
+    auto path = "/checkout/sessions" + created_since_param(request.first_asked_at - stripe_tolerance);
+    const auto got = co_await get_all_pages(account, std::move(path));
     if (!got.is_ok())
         co_return unknown_outcome_response<payment_response>(got);
     for (const auto& one : got.body)
-        if (fields::json_text(one, "client_reference_id") == p.reference())
+        if (fields::json_text(one, "client_reference_id") == request.reference())
             co_return stripe_objects::parse_checkout_session(one);
     payment_response out;
     out.transition = payment_trigger::refused;
@@ -284,25 +291,25 @@ async::task<payment_response> stripe::find_in_stripe_list(
     co_return out;
 }
 
-async::task<refund_response> stripe::refund(const provider_account& a, const refund_request& r)
+async::task<refund_response> stripe::refund(const provider_account& account, const refund_request& r)
 {
     if (!r.provider_object_id.empty()) {
         auto path = "/refunds/" + base::percent_encode(r.provider_object_id);
-        const auto got = co_await get(a, std::move(path));
+        const auto got = co_await get(account, std::move(path));
         co_return got.is_ok() ? stripe_objects::parse_stripe_refund(got.body)
                               : unknown_outcome_response<refund_response>(got);
     }
     if (base::now() - r.first_asked_at > stripe_idempotency_ttl)
-        co_return co_await find_in_stripe_list(a, r, "not_found");
+        co_return co_await find_in_stripe_list(account, r, "not_found");
     auto body = stripe_objects::stripe_refund_body(r);
-    const auto got = co_await post(a, "/refunds", std::move(body), r.provider_idempotency_key);
+    const auto got = co_await post(account, "/refunds", std::move(body), r.provider_idempotency_key);
     if (got.is_ok())
         co_return stripe_objects::parse_stripe_refund(got.body);
     // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.
     const bool is_refused = is_final_rejection(got) && !got.is_auth_error();
     if (!is_refused && !(got.status == 500 && r.is_retry))
         co_return unknown_outcome_response<refund_response>(got);
-    auto found = co_await find_in_stripe_list(a, r, got.problem);
+    auto found = co_await find_in_stripe_list(account, r, got.problem);
     if (!found.is_known || !found.provider_object_id.empty())
         co_return found;
     if (!is_refused) // Stripe may still complete the call that it failed with 500
@@ -313,10 +320,10 @@ async::task<refund_response> stripe::refund(const provider_account& a, const ref
 }
 
 async::task<refund_response> stripe::find_in_stripe_list(
-    const provider_account& a, const refund_request& r, std::string why)
+    const provider_account& account, const refund_request& r, std::string why)
 {
     auto path = "/refunds?payment_intent=" + base::percent_encode(r.payment.provider_object_id);
-    const auto got = co_await get_all_pages(a, std::move(path));
+    const auto got = co_await get_all_pages(account, std::move(path));
     const bool is_unknown_there =
         is_final_rejection(got) && !got.is_auth_error(); // the key is another account's now
     if (!got.is_ok() && !is_unknown_there)
@@ -333,13 +340,14 @@ async::task<refund_response> stripe::find_in_stripe_list(
     co_return out;
 }
 
-async::task<transaction_page> stripe::list_reversals(const provider_account& a, const payment_request& p)
+async::task<transaction_page> stripe::list_reversals(
+    const provider_account& account, const payment_request& request)
 {
     static constexpr std::array lists{"/refunds", "/disputes"};
     transaction_page out;
     for (const auto* what : lists) {
-        auto path = what + ("?payment_intent=" + base::percent_encode(p.provider_object_id));
-        const auto got = co_await get_all_pages(a, std::move(path));
+        auto path = what + ("?payment_intent=" + base::percent_encode(request.provider_object_id));
+        const auto got = co_await get_all_pages(account, std::move(path));
         if (is_final_rejection(got) && !got.is_auth_error()) // the key is another account's now
             continue;
         if (!got.is_ok())
@@ -350,10 +358,11 @@ async::task<transaction_page> stripe::list_reversals(const provider_account& a, 
     co_return out;
 }
 
-std::optional<webhook_event> stripe::parse_webhook(const provider_account& a, const webhook_request& n) const
+std::optional<webhook_event> stripe::parse_webhook(
+    const provider_account& account, const webhook_request& n) const
 {
     if (!is_signed_by_stripe(
-            n.headers.get("Stripe-Signature").value_or(""), n.body, a.webhook_secret, base::now()))
+            n.headers.get("Stripe-Signature").value_or(""), n.body, account.webhook_secret, base::now()))
         return std::nullopt;
     const auto body = nlohmann::json::parse(n.body, nullptr, false);
     const auto event = fields::json_text(body, "type");
@@ -376,14 +385,14 @@ std::optional<webhook_event> stripe::parse_webhook(const provider_account& a, co
 
 // Sessions, renewals, refunds, then disputes: `from` is the list's index, a blank, and the cursor.
 async::task<transaction_page> stripe::list_transactions(
-    const provider_account& a, base::time_point since, const std::string& from)
+    const provider_account& account, base::time_point since, const std::string& from)
 {
     const std::array lists{"/checkout/sessions" + created_since_param(since) + "&status=complete",
         "/payment_intents" + created_since_param(since), "/refunds" + created_since_param(since),
         "/disputes" + created_since_param(since - max_dispute_duration)};
     const auto index = from.empty() ? 0 : std::stoul(from);
     auto path = lists.at(index) + starting_after_param(from.substr(from.find(' ') + 1));
-    const auto got = co_await get(a, std::move(path));
+    const auto got = co_await get(account, std::move(path));
     if (!got.is_ok())
         throw base::dependency_down("could not fetch a list from Stripe: " + got.problem);
     transaction_page out;

@@ -30,37 +30,39 @@ public:
     bool supports_currency(currency c) const override;
     std::chrono::minutes payment_window() const override { return std::chrono::minutes(60); }
 
-    async::task<account_mode> verify_account(const provider_account& a) override;
+    async::task<account_mode> verify_account(const provider_account& account) override;
     async::task<payment_response> create_payment(
-        const provider_account& a, const payment_request& p) override;
-    async::task<payment_response> fetch_payment(const provider_account& a, const payment_request& p) override;
-    async::task<refund_response> refund(const provider_account& a, const refund_request& r) override;
-    async::task<payment_response> find_charge(const provider_account& a, const payment_request& p) override;
+        const provider_account& account, const payment_request& request) override;
+    async::task<payment_response> fetch_payment(
+        const provider_account& account, const payment_request& request) override;
+    async::task<refund_response> refund(const provider_account& account, const refund_request& r) override;
+    async::task<payment_response> find_charge(
+        const provider_account& account, const payment_request& request) override;
     async::task<bool> knows_saved_method(
-        const provider_account& a, std::string token, std::string payment) override;
+        const provider_account& account, std::string token, std::string payment) override;
     async::task<payment_response> charge_saved_method(
-        const provider_account& a, const payment_request& p) override;
-    async::task<bool> release_saved_method(const provider_account& a, std::string token) override;
+        const provider_account& account, const payment_request& request) override;
+    async::task<bool> release_saved_method(const provider_account& account, std::string token) override;
     async::task<transaction_page> list_reversals(
-        const provider_account& a, const payment_request& p) override;
+        const provider_account& account, const payment_request& request) override;
     std::optional<webhook_event> parse_webhook(
-        const provider_account& a, const webhook_request& n) const override;
+        const provider_account& account, const webhook_request& n) const override;
     async::task<transaction_page> list_transactions(
-        const provider_account& a, base::time_point since, const std::string& from) override;
+        const provider_account& account, base::time_point since, const std::string& from) override;
 
 private:
-    async::task<payment_response> fetch_intent(const provider_account& a, std::string id);
-    async::task<provider_reply> get(const provider_account& a, std::string path);
+    async::task<payment_response> fetch_intent(const provider_account& account, std::string id);
+    async::task<provider_reply> get(const provider_account& account, std::string path);
     async::task<provider_reply> post(
-        const provider_account& a, std::string path, std::string body, base::uuid key);
-    async::task<provider_reply> send(const provider_account& a, http::client_request request);
+        const provider_account& account, std::string path, std::string body, base::uuid key);
+    async::task<provider_reply> send(const provider_account& account, http::client_request request);
     // Reads all pages of a list; `path` has a query. On success the reply's body is the array of objects.
-    async::task<provider_reply> get_all_pages(const provider_account& a, std::string path);
+    async::task<provider_reply> get_all_pages(const provider_account& account, std::string path);
     // Both return the trigger `refused` with the detail `why` if Stripe's list does not have the object.
     async::task<payment_response> find_in_stripe_list(
-        const provider_account& a, const payment_request& p, std::string why);
+        const provider_account& account, const payment_request& request, std::string why);
     async::task<refund_response> find_in_stripe_list(
-        const provider_account& a, const refund_request& r, std::string why);
+        const provider_account& account, const refund_request& r, std::string why);
 
     http::client& web_;
     const std::string url_;

@@ -57,10 +57,10 @@ std::optional<money> parse_fee(const nlohmann::json& intent, const std::optional
     return fee && amount && fee->currency == amount->currency && fee->parts > 0 ? fee : std::nullopt;
 }
 
-std::string payment_description(const payment_request& p)
+std::string payment_description(const payment_request& request)
 {
     return fields::truncate_utf8(
-        "#" + std::to_string(p.order_number) + " · " + p.title, max_item_name_length);
+        "#" + std::to_string(request.order_number) + " · " + request.title, max_item_name_length);
 }
 
 // Statuses that begin with "warning_" are the bank's inquiries, which may become disputes.
@@ -80,30 +80,32 @@ std::string format_unix_time(base::time_point t)
     return std::to_string(std::chrono::floor<std::chrono::seconds>(t.time_since_epoch()).count());
 }
 
-std::string checkout_session_body(const payment_request& p)
+std::string checkout_session_body(const payment_request& request)
 {
-    const auto number = std::to_string(p.order_number);
-    form_fields out{{"mode", "payment"}, {"success_url", p.return_url},
-        {"cancel_url", p.return_url + "?cancelled=1"}, {"client_reference_id", p.reference()},
-        {"expires_at", format_unix_time(p.first_asked_at + checkout_session_ttl)},
-        {"metadata[order]", number}, {"payment_intent_data[description]", payment_description(p)},
+    const auto number = std::to_string(request.order_number);
+    form_fields out{{"mode", "payment"}, {"success_url", request.return_url},
+        {"cancel_url", request.return_url + "?cancelled=1"}, {"client_reference_id", request.reference()},
+        {"expires_at", format_unix_time(request.first_asked_at + checkout_session_ttl)},
+        {"metadata[order]", number}, {"payment_intent_data[description]", payment_description(request)},
         // With Stripe's default, the fee may still be unknown when the payment has succeeded.
         {"payment_intent_data[capture_method]", "automatic"}};
     int ordinal = 0;
-    for (const auto& line : split_into_receipt_lines(p.amount, p.quantity)) {
+    for (const auto& line : split_into_receipt_lines(request.amount, request.quantity)) {
         const auto item = "line_items[" + std::to_string(ordinal++) + "]";
         out.emplace_back(item + "[quantity]", std::to_string(line.quantity));
-        out.emplace_back(item + "[price_data][currency]", base::to_lower(to_string(p.amount.currency)));
+        out.emplace_back(item + "[price_data][currency]", base::to_lower(to_string(request.amount.currency)));
         out.emplace_back(item + "[price_data][unit_amount]", std::to_string(line.unit_price.parts));
-        out.emplace_back(
-            item + "[price_data][product_data][name]", fields::truncate_utf8(p.title, max_item_name_length));
+        out.emplace_back(item + "[price_data][product_data][name]",
+            fields::truncate_utf8(request.title, max_item_name_length));
     }
-    if (p.saves_method) // cards include Apple Pay and Google Pay; bank debits would need mandates of their own
+    if (request
+            .saves_method) // cards include Apple Pay and Google Pay; bank debits would need mandates of their own
         out.insert(out.end(), {{"customer_creation", "always"}, {"payment_method_types[0]", "card"},
                                   {"payment_intent_data[setup_future_usage]", "off_session"}});
     // Stripe may reject a non-ASCII email address. Without an address its page asks the buyer.
-    if (!p.email.empty() && std::ranges::all_of(p.email, [](unsigned char c) { return c < 0x80; }))
-        out.emplace_back("customer_email", p.email);
+    if (!request.email.empty() &&
+        std::ranges::all_of(request.email, [](unsigned char c) { return c < 0x80; }))
+        out.emplace_back("customer_email", request.email);
     return url_encode_form(out);
 }
 
@@ -113,15 +115,15 @@ saved_card parse_saved_card(const std::string& token)
     return {token.substr(0, slash), token.substr(slash + 1)};
 }
 
-std::string renewal_intent_body(const payment_request& p)
+std::string renewal_intent_body(const payment_request& request)
 {
-    const auto card = parse_saved_card(p.saved_method);
-    return url_encode_form({{"amount", std::to_string(p.amount.parts)},
-        {"currency", base::to_lower(to_string(p.amount.currency))}, {"customer", card.customer},
+    const auto card = parse_saved_card(request.saved_method);
+    return url_encode_form({{"amount", std::to_string(request.amount.parts)},
+        {"currency", base::to_lower(to_string(request.amount.currency))}, {"customer", card.customer},
         {"payment_method", card.payment_method}, {"payment_method_types[0]", "card"}, {"off_session", "true"},
-        {"confirm", "true"}, {"capture_method", "automatic"}, {"description", payment_description(p)},
-        {"metadata[order]", std::to_string(p.order_number)}, {"metadata[reference]", p.reference()},
-        {"expand[0]", "latest_charge.balance_transaction"}});
+        {"confirm", "true"}, {"capture_method", "automatic"}, {"description", payment_description(request)},
+        {"metadata[order]", std::to_string(request.order_number)},
+        {"metadata[reference]", request.reference()}, {"expand[0]", "latest_charge.balance_transaction"}});
 }
 
 payment_response parse_renewal_intent(const nlohmann::json& intent)

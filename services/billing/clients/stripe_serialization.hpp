@@ -14,7 +14,7 @@ inline constexpr std::chrono::hours checkout_session_ttl{1};
 
 std::string format_unix_time(base::time_point t);
 
-std::string checkout_session_body(const payment_request& p);
+std::string checkout_session_body(const payment_request& request);
 std::string stripe_refund_body(const refund_request& r);
 
 // Reads a session whose payment_intent is an id, or is expanded down to the balance transaction.
@@ -29,8 +29,8 @@ struct saved_card
     std::string customer, payment_method; // "cus_…", "pm_…"
 };
 saved_card parse_saved_card(const std::string& token);
-// The PaymentIntent that charges `p.saved_method` while the buyer is away, and what Stripe says about it.
-std::string renewal_intent_body(const payment_request& p);
+// The PaymentIntent that charges `request.saved_method` while the buyer is away, and what Stripe says about it.
+std::string renewal_intent_body(const payment_request& request);
 payment_response parse_renewal_intent(const nlohmann::json& intent);
 
 } // namespace coursegate::billing::stripe_objects

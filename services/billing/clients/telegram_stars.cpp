@@ -39,36 +39,36 @@ payment_response rejected_response(std::string why)
 
 // Nothing: the bot has not responded yet.
 std::optional<payment_response> find_payment_status(
-    db::transaction& tx, const provider_account& a, const payment_request& p, bool is_wanted)
+    db::transaction& tx, const provider_account& account, const payment_request& request, bool is_wanted)
 {
-    if (const auto charge = find_star_charge(tx, p))
+    if (const auto charge = find_star_charge(tx, request))
         return succeeded_response(*charge);
-    if (const auto invoice = find_star_invoice(tx, p.payment_id)) {
+    if (const auto invoice = find_star_invoice(tx, request.payment_id)) {
         if (invoice->link.empty())
             return rejected_response(invoice->refusal);
         payment_response out;
-        const bool is_over = base::now() >= p.expires_at; // the bot rejects payments after that
+        const bool is_over = base::now() >= request.expires_at; // the bot rejects payments after that
         out.transition = is_over ? payment_trigger::cancelled : payment_trigger::accepted;
         out.pay_url = invoice->link;
-        out.next_poll_at = p.expires_at;
+        out.next_poll_at = request.expires_at;
         return out;
     }
-    const auto bot = find_seller_bot(tx, a.seller_id);
+    const auto bot = find_seller_bot(tx, account.seller_id);
     if (!bot)
         return rejected_response("the seller has no dedicated bot");
     if (!is_wanted)
-        request_star_invoice(tx, *bot, p);
+        request_star_invoice(tx, *bot, request);
     return std::nullopt;
 }
 
 } // namespace
 
-async::task<account_mode> stars::verify_account(const provider_account& a)
+async::task<account_mode> stars::verify_account(const provider_account& account)
 {
     using texts::say;
-    validate_receipt_issuer(a);
+    validate_receipt_issuer(account);
     const auto bot =
-        co_await db_.read_once([&](db::transaction& tx) { return find_seller_bot(tx, a.seller_id); });
+        co_await db_.read_once([&](db::transaction& tx) { return find_seller_bot(tx, account.seller_id); });
     if (!bot)
         throw validation_error(
             "provider", say("To accept Stars, you need your own bot that is not shared with other sellers."));
@@ -76,12 +76,13 @@ async::task<account_mode> stars::verify_account(const provider_account& a)
 }
 
 // Polls for the bot's response: it comes within a moment, and a buyer may be waiting for the payment page.
-async::task<payment_response> stars::create_payment(const provider_account& a, const payment_request& p)
+async::task<payment_response> stars::create_payment(
+    const provider_account& account, const payment_request& request)
 {
     bool is_wanted = false;
     for (auto pause = 20ms; pause < 3s; pause *= 2) {
         const auto response = co_await db_.transact(
-            [&](db::transaction& tx) { return find_payment_status(tx, a, p, is_wanted); });
+            [&](db::transaction& tx) { return find_payment_status(tx, account, request, is_wanted); });
         if (response)
             co_return *response;
         is_wanted = true;
@@ -91,9 +92,10 @@ async::task<payment_response> stars::create_payment(const provider_account& a, c
     co_return as_before;
 }
 
-async::task<payment_response> stars::fetch_payment(const provider_account& a, const payment_request& p)
+async::task<payment_response> stars::fetch_payment(
+    const provider_account& account, const payment_request& request)
 {
-    return create_payment(a, p);
+    return create_payment(account, request);
 }
 
 async::task<refund_response> stars::refund(const provider_account&, const refund_request& r)
@@ -126,9 +128,9 @@ async::task<bool> stars::release_saved_method(const provider_account&, std::stri
         [&](db::transaction& tx) { return request_star_cancellation(tx, token); });
 }
 
-async::task<transaction_page> stars::list_reversals(const provider_account&, const payment_request& p)
+async::task<transaction_page> stars::list_reversals(const provider_account&, const payment_request& request)
 {
-    const auto c = co_await db_.read_once([&](db::transaction& tx) { return find_star_charge(tx, p); });
+    const auto c = co_await db_.read_once([&](db::transaction& tx) { return find_star_charge(tx, request); });
     transaction_page out;
     if (c && c->returned_at)
         out.refunds.push_back(
@@ -142,12 +144,12 @@ std::optional<webhook_event> stars::parse_webhook(const provider_account&, const
 }
 
 async::task<transaction_page> stars::list_transactions(
-    const provider_account& a, base::time_point since, const std::string& from)
+    const provider_account& account, base::time_point since, const std::string& from)
 {
     int skip = 0;
     std::from_chars(from.data(), from.data() + from.size(), skip);
     const auto charges = co_await db_.read_once([&](db::transaction& tx) {
-        return list_star_charges(tx, a.account_id, since, skip, charges_per_page);
+        return list_star_charges(tx, account.account_id, since, skip, charges_per_page);
     });
     transaction_page out;
     for (const auto& c : charges) {

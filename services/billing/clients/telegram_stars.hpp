@@ -19,18 +19,19 @@ public:
     bool supports_currency(currency c) const override { return c == currency::stars; }
     std::chrono::minutes payment_window() const override { return std::chrono::minutes(30); }
 
-    async::task<account_mode> verify_account(const provider_account& a) override;
+    async::task<account_mode> verify_account(const provider_account& account) override;
     async::task<payment_response> create_payment(
-        const provider_account& a, const payment_request& p) override;
-    async::task<payment_response> fetch_payment(const provider_account& a, const payment_request& p) override;
-    async::task<refund_response> refund(const provider_account& a, const refund_request& r) override;
-    async::task<bool> release_saved_method(const provider_account& a, std::string token) override;
+        const provider_account& account, const payment_request& request) override;
+    async::task<payment_response> fetch_payment(
+        const provider_account& account, const payment_request& request) override;
+    async::task<refund_response> refund(const provider_account& account, const refund_request& r) override;
+    async::task<bool> release_saved_method(const provider_account& account, std::string token) override;
     async::task<transaction_page> list_reversals(
-        const provider_account& a, const payment_request& p) override;
+        const provider_account& account, const payment_request& request) override;
     std::optional<webhook_event> parse_webhook(
-        const provider_account& a, const webhook_request& n) const override;
+        const provider_account& account, const webhook_request& n) const override;
     async::task<transaction_page> list_transactions(
-        const provider_account& a, base::time_point since, const std::string& from) override;
+        const provider_account& account, base::time_point since, const std::string& from) override;
 
 private:
     db::pool& db_;

@@ -43,26 +43,27 @@ std::string cancellation_reason(const nlohmann::json& cancelled)
 }
 
 // `fiscalization` replaces the deprecated `fiscalization_enabled`.
-account_mode parse_account_mode(const provider_account& a, const nlohmann::json& me)
+account_mode parse_account_mode(const provider_account& account, const nlohmann::json& me)
 {
     const auto& enabled = fields::json_member(fields::json_member(me, "fiscalization"), "enabled");
-    return {.is_test = fields::json_member(me, "test") == true || a.secret.expose().starts_with("test_"),
+    return {
+        .is_test = fields::json_member(me, "test") == true || account.secret.expose().starts_with("test_"),
         .issues_receipts =
             (enabled.is_boolean() ? enabled : fields::json_member(me, "fiscalization_enabled")) == true};
 }
 
-receipt_status receipt_status_of(const provider_account& a, const nlohmann::json& payment_or_refund)
+receipt_status receipt_status_of(const provider_account& account, const nlohmann::json& payment_or_refund)
 {
     const auto registration = fields::json_text(payment_or_refund, "receipt_registration");
     if (registration == "pending")
         return receipt_status::pending;
     if (registration == "canceled")
         return receipt_status::canceled;
-    return registration.empty() && !a.mode.issues_receipts ? receipt_status::not_requested
-                                                           : receipt_status::fine;
+    return registration.empty() && !account.mode.issues_receipts ? receipt_status::not_requested
+                                                                 : receipt_status::fine;
 }
 
-payment_response parse_payment(const provider_account& a, const nlohmann::json& p)
+payment_response parse_payment(const provider_account& account, const nlohmann::json& p)
 {
     payment_response out;
     const auto status = fields::json_text(p, "status");
@@ -82,7 +83,7 @@ payment_response parse_payment(const provider_account& a, const nlohmann::json& 
     out.reference = fields::json_text(fields::json_member(p, "metadata"), "reference");
     out.detail = cancellation_reason(p);
     out.is_test = fields::json_member(p, "test") == true;
-    out.receipt = receipt_status_of(a, p);
+    out.receipt = receipt_status_of(account, p);
     if (const auto& method = fields::json_member(p, "payment_method");
         fields::json_member(method, "saved") == true)
     {
@@ -101,13 +102,13 @@ payment_response parse_payment(const provider_account& a, const nlohmann::json& 
     return out;
 }
 
-refund_response parse_refund(const provider_account& a, const nlohmann::json& r)
+refund_response parse_refund(const provider_account& account, const nlohmann::json& r)
 {
     refund_response out;
     const auto status = fields::json_text(r, "status");
     out.provider_object_id = fields::json_text(r, "id");
     out.detail = cancellation_reason(r);
-    out.receipt = receipt_status_of(a, r);
+    out.receipt = receipt_status_of(account, r);
     if (status == "succeeded") // provider's word
         out.transition = refund_trigger::returned;
     else if (status == "canceled") // provider's word
@@ -117,9 +118,9 @@ refund_response parse_refund(const provider_account& a, const nlohmann::json& r)
     return out;
 }
 
-bool is_self_employed_account(const provider_account& a)
+bool is_self_employed_account(const provider_account& account)
 {
-    return fields::json_text(a.settings, "tax_system") == "self_employed";
+    return fields::json_text(account.settings, "tax_system") == "self_employed";
 }
 
 // A prepayment includes its VAT, so its receipt names the calculated rate: 22/122 instead of 22 %.
@@ -134,38 +135,38 @@ int vat_code_of_prepayment(int vat_code)
 // A receipt under law 54-FZ, for `quantity` items that cost `amount` together. The self-employed (law 422-FZ) have
 // neither a tax system nor VAT.
 nlohmann::json fiscal_receipt_json(
-    const provider_account& a, const payment_request& p, const money& amount, int quantity)
+    const provider_account& account, const payment_request& request, const money& amount, int quantity)
 {
     const int vat_code =
-        is_self_employed_account(a) ? 1 : std::stoi(fields::json_text(a.settings, "vat_code"));
+        is_self_employed_account(account) ? 1 : std::stoi(fields::json_text(account.settings, "vat_code"));
     auto out = nlohmann::json::object();
-    out["customer"]["email"] = p.email;
-    if (!is_self_employed_account(a))
-        out["tax_system_code"] = std::stoi(fields::json_text(a.settings, "tax_system"));
+    out["customer"]["email"] = request.email;
+    if (!is_self_employed_account(account))
+        out["tax_system_code"] = std::stoi(fields::json_text(account.settings, "tax_system"));
     out["items"] = nlohmann::json::array();
     for (const auto& line : split_into_receipt_lines(amount, quantity))
-        out["items"].push_back({{"description", fields::truncate_utf8(p.title, max_title_length)},
+        out["items"].push_back({{"description", fields::truncate_utf8(request.title, max_title_length)},
             {"quantity", line.quantity}, {"amount", amount_json(line.unit_price)},
-            {"vat_code", p.is_prepayment ? vat_code_of_prepayment(vat_code) : vat_code},
-            {"payment_mode", p.is_prepayment ? "full_prepayment" : "full_payment"},
+            {"vat_code", request.is_prepayment ? vat_code_of_prepayment(vat_code) : vat_code},
+            {"payment_mode", request.is_prepayment ? "full_prepayment" : "full_payment"},
             {"payment_subject", "service"}});
     return out;
 }
 
-std::string create_payment_body(const provider_account& a, const payment_request& p)
+std::string create_payment_body(const provider_account& account, const payment_request& request)
 {
-    const auto number = std::to_string(p.order_number);
-    nlohmann::json out{{"amount", amount_json(p.amount)}, {"capture", true},
-        {"description", fields::truncate_utf8("№ " + number + " · " + p.title, max_title_length)},
-        {"metadata", {{"order", number}, {"reference", p.reference()}}}};
-    if (p.saved_method.empty())
-        out["confirmation"] = {{"type", "redirect"}, {"return_url", p.return_url}};
+    const auto number = std::to_string(request.order_number);
+    nlohmann::json out{{"amount", amount_json(request.amount)}, {"capture", true},
+        {"description", fields::truncate_utf8("№ " + number + " · " + request.title, max_title_length)},
+        {"metadata", {{"order", number}, {"reference", request.reference()}}}};
+    if (request.saved_method.empty())
+        out["confirmation"] = {{"type", "redirect"}, {"return_url", request.return_url}};
     else
-        out["payment_method_id"] = p.saved_method;
-    if (p.saves_method)
+        out["payment_method_id"] = request.saved_method;
+    if (request.saves_method)
         out["save_payment_method"] = true;
-    if (a.mode.issues_receipts)
-        out["receipt"] = fiscal_receipt_json(a, p, p.amount, p.quantity);
+    if (account.mode.issues_receipts)
+        out["receipt"] = fiscal_receipt_json(account, request, request.amount, request.quantity);
     return fields::serialize_json(out);
 }
 
@@ -178,22 +179,22 @@ std::string refund_description(const refund_request& r)
 // A full refund needs no receipt from us: YooKassa derives it from the payment's receipt. That matters because the
 // buyer's account, and with it the email address, may be gone. After a final receipt, the payment's receipt names the
 // wrong mode, and after a change of address the wrong recipient.
-std::string create_refund_body(const provider_account& a, const refund_request& r)
+std::string create_refund_body(const provider_account& account, const refund_request& r)
 {
     nlohmann::json out{{"payment_id", r.payment.provider_object_id}, {"amount", amount_json(r.amount)},
         {"description", refund_description(r)}};
-    if (a.mode.issues_receipts &&
+    if (account.mode.issues_receipts &&
         (r.amount != r.payment.amount ||
             ((r.is_after_final_receipt || r.has_new_email) && !r.payment.email.empty())))
-        out["receipt"] = fiscal_receipt_json(a, r.payment, r.amount, r.quantity);
+        out["receipt"] = fiscal_receipt_json(account, r.payment, r.amount, r.quantity);
     return fields::serialize_json(out);
 }
 
-std::string final_receipt_body(const provider_account& a, const payment_request& p)
+std::string final_receipt_body(const provider_account& account, const payment_request& request)
 {
-    auto out = fiscal_receipt_json(a, p, p.amount, p.quantity);
-    out.update({{"type", "payment"}, {"payment_id", p.provider_object_id}, {"send", true}});
-    out["settlements"].push_back({{"type", "prepayment"}, {"amount", amount_json(p.amount)}});
+    auto out = fiscal_receipt_json(account, request, request.amount, request.quantity);
+    out.update({{"type", "payment"}, {"payment_id", request.provider_object_id}, {"send", true}});
+    out["settlements"].push_back({{"type", "prepayment"}, {"amount", amount_json(request.amount)}});
     return fields::serialize_json(out);
 }
 
@@ -240,18 +241,18 @@ provider_refund parse_provider_refund(const nlohmann::json& r)
     return out;
 }
 
-void validate_tax_settings(const provider_account& a)
+void validate_tax_settings(const provider_account& account)
 {
     using texts::say;
-    const auto vat_code = fields::json_text(a.settings, "vat_code");
-    if (is_self_employed_account(a)) {
+    const auto vat_code = fields::json_text(account.settings, "vat_code");
+    if (is_self_employed_account(account)) {
         if (!vat_code.empty() && vat_code != "1")
             throw validation_error("vat_code", say("Self-employed sellers do not pay VAT. Select “No VAT”."));
         return;
     }
-    if (fields::json_text(a.settings, "tax_system").empty())
+    if (fields::json_text(account.settings, "tax_system").empty())
         throw validation_error("tax_system", say("Select your tax system. It appears on every receipt."));
-    site::validate_number(fields::json_text(a.settings, "tax_system"), "tax_system", 1, 6);
+    site::validate_number(fields::json_text(account.settings, "tax_system"), "tax_system", 1, 6);
     if (vat_code.empty())
         throw validation_error("vat_code", say("Select a VAT rate. It appears on every receipt."));
     site::validate_number(vat_code, "vat_code", 1, 12);
@@ -276,10 +277,11 @@ bool is_allowed_webhook_ip(std::string_view address)
 
 yookassa::yookassa(http::client& web, std::string url) : web_(web), url_(std::move(url)) {}
 
-async::task<provider_reply> yookassa::send(const provider_account& a, http::client_request request)
+async::task<provider_reply> yookassa::send(const provider_account& account, http::client_request request)
 {
     request.headers.set("Authorization",
-        "Basic " + base::to_base64(fields::json_text(a.settings, "shop_id") + ":" + a.secret.expose()));
+        "Basic " +
+            base::to_base64(fields::json_text(account.settings, "shop_id") + ":" + account.secret.expose()));
     request.deadline = yookassa_timeout;
     request.upstream = "yookassa";
     auto sent = co_await web_.send(std::move(request));
@@ -289,15 +291,15 @@ async::task<provider_reply> yookassa::send(const provider_account& a, http::clie
     co_return out;
 }
 
-async::task<provider_reply> yookassa::get(const provider_account& a, std::string path)
+async::task<provider_reply> yookassa::get(const provider_account& account, std::string path)
 {
     http::client_request request;
     request.url = url_ + path;
-    co_return co_await send(a, std::move(request));
+    co_return co_await send(account, std::move(request));
 }
 
 async::task<provider_reply> yookassa::post(
-    const provider_account& a, std::string path, std::string body, base::uuid key)
+    const provider_account& account, std::string path, std::string body, base::uuid key)
 {
     http::client_request request;
     request.method = "POST";
@@ -305,42 +307,43 @@ async::task<provider_reply> yookassa::post(
     request.body = std::move(body);
     request.headers.set("Content-Type", "application/json");
     request.headers.set("Idempotence-Key", base::to_string(key));
-    co_return co_await send(a, std::move(request));
+    co_return co_await send(account, std::move(request));
 }
 
-async::task<account_mode> yookassa::verify_account(const provider_account& a)
+async::task<account_mode> yookassa::verify_account(const provider_account& account)
 {
     using texts::say;
-    site::validate_number(fields::json_text(a.settings, "shop_id"), "shop_id", 1, 999'999'999'999);
-    validate_tax_settings(a);
-    site::validate_key(a.secret.expose(), "secret");
-    const auto me = co_await get(a, "/me");
+    site::validate_number(fields::json_text(account.settings, "shop_id"), "shop_id", 1, 999'999'999'999);
+    validate_tax_settings(account);
+    site::validate_key(account.secret.expose(), "secret");
+    const auto me = co_await get(account, "/me");
     if (me.is_auth_error())
         throw validation_error("secret", say("YooKassa does not recognize this shop ID and secret key."));
     if (!me.is_ok())
         throw base::dependency_down("YooKassa did not respond: " + me.problem);
     if (fields::json_text(me.body, "status") == "disabled") // provider's word
         throw validation_error("shop_id", say("YooKassa has disabled this shop."));
-    co_return parse_account_mode(a, me.body);
+    co_return parse_account_mode(account, me.body);
 }
 
-async::task<payment_response> yookassa::create_payment(const provider_account& a, const payment_request& p)
+async::task<payment_response> yookassa::create_payment(
+    const provider_account& account, const payment_request& request)
 {
-    if (base::now() - p.first_asked_at > idempotency_key_ttl)
-        co_return co_await find_in_yookassa_list(a, p);
-    auto body = create_payment_body(a, p);
-    const auto got = co_await post(a, "/payments", std::move(body), p.provider_idempotency_key);
+    if (base::now() - request.first_asked_at > idempotency_key_ttl)
+        co_return co_await find_in_yookassa_list(account, request);
+    auto body = create_payment_body(account, request);
+    const auto got = co_await post(account, "/payments", std::move(body), request.provider_idempotency_key);
     if (got.is_ok())
-        co_return parse_payment(a, got.body);
+        co_return parse_payment(account, got.body);
     if (is_idempotency_key_reused(got)) // our settings or texts changed since the first call
-        co_return co_await find_in_yookassa_list(a, p);
+        co_return co_await find_in_yookassa_list(account, request);
     auto out = unknown_outcome_response<payment_response>(got);
     if (got.is_rejected()) {
         out.is_known = true;
         out.is_mode_outdated = fields::json_text(got.body, "parameter") == "receipt";
         out.transition = payment_trigger::refused;
     }
-    if (p.saves_method && got.status == 403)
+    if (request.saves_method && got.status == 403)
     { // a live shop needs its manager's approval for recurring payments
         out.is_renewal_rejected = true;
         out.detail = "renewal_unavailable";
@@ -349,19 +352,20 @@ async::task<payment_response> yookassa::create_payment(const provider_account& a
     co_return out;
 }
 
-async::task<payment_response> yookassa::find_charge(const provider_account& a, const payment_request& p)
+async::task<payment_response> yookassa::find_charge(
+    const provider_account& account, const payment_request& request)
 {
-    return search_payments(a, p, p.chargeable_since);
+    return search_payments(account, request, request.chargeable_since);
 }
 
 // Only the buyer's side can decline a charge. Any other rejection is the seller's to fix, and is repeated for a while.
 async::task<payment_response> yookassa::charge_saved_method(
-    const provider_account& a, const payment_request& p)
+    const provider_account& account, const payment_request& request)
 {
-    auto body = create_payment_body(a, p);
-    const auto got = co_await post(a, "/payments", std::move(body), p.provider_idempotency_key);
+    auto body = create_payment_body(account, request);
+    const auto got = co_await post(account, "/payments", std::move(body), request.provider_idempotency_key);
     if (got.is_ok())
-        co_return parse_payment(a, got.body);
+        co_return parse_payment(account, got.body);
     const auto parameter = fields::json_text(got.body, "parameter");
     auto out = unknown_outcome_response<payment_response>(got);
     out.is_mode_outdated = got.is_rejected() && parameter == "receipt";
@@ -374,35 +378,38 @@ async::task<payment_response> yookassa::charge_saved_method(
     co_return out;
 }
 
-async::task<bool> yookassa::knows_saved_method(const provider_account& a, std::string, std::string payment)
+async::task<bool> yookassa::knows_saved_method(
+    const provider_account& account, std::string, std::string payment)
 {
     auto path = "/payments/" + base::percent_encode(payment);
-    const auto got = co_await get(a, std::move(path));
+    const auto got = co_await get(account, std::move(path));
     if (!got.is_ok() && !got.is_rejected())
         throw base::dependency_down("YooKassa did not respond: " + got.problem);
     co_return got.is_ok();
 }
 
-async::task<payment_response> yookassa::fetch_payment(const provider_account& a, const payment_request& p)
+async::task<payment_response> yookassa::fetch_payment(
+    const provider_account& account, const payment_request& request)
 {
-    auto path = "/payments/" + base::percent_encode(p.provider_object_id);
-    const auto got = co_await get(a, std::move(path));
-    co_return got.is_ok() ? parse_payment(a, got.body) : unknown_outcome_response<payment_response>(got);
+    auto path = "/payments/" + base::percent_encode(request.provider_object_id);
+    const auto got = co_await get(account, std::move(path));
+    co_return got.is_ok() ? parse_payment(account, got.body)
+                          : unknown_outcome_response<payment_response>(got);
 }
 
 async::task<payment_response> yookassa::search_payments(
-    const provider_account& a, const payment_request& p, base::time_point since)
+    const provider_account& account, const payment_request& request, base::time_point since)
 {
-    const auto reference = p.reference();
+    const auto reference = request.reference();
     std::string cursor;
     do {
         auto path = list_page_path("/payments", since - max_clock_skew, cursor);
-        const auto got = co_await get(a, std::move(path));
+        const auto got = co_await get(account, std::move(path));
         if (!got.is_ok())
             co_return unknown_outcome_response<payment_response>(got);
         for (const auto& one : fields::json_member(got.body, "items"))
             if (fields::json_text(fields::json_member(one, "metadata"), "reference") == reference)
-                co_return parse_payment(a, one);
+                co_return parse_payment(account, one);
         cursor = fields::json_text(got.body, "next_cursor");
     } while (!cursor.empty());
     const payment_response none;
@@ -410,9 +417,9 @@ async::task<payment_response> yookassa::search_payments(
 }
 
 async::task<payment_response> yookassa::find_in_yookassa_list(
-    const provider_account& a, const payment_request& p)
+    const provider_account& account, const payment_request& request)
 {
-    auto out = co_await search_payments(a, p, p.first_asked_at);
+    auto out = co_await search_payments(account, request, request.first_asked_at);
     if (out.is_known && !out.transition) {
         out.transition = payment_trigger::refused;
         out.detail = "not_found";
@@ -420,36 +427,37 @@ async::task<payment_response> yookassa::find_in_yookassa_list(
     co_return out;
 }
 
-async::task<refund_response> yookassa::refund(const provider_account& a, const refund_request& r)
+async::task<refund_response> yookassa::refund(const provider_account& account, const refund_request& r)
 {
     if (!r.provider_object_id.empty()) {
         auto path = "/refunds/" + base::percent_encode(r.provider_object_id);
-        const auto got = co_await get(a, std::move(path));
-        co_return got.is_ok() ? parse_refund(a, got.body) : unknown_outcome_response<refund_response>(got);
+        const auto got = co_await get(account, std::move(path));
+        co_return got.is_ok() ? parse_refund(account, got.body)
+                              : unknown_outcome_response<refund_response>(got);
     }
     const bool lacks_email =
-        a.mode.issues_receipts && r.payment.email.empty() && r.amount != r.payment.amount;
+        account.mode.issues_receipts && r.payment.email.empty() && r.amount != r.payment.amount;
     if (lacks_email || base::now() - r.first_asked_at > idempotency_key_ttl)
-        co_return co_await find_in_yookassa_list(a, r);
-    auto body = create_refund_body(a, r);
-    const auto got = co_await post(a, "/refunds", std::move(body), r.provider_idempotency_key);
+        co_return co_await find_in_yookassa_list(account, r);
+    auto body = create_refund_body(account, r);
+    const auto got = co_await post(account, "/refunds", std::move(body), r.provider_idempotency_key);
     if (got.is_ok())
-        co_return parse_refund(a, got.body);
+        co_return parse_refund(account, got.body);
     if (is_idempotency_key_reused(got))
-        co_return co_await find_in_yookassa_list(a, r);
+        co_return co_await find_in_yookassa_list(account, r);
     // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.
     if (!got.is_rejected() || got.is_auth_error())
         co_return unknown_outcome_response<refund_response>(got);
-    co_return co_await handle_refund_rejection(a, r, got.problem);
+    co_return co_await handle_refund_rejection(account, r, got.problem);
 }
 
 // Handles a rejected refund. If the whole payment was refunded in YooKassa's dashboard, the buyer has this part too,
 // and the refund counts as returned.
 async::task<refund_response> yookassa::handle_refund_rejection(
-    const provider_account& a, const refund_request& r, std::string why)
+    const provider_account& account, const refund_request& r, std::string why)
 {
     auto path = "/payments/" + base::percent_encode(r.payment.provider_object_id);
-    const auto got = co_await get(a, std::move(path));
+    const auto got = co_await get(account, std::move(path));
     const bool is_unknown_there =
         got.is_rejected() && !got.is_auth_error(); // the account now points to another shop
     if (!got.is_ok() && !is_unknown_there)
@@ -463,16 +471,16 @@ async::task<refund_response> yookassa::handle_refund_rejection(
 }
 
 async::task<refund_response> yookassa::find_in_yookassa_list(
-    const provider_account& a, const refund_request& r)
+    const provider_account& account, const refund_request& r)
 {
     auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(r.payment.provider_object_id);
-    const auto got = co_await get(a, std::move(path));
+    const auto got = co_await get(account, std::move(path));
     if (!got.is_ok())
         co_return unknown_outcome_response<refund_response>(got);
     const auto description = refund_description(r);
     for (const auto& one : fields::json_member(got.body, "items"))
         if (fields::json_text(one, "description") == description)
-            co_return parse_refund(a, one);
+            co_return parse_refund(account, one);
     refund_response out;
     out.transition = refund_trigger::refused;
     out.detail = "not_found";
@@ -481,22 +489,22 @@ async::task<refund_response> yookassa::find_in_yookassa_list(
 
 // A retry reads the payment's receipts first, because the key may have expired.
 async::task<receipt_response> yookassa::issue_final_receipt(
-    const provider_account& a, const payment_request& p)
+    const provider_account& account, const payment_request& request)
 {
     receipt_response by_hand;
-    if (p.is_retry) {
-        auto path = "/receipts?limit=100&payment_id=" + base::percent_encode(p.provider_object_id);
-        const auto known = co_await get(a, std::move(path));
+    if (request.is_retry) {
+        auto path = "/receipts?limit=100&payment_id=" + base::percent_encode(request.provider_object_id);
+        const auto known = co_await get(account, std::move(path));
         if (!known.is_ok() && (!known.is_rejected() || known.is_auth_error()))
             co_return unknown_outcome_response<receipt_response>(known);
         for (const auto& one : fields::json_member(known.body, "items"))
             if (settles_prepayment(one))
                 co_return parse_final_receipt(one);
     }
-    if (!a.mode.issues_receipts || p.email.empty()) // no email: the buyer's account is gone
+    if (!account.mode.issues_receipts || request.email.empty()) // no email: the buyer's account is gone
         co_return by_hand;
-    auto body = final_receipt_body(a, p);
-    const auto got = co_await post(a, "/receipts", std::move(body), p.payment_id);
+    auto body = final_receipt_body(account, request);
+    const auto got = co_await post(account, "/receipts", std::move(body), request.payment_id);
     if (got.is_ok())
         co_return parse_final_receipt(got.body);
     if (!got.is_rejected() || got.is_auth_error())
@@ -506,23 +514,24 @@ async::task<receipt_response> yookassa::issue_final_receipt(
 }
 
 async::task<receipt_status> yookassa::fetch_receipt_status(
-    const provider_account& a, std::string provider_object_id, bool is_refund)
+    const provider_account& account, std::string provider_object_id, bool is_refund)
 {
     auto path = (is_refund ? "/refunds/" : "/payments/") + base::percent_encode(provider_object_id);
-    const auto got = co_await get(a, std::move(path));
-    co_return got.is_ok() ? receipt_status_of(a, got.body) : receipt_status::pending;
+    const auto got = co_await get(account, std::move(path));
+    co_return got.is_ok() ? receipt_status_of(account, got.body) : receipt_status::pending;
 }
 
 // YooKassa reports disputes by email only.
-async::task<transaction_page> yookassa::list_reversals(const provider_account& a, const payment_request& p)
+async::task<transaction_page> yookassa::list_reversals(
+    const provider_account& account, const payment_request& request)
 {
     transaction_page out;
     std::string cursor;
     do {
-        auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(p.provider_object_id);
+        auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(request.provider_object_id);
         if (!cursor.empty())
             path += "&cursor=" + base::percent_encode(cursor);
-        const auto got = co_await get(a, std::move(path));
+        const auto got = co_await get(account, std::move(path));
         if (got.is_rejected() && !got.is_auth_error()) // the account now points to another shop
             break;
         if (!got.is_ok())
@@ -560,12 +569,12 @@ std::optional<webhook_event> yookassa::parse_webhook(const provider_account&, co
 
 // Payments first, and then refunds: `from` is "payments <cursor>" or "refunds <cursor>".
 async::task<transaction_page> yookassa::list_transactions(
-    const provider_account& a, base::time_point since, const std::string& from)
+    const provider_account& account, base::time_point since, const std::string& from)
 {
     const bool are_refunds = from.starts_with("refunds ");
     const auto cursor = from.substr(std::min(from.size(), from.find(' ') + 1));
     auto path = list_page_path(are_refunds ? "/refunds" : "/payments", since, cursor) + "&status=succeeded";
-    const auto got = co_await get(a, std::move(path));
+    const auto got = co_await get(account, std::move(path));
     if (!got.is_ok())
         throw base::dependency_down("could not fetch a list from YooKassa: " + got.problem);
     transaction_page out;

@@ -28,39 +28,43 @@ public:
     bool supports_currency(currency c) const override { return c == currency::rub; }
     std::chrono::minutes payment_window() const override { return std::chrono::minutes(30); }
 
-    async::task<account_mode> verify_account(const provider_account& a) override;
+    async::task<account_mode> verify_account(const provider_account& account) override;
     async::task<payment_response> create_payment(
-        const provider_account& a, const payment_request& p) override;
-    async::task<payment_response> fetch_payment(const provider_account& a, const payment_request& p) override;
-    async::task<refund_response> refund(const provider_account& a, const refund_request& r) override;
-    async::task<payment_response> find_charge(const provider_account& a, const payment_request& p) override;
+        const provider_account& account, const payment_request& request) override;
+    async::task<payment_response> fetch_payment(
+        const provider_account& account, const payment_request& request) override;
+    async::task<refund_response> refund(const provider_account& account, const refund_request& r) override;
+    async::task<payment_response> find_charge(
+        const provider_account& account, const payment_request& request) override;
     async::task<bool> knows_saved_method(
-        const provider_account& a, std::string token, std::string payment) override;
+        const provider_account& account, std::string token, std::string payment) override;
     async::task<payment_response> charge_saved_method(
-        const provider_account& a, const payment_request& p) override;
+        const provider_account& account, const payment_request& request) override;
     async::task<transaction_page> list_reversals(
-        const provider_account& a, const payment_request& p) override;
+        const provider_account& account, const payment_request& request) override;
     async::task<receipt_response> issue_final_receipt(
-        const provider_account& a, const payment_request& p) override;
+        const provider_account& account, const payment_request& request) override;
     async::task<receipt_status> fetch_receipt_status(
-        const provider_account& a, std::string provider_object_id, bool is_refund) override;
+        const provider_account& account, std::string provider_object_id, bool is_refund) override;
     std::optional<webhook_event> parse_webhook(
-        const provider_account& a, const webhook_request& n) const override;
+        const provider_account& account, const webhook_request& n) const override;
     async::task<transaction_page> list_transactions(
-        const provider_account& a, base::time_point since, const std::string& from) override;
+        const provider_account& account, base::time_point since, const std::string& from) override;
 
 private:
-    async::task<provider_reply> get(const provider_account& a, std::string path);
+    async::task<provider_reply> get(const provider_account& account, std::string path);
     async::task<provider_reply> post(
-        const provider_account& a, std::string path, std::string body, base::uuid key);
-    async::task<provider_reply> send(const provider_account& a, http::client_request request);
+        const provider_account& account, std::string path, std::string body, base::uuid key);
+    async::task<provider_reply> send(const provider_account& account, http::client_request request);
     // A known response without a transition: the list has no such payment from `since` on.
     async::task<payment_response> search_payments(
-        const provider_account& a, const payment_request& p, base::time_point since);
-    async::task<payment_response> find_in_yookassa_list(const provider_account& a, const payment_request& p);
-    async::task<refund_response> find_in_yookassa_list(const provider_account& a, const refund_request& r);
+        const provider_account& account, const payment_request& request, base::time_point since);
+    async::task<payment_response> find_in_yookassa_list(
+        const provider_account& account, const payment_request& request);
+    async::task<refund_response> find_in_yookassa_list(
+        const provider_account& account, const refund_request& r);
     async::task<refund_response> handle_refund_rejection(
-        const provider_account& a, const refund_request& r, std::string why);
+        const provider_account& account, const refund_request& r, std::string why);
 
     http::client& web_;
     const std::string url_;

@@ -372,9 +372,9 @@ async::task<void> payment_worker::check_subscriber_cards(
 // reconciliation.
 async::task<void> payment_worker::refresh_account_mode(provider& by, const provider_account& account)
 {
-    const auto report = [&](const std::exception& e) {
+    const auto report = [&](const std::exception& error) {
         log::info("could not read the mode of a payment account",
-            {{"provider", account.provider}, {"detail", e.what()}});
+            {{"provider", account.provider}, {"detail", error.what()}});
     };
     try {
         const auto mode = co_await by.verify_account(account);

@@ -56,13 +56,13 @@ std::vector<resolution> resolutions_for(discrepancy_kind k, bool can_be_booked)
     return {resolution::credit, resolution::fine};
 }
 
-discrepancy read_discrepancy(const pqxx::row& r)
+discrepancy read_discrepancy(const pqxx::row& row)
 {
-    auto out = db::read<discrepancy>(r);
-    out.kind = db::get<discrepancy_kind>(r, "kind");
-    out.order_number = db::get_optional<std::int64_t>(r, "number");
-    out.ours = read_money(r, "our_amount", "our_currency");
-    out.theirs = read_money(r, "provider_amount", "provider_currency");
+    auto out = db::read<discrepancy>(row);
+    out.kind = db::get<discrepancy_kind>(row, "kind");
+    out.order_number = db::get_optional<std::int64_t>(row, "number");
+    out.ours = read_money(row, "our_amount", "our_currency");
+    out.theirs = read_money(row, "provider_amount", "provider_currency");
     out.resolutions = resolutions_for(out.kind,
         out.theirs && out.theirs->parts > 0 && (!out.ours || out.ours->currency == out.theirs->currency));
     if (out.kind == discrepancy_kind::unknown && !out.order_id)
@@ -71,9 +71,9 @@ discrepancy read_discrepancy(const pqxx::row& r)
 }
 
 // Credits the buyer with the amount that the provider reports.
-void credit_provider_amount(db::transaction& tx, const pqxx::row& r, const discrepancy& d)
+void credit_provider_amount(db::transaction& tx, const pqxx::row& row, const discrepancy& d)
 {
-    const auto payment_id = db::get<base::uuid>(r, "payment_id");
+    const auto payment_id = db::get<base::uuid>(row, "payment_id");
     const auto& theirs = d.theirs.value();
     const auto [from, to] = transition_for(payment_trigger::succeeded);
     const auto changed = tx.exec(update_corrected, payment_id, theirs.parts, to_string(theirs.currency),
@@ -81,35 +81,35 @@ void credit_provider_amount(db::transaction& tx, const pqxx::row& r, const discr
     if (changed.empty())
         throw site::request_error(site::error_kind::conflict, site::slug::outdated,
             "This payment has already been credited. To return it, refund the order.", "remedy");
-    post_to_ledger(tx, {d.order_id.value(), db::get<base::uuid>(r, "seller_id")}, d.provider,
+    post_to_ledger(tx, {d.order_id.value(), db::get<base::uuid>(row, "seller_id")}, d.provider,
         payment_entries(payment_id, theirs));
 }
 
 // Counts a refund that an earlier version left for staff to decide.
 void accept_external_refund(
-    db::transaction& tx, const site::actor& by, const pqxx::row& r, const discrepancy& d)
+    db::transaction& tx, const site::actor& by, const pqxx::row& row, const discrepancy& d)
 {
-    const auto account_id = db::get<base::uuid>(r, "account_id");
-    const provider_refund f{d.provider_object_id, db::get<std::string>(r, "payment_object_id"), d.theirs};
+    const auto account_id = db::get<base::uuid>(row, "account_id");
+    const provider_refund f{d.provider_object_id, db::get<std::string>(row, "payment_object_id"), d.theirs};
     if (!record_external_refund(tx, account_id, f, site::cause_of(by)))
         schedule_reversals_poll(tx, account_id, f.payment_object_id);
 }
 
 void apply_resolution(
-    db::transaction& tx, const site::actor& by, const pqxx::row& r, const discrepancy& d, resolution how)
+    db::transaction& tx, const site::actor& by, const pqxx::row& row, const discrepancy& d, resolution how)
 {
     if (how == resolution::fine)
         return;
     if (d.kind == discrepancy_kind::refunded_at_provider)
-        return accept_external_refund(tx, by, r, d);
+        return accept_external_refund(tx, by, row, d);
     if (d.kind == discrepancy_kind::unknown && !d.order_id)
         return refund_unknown_star_charge(tx, d.provider_object_id);
     if (d.kind == discrepancy_kind::unknown)
         return credit_untracked_payment(tx,
-            {d.order_id.value(), db::get<base::uuid>(r, "account_id"), d.provider_object_id,
+            {d.order_id.value(), db::get<base::uuid>(row, "account_id"), d.provider_object_id,
                 d.theirs.value()},
             site::cause_of(by));
-    credit_provider_amount(tx, r, d);
+    credit_provider_amount(tx, row, d);
     if (how == resolution::refund)
         refund_surplus(tx, d.order_id.value(), d.theirs.value(), "");
     settle_order(tx, d.order_id.value(), site::cause_of(by));

@@ -58,12 +58,12 @@ constexpr db::statement upsert_reported{"billing.upsert_reported", R"(
     insert into billing.disputes (dispute_id, payment_id, provider_object_id, amount, note) values (gen_random_uuid(), $1, $2, $3, $4)
     on conflict (payment_id, provider_object_id) do update set provider_object_id = excluded.provider_object_id returning dispute_id)"};
 
-dispute read_dispute(const pqxx::row& r)
+dispute read_dispute(const pqxx::row& row)
 {
-    auto out = db::read<dispute>(r);
-    out.amount = read_money(r, "amount", "currency").value();
-    out.state = db::get<dispute_state>(r, "state");
-    out.is_reported = !r["provider_object_id"].is_null();
+    auto out = db::read<dispute>(row);
+    out.amount = read_money(row, "amount", "currency").value();
+    out.state = db::get<dispute_state>(row, "state");
+    out.is_reported = !row["provider_object_id"].is_null();
     return out;
 }
 
@@ -76,16 +76,16 @@ void audit_dispute(
             {"note", d.note}});
 }
 
-// `r` is a row of select_dispute, and the order is locked. False: the dispute was closed before.
-bool apply_dispute_outcome(db::transaction& tx, const order& o, const pqxx::row& r, dispute_outcome how,
+// `row` is a row of select_dispute, and the order is locked. False: the dispute was closed before.
+bool apply_dispute_outcome(db::transaction& tx, const order& o, const pqxx::row& row, dispute_outcome how,
     const events::cause& because)
 {
-    const auto d = read_dispute(r);
+    const auto d = read_dispute(row);
     const auto [from, to] = transition_for(how);
     if (tx.exec(update_dispute, d.dispute_id, from, to).empty())
         return false;
     if (how == dispute_outcome::lost) {
-        post_to_ledger(tx, {o.order_id, o.seller_id}, db::get<std::string>(r, "provider"),
+        post_to_ledger(tx, {o.order_id, o.seller_id}, db::get<std::string>(row, "provider"),
             chargeback_entries(d.dispute_id, d.amount));
         if (o.state == order_state::paid)
             revoke_order_access(tx, o.order_id, because);

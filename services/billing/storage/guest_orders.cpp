@@ -35,11 +35,11 @@ void notify_guest_order_failed(db::transaction& tx, const events::free_order_req
 {
     using texts::say;
     const auto p = find_product(tx, e.product_id);
-    events::notification_requested n(events::sender::school(), e.staff_id,
+    events::notification_requested notification(events::sender::school(), e.staff_id,
         "order/" + base::to_string(e.order_id) + "/not-given", say("A guest did not get a ticket"),
         say("“{title}” could not be given to your guest. Check that seats are left, and add the guest again."),
         {{"title", p ? p->title : base::to_string(e.product_id)}});
-    outbox::add(tx, service, n);
+    outbox::add(tx, service, notification);
 }
 
 } // namespace coursegate::billing

@@ -58,10 +58,10 @@ constexpr int new_entries_per_check = 20'000;
 constexpr int older_orders_per_check = 500;
 
 // Empty: the order balances.
-std::string describe_imbalance(const pqxx::row& r)
+std::string describe_imbalance(const pqxx::row& row)
 {
-    const auto in = parse_currency(db::get<std::string>(r, "currency")).value();
-    const auto of = [&](const char* column) { return db::get<std::int64_t>(r, column); };
+    const auto in = parse_currency(db::get<std::string>(row, "currency")).value();
+    const auto of = [&](const char* column) { return db::get<std::int64_t>(row, column); };
     const auto shown_as = [&](std::int64_t parts) {
         return to_decimal_string({parts, in}) + " " + std::string(to_string(in));
     };
@@ -82,15 +82,15 @@ std::string describe_imbalance(const pqxx::row& r)
         return number + differ("earned", of("earned"), of("due"));
     const auto waiting = of("buyers") - of("in_progress");
     const bool is_enough = waiting >= of("total") && waiting > 0;
-    if (waiting < 0 || (db::get<bool>(r, "waits") ? is_enough : waiting > 0))
+    if (waiting < 0 || (db::get<bool>(row, "waits") ? is_enough : waiting > 0))
         return number + differ("buyer balance", of("buyers"), of("in_progress"));
     return "";
 }
 
-std::vector<base::uuid> read_uuid_array(const pqxx::row& r, const char* column)
+std::vector<base::uuid> read_uuid_array(const pqxx::row& row, const char* column)
 {
     std::vector<base::uuid> out;
-    for (const auto& text : db::get<std::vector<std::string>>(r, column))
+    for (const auto& text : db::get<std::vector<std::string>>(row, column))
         out.push_back(base::parse_uuid(text).value());
     return out;
 }

@@ -113,13 +113,13 @@ bool revoke_ineligible_order(db::transaction& tx)
     revoke_order_access(tx, order_id);
     const auto from =
         events::sender::course_update(db::get<std::int64_t>(r, "course_id"), db::get<bool>(r, "has_asked"));
-    events::notification_requested n(from, db::get<base::uuid>(r, "user_id"),
+    events::notification_requested notification(from, db::get<base::uuid>(r, "user_id"),
         "order/" + base::to_string(order_id) + "/lapsed", say("Your free seat at “{title}” was released"),
         say("It was included in a season pass or course that no longer covers the event date. Your "
             "ticket is no longer valid."),
         {{"title", db::get<std::string>(r, "listing_title")}});
-    n.set_link(db::get<std::string>(r, "listing_path"), say("View event"));
-    outbox::add(tx, service, n);
+    notification.set_link(db::get<std::string>(r, "listing_path"), say("View event"));
+    outbox::add(tx, service, notification);
     return true;
 }
 

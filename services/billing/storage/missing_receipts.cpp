@@ -29,11 +29,11 @@ constexpr db::statement select_missing_receipts{"billing.select_missing_receipts
     select m.*, p.currency from billing.payments p join billing.missing_receipts m using (payment_id)
     where p.order_id = $1 and m.status <> 'pending' order by m.since)"};
 
-fiscal_receipt read_fiscal_receipt(const pqxx::row& r)
+fiscal_receipt read_fiscal_receipt(const pqxx::row& row)
 {
-    return {db::get<base::uuid>(r, "receipt_id"), db::get<base::uuid>(r, "payment_id"),
-        db::get<std::string>(r, "provider_object_id"), read_money(r, "amount", "currency").value(),
-        db::get<receipt_status>(r, "status")};
+    return {db::get<base::uuid>(row, "receipt_id"), db::get<base::uuid>(row, "payment_id"),
+        db::get<std::string>(row, "provider_object_id"), read_money(row, "amount", "currency").value(),
+        db::get<receipt_status>(row, "status")};
 }
 
 } // namespace

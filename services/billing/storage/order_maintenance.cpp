@@ -89,17 +89,18 @@ constexpr db::statement delete_old{"billing.delete_old", R"(
 events::envelope renewal_reminder_notification(
     const order& o, bool is_on_sale, std::optional<std::int64_t> course_id)
 {
-    events::notification_requested n(events::sender::course_if(o.is_complimentary, course_id), o.user_id,
-        "order/" + base::to_string(o.order_id) + "/ends", say("Your access to “{title}” expires soon"),
+    events::notification_requested notification(events::sender::course_if(o.is_complimentary, course_id),
+        o.user_id, "order/" + base::to_string(o.order_id) + "/ends",
+        say("Your access to “{title}” expires soon"),
         is_on_sale ? say("You have access until {ends}. If you renew now, you keep your remaining days.")
                    : say("You have access until {ends}."),
         {{"title", o.title}});
-    n.topic = events::topics::expiry;
-    n.times = {{"ends", o.ends_at.value()}};
-    n.until = o.ends_at;
+    notification.topic = events::topics::expiry;
+    notification.times = {{"ends", o.ends_at.value()}};
+    notification.until = o.ends_at;
     if (is_on_sale)
-        n.set_link("/shop/" + base::to_string(o.product_id), say("Renew"));
-    return events::wrap(service, n);
+        notification.set_link("/shop/" + base::to_string(o.product_id), say("Renew"));
+    return events::wrap(service, notification);
 }
 
 } // namespace

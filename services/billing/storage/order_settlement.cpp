@@ -132,11 +132,11 @@ events::notification_requested order_notification(events::sender from, const ord
 {
     values.emplace("title", title_with_quantity(o.title, o.quantity));
     const auto id = base::to_string(o.order_id);
-    events::notification_requested n(
+    events::notification_requested notification(
         from, o.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
-    n.topic = events::topics::purchases;
-    n.set_link("/purchases/" + id, say("View purchase"));
-    return n;
+    notification.topic = events::topics::purchases;
+    notification.set_link("/purchases/" + id, say("View purchase"));
+    return notification;
 }
 
 std::string_view purchase_notification_text(const order& o)

@@ -21,7 +21,7 @@ inline constexpr std::string_view service = "billing";
 void prefer_index_scans(db::transaction& tx);
 
 // Of a row with the columns of billing.orders and `code`: the promo code, null without one.
-order read_order(const pqxx::row& r);
+order read_order(const pqxx::row& row);
 std::vector<base::uuid> read_order_ids(const pqxx::result& rows);
 
 // Locks all of a buyer's orders, in id order, because what one order unlocks affects the others.

@@ -86,17 +86,17 @@ std::vector<order> read_orders(const pqxx::result& rows)
 
 } // namespace
 
-order read_order(const pqxx::row& r)
+order read_order(const pqxx::row& row)
 {
-    const auto in = parse_currency(db::get<std::string>(r, "currency")).value();
-    auto out = db::read<order>(r);
-    out.has_renewal_consent = !r["renewal_consent"].is_null();
-    out.is_complimentary = !r["granted_free_by"].is_null();
-    out.code = db::get_optional<std::string>(r, "code").value_or("");
-    out.full_price = {db::get<std::int64_t>(r, "full_price"), in};
-    out.total = {db::get<std::int64_t>(r, "total"), in};
-    out.opens = db::get<unlock_mode>(r, "unlock_mode");
-    out.state = db::get<order_state>(r, "state");
+    const auto in = parse_currency(db::get<std::string>(row, "currency")).value();
+    auto out = db::read<order>(row);
+    out.has_renewal_consent = !row["renewal_consent"].is_null();
+    out.is_complimentary = !row["granted_free_by"].is_null();
+    out.code = db::get_optional<std::string>(row, "code").value_or("");
+    out.full_price = {db::get<std::int64_t>(row, "full_price"), in};
+    out.total = {db::get<std::int64_t>(row, "total"), in};
+    out.opens = db::get<unlock_mode>(row, "unlock_mode");
+    out.state = db::get<order_state>(row, "state");
     return out;
 }
 

@@ -109,34 +109,34 @@ constexpr db::statement insert_found{"billing.insert_found", R"(
 constexpr db::statement select_account{"billing.select_account",
     "select seller_id, provider from billing.provider_accounts where account_id = $1"};
 
-due_payment read_due_payment(const pqxx::row& r, const base::keyring& keys)
+due_payment read_due_payment(const pqxx::row& row, const base::keyring& keys)
 {
     due_payment out;
-    out.account = read_provider_account(r, keys);
-    out.poll_count = db::get<int>(r, "poll_count");
-    out.is_test = db::get<bool>(r, "is_test_payment");
+    out.account = read_provider_account(row, keys);
+    out.poll_count = db::get<int>(row, "poll_count");
+    out.is_test = db::get<bool>(row, "is_test_payment");
     auto& p = out.request;
-    p.payment_id = db::get<base::uuid>(r, "payment_id");
-    p.provider_idempotency_key = db::get<base::uuid>(r, "provider_idempotency_key");
-    p.first_asked_at = db::get<base::time_point>(r, "requested_at");
-    p.is_retry = db::get<bool>(r, "again");
-    p.provider_object_id = db::get<std::string>(r, "provider_object_id");
-    p.amount = read_money(r, "amount", "currency").value();
-    p.quantity = db::get<int>(r, "unit_count");
-    p.is_prepayment = db::get<bool>(r, "is_prepayment");
-    p.title = db::get<std::string>(r, "title");
-    p.order_number = db::get<std::int64_t>(r, "number");
-    p.order_id = db::get<base::uuid>(r, "order_id");
-    p.user_id = db::get<base::uuid>(r, "user_id");
-    p.email = db::get<std::string>(r, "email");
-    p.telegram_id = db::get_optional<std::int64_t>(r, "telegram_id");
-    p.expires_at = db::get<base::time_point>(r, "expires_at");
-    p.should_close = db::get<bool>(r, "is_to_close");
-    p.saves_method = db::get<bool>(r, "saves_method");
-    p.saved_method = db::get_optional<std::string>(r, "charged_method_token").value_or("");
+    p.payment_id = db::get<base::uuid>(row, "payment_id");
+    p.provider_idempotency_key = db::get<base::uuid>(row, "provider_idempotency_key");
+    p.first_asked_at = db::get<base::time_point>(row, "requested_at");
+    p.is_retry = db::get<bool>(row, "again");
+    p.provider_object_id = db::get<std::string>(row, "provider_object_id");
+    p.amount = read_money(row, "amount", "currency").value();
+    p.quantity = db::get<int>(row, "unit_count");
+    p.is_prepayment = db::get<bool>(row, "is_prepayment");
+    p.title = db::get<std::string>(row, "title");
+    p.order_number = db::get<std::int64_t>(row, "number");
+    p.order_id = db::get<base::uuid>(row, "order_id");
+    p.user_id = db::get<base::uuid>(row, "user_id");
+    p.email = db::get<std::string>(row, "email");
+    p.telegram_id = db::get_optional<std::int64_t>(row, "telegram_id");
+    p.expires_at = db::get<base::time_point>(row, "expires_at");
+    p.should_close = db::get<bool>(row, "is_to_close");
+    p.saves_method = db::get<bool>(row, "saves_method");
+    p.saved_method = db::get_optional<std::string>(row, "charged_method_token").value_or("");
     // Not the order's own beginning, which may be later after a restore than it was at the first attempt.
     p.chargeable_since =
-        db::get_optional<base::time_point>(r, "previous_end").value_or(p.first_asked_at) - charge_lead_time;
+        db::get_optional<base::time_point>(row, "previous_end").value_or(p.first_asked_at) - charge_lead_time;
     return out;
 }
 
@@ -152,11 +152,11 @@ std::optional<base::time_point> next_poll_time(const due_payment& p, const payme
 }
 
 // How the provider's payment differs from the payment that we asked for, if it does.
-std::optional<discrepancy_kind> detect_discrepancy(const payment_request& p, const payment_response& a)
+std::optional<discrepancy_kind> detect_discrepancy(const payment_request& request, const payment_response& a)
 {
-    if (a.amount != p.amount)
+    if (a.amount != request.amount)
         return discrepancy_kind::amount_mismatch;
-    if (a.reference != p.reference())
+    if (a.reference != request.reference())
         return discrepancy_kind::order_mismatch;
     return std::nullopt;
 }

@@ -107,12 +107,12 @@ constexpr db::statement insert_further_transfer{"billing.insert_further_transfer
     select $1, order_id, account_id, currency, $3, 'open', gen_random_uuid(), payment_instructions from billing.payments
     where order_id = $2 and state = 'succeeded' and payment_instructions <> '' limit 1)"};
 
-payment read_payment(const pqxx::row& r)
+payment read_payment(const pqxx::row& row)
 {
-    auto out = db::read<payment>(r);
-    out.amount = read_money(r, "amount", "currency").value();
-    out.is_automatic = !r["charged_method_token"].is_null();
-    out.state = db::get<payment_state>(r, "state");
+    auto out = db::read<payment>(row);
+    out.amount = read_money(row, "amount", "currency").value();
+    out.is_automatic = !row["charged_method_token"].is_null();
+    out.state = db::get<payment_state>(row, "state");
     return out;
 }
 

@@ -107,30 +107,30 @@ currency parse_stored_currency(const std::string& word)
     return *c;
 }
 
-product read_product(const pqxx::row& r)
+product read_product(const pqxx::row& row)
 {
-    auto out = db::read<product>(r);
-    out.term = db::get<term>(r, "term");
-    out.opens = db::get<unlock_mode>(r, "unlock_mode");
-    out.is_sold_per_unit = db::get<bool>(r, "is_by_piece");
-    out.is_paused = db::get<bool>(r, "is_paused");
-    out.listing_path = db::get<std::string>(r, "listing_path");
-    out.listing_title = db::get<std::string>(r, "listing_title");
-    out.staff_path = db::get<std::string>(r, "staff_path");
-    out.event_starts_at = db::get_optional<base::time_point>(r, "event_starts_at");
-    out.zone = {db::get<std::string>(r, "time_zone"), db::get<bool>(r, "is_in_person")};
-    out.is_restricted = db::get<bool>(r, "is_restricted");
-    out.allows_custom_amount = db::get<bool>(r, "allows_custom_amount");
-    out.days = db::get_optional<int>(r, "days").value_or(0);
-    const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
-    const auto modules = db::get<std::vector<std::int64_t>>(r, "modules");
-    const auto lessons = db::get<std::vector<std::int64_t>>(r, "lessons");
-    const auto items = db::get<std::vector<std::string>>(r, "items");
+    auto out = db::read<product>(row);
+    out.term = db::get<term>(row, "term");
+    out.opens = db::get<unlock_mode>(row, "unlock_mode");
+    out.is_sold_per_unit = db::get<bool>(row, "is_by_piece");
+    out.is_paused = db::get<bool>(row, "is_paused");
+    out.listing_path = db::get<std::string>(row, "listing_path");
+    out.listing_title = db::get<std::string>(row, "listing_title");
+    out.staff_path = db::get<std::string>(row, "staff_path");
+    out.event_starts_at = db::get_optional<base::time_point>(row, "event_starts_at");
+    out.zone = {db::get<std::string>(row, "time_zone"), db::get<bool>(row, "is_in_person")};
+    out.is_restricted = db::get<bool>(row, "is_restricted");
+    out.allows_custom_amount = db::get<bool>(row, "allows_custom_amount");
+    out.days = db::get_optional<int>(row, "days").value_or(0);
+    const auto courses = db::get<std::vector<std::int64_t>>(row, "courses");
+    const auto modules = db::get<std::vector<std::int64_t>>(row, "modules");
+    const auto lessons = db::get<std::vector<std::int64_t>>(row, "lessons");
+    const auto items = db::get<std::vector<std::string>>(row, "items");
     for (std::size_t i = 0; i < courses.size(); ++i)
         out.contents.push_back({courses[i], modules[i], lessons[i],
             items[i].empty() ? base::uuid() : base::parse_uuid(items[i]).value()});
-    const auto currencies = db::get<std::vector<std::string>>(r, "currencies");
-    const auto amounts = db::get<std::vector<std::int64_t>>(r, "amounts");
+    const auto currencies = db::get<std::vector<std::string>>(row, "currencies");
+    const auto amounts = db::get<std::vector<std::int64_t>>(row, "amounts");
     for (std::size_t i = 0; i < currencies.size(); ++i)
         out.prices.push_back({amounts[i], parse_stored_currency(currencies[i])});
     std::ranges::sort(out.prices, {}, &money::currency);

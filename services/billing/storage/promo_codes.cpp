@@ -41,12 +41,12 @@ constexpr db::statement upsert_code{"billing.upsert_code", R"(
       currency = excluded.currency, product_id = excluded.product_id, max_redemptions = excluded.max_redemptions,
       max_per_person = excluded.max_per_person, until = excluded.until, is_enabled = excluded.is_enabled)"};
 
-promo_code read_promo_code(const pqxx::row& r)
+promo_code read_promo_code(const pqxx::row& row)
 {
-    auto out = db::read<promo_code>(r);
-    out.percent = db::get_optional<int>(r, "percent").value_or(0);
-    if (const auto amount = db::get_optional<std::int64_t>(r, "amount"))
-        out.amount_off = money{*amount, parse_currency(db::get<std::string>(r, "currency")).value()};
+    auto out = db::read<promo_code>(row);
+    out.percent = db::get_optional<int>(row, "percent").value_or(0);
+    if (const auto amount = db::get_optional<std::int64_t>(row, "amount"))
+        out.amount_off = money{*amount, parse_currency(db::get<std::string>(row, "currency")).value()};
     return out;
 }
 

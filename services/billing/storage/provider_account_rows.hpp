@@ -15,16 +15,16 @@ namespace coursegate::billing {
 std::string seller_audit_target(db::transaction& tx, const base::uuid& seller_id, const std::string& what);
 
 // Of a row with the columns of billing.provider_accounts.
-provider_account read_provider_account(const pqxx::row& r, const base::keyring& keys);
+provider_account read_provider_account(const pqxx::row& row, const base::keyring& keys);
 
 // Nothing where `amount_column` is null.
 inline std::optional<money> read_money(
-    const pqxx::row& r, const char* amount_column, const char* currency_column)
+    const pqxx::row& row, const char* amount_column, const char* currency_column)
 {
-    if (r[amount_column].is_null())
+    if (row[amount_column].is_null())
         return std::nullopt;
-    const auto c = parse_currency(db::get<std::string>(r, currency_column));
-    return money{db::get<std::int64_t>(r, amount_column), c.value()};
+    const auto c = parse_currency(db::get<std::string>(row, currency_column));
+    return money{db::get<std::int64_t>(row, amount_column), c.value()};
 }
 
 } // namespace coursegate::billing

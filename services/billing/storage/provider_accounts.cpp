@@ -205,10 +205,10 @@ std::optional<provider_account> find_account_by_webhook(
     return read_provider_account(found[0], keys);
 }
 
-void save_account_mode(db::transaction& tx, const provider_account& a, const account_mode& mode)
+void save_account_mode(db::transaction& tx, const provider_account& account, const account_mode& mode)
 {
-    if (mode != a.mode)
-        tx.exec(update_mode, a.account_id, a.checked_at, mode.is_test, mode.issues_receipts);
+    if (mode != account.mode)
+        tx.exec(update_mode, account.account_id, account.checked_at, mode.is_test, mode.issues_receipts);
 }
 
 void record_credentials_error(

@@ -83,8 +83,8 @@ void set_account_enabled(db::transaction& tx, const site::actor& by, const base:
 std::optional<provider_account> find_account_by_webhook(db::transaction& tx, const base::keyring& keys,
     std::string_view provider, std::string_view webhook_token);
 
-// Stores what the provider now reports about `a`, unless the seller has saved other keys since `a` was read.
-void save_account_mode(db::transaction& tx, const provider_account& a, const account_mode& mode);
+// Stores what the provider now reports about `account`, unless the seller has saved other keys since `account` was read.
+void save_account_mode(db::transaction& tx, const provider_account& account, const account_mode& mode);
 
 // Records that the provider rejects the account's keys; an empty `last_error` records that they work again.
 void record_credentials_error(

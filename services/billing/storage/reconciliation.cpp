@@ -89,18 +89,18 @@ std::map<std::string, known_payment> load_known_payments(
 
 // Handles a listed payment that we don't have. It is a discrepancy only if it names one of our orders; other payments
 // are the seller's other business.
-void handle_unknown_payment(db::transaction& tx, const provider_account& a, const provider_payment& p)
+void handle_unknown_payment(db::transaction& tx, const provider_account& account, const provider_payment& p)
 {
     const auto order_id = order_id_from_reference(p.reference);
     const auto payment_id = payment_id_from_reference(p.reference);
     if (!order_id)
         return;
-    if (a.provider == "stars" && payment_id) // the bot's event about this charge is still on its way
+    if (account.provider == "stars" && payment_id) // the bot's event about this charge is still on its way
         record_star_charge(tx, {*payment_id, p.provider_object_id}, {});
-    else if (!restore_renewal_payment(tx, a, *order_id, p) &&
-             !tx.exec(select_known_orders, *order_id, a.seller_id).empty())
-        record_discrepancy(
-            tx, {discrepancy_kind::unknown, a.account_id, p.provider_object_id, {}, order_id, {}, p.amount});
+    else if (!restore_renewal_payment(tx, account, *order_id, p) &&
+             !tx.exec(select_known_orders, *order_id, account.seller_id).empty())
+        record_discrepancy(tx, {discrepancy_kind::unknown, account.account_id, p.provider_object_id, {},
+                                   order_id, {}, p.amount});
 }
 
 } // namespace

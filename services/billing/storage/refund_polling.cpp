@@ -35,33 +35,33 @@ constexpr db::statement update_refund{"billing.update_refund", R"(
       claimed_until = now() + interval '1 second', returned_at = case when $3 = 'returned' then now() end
     where refund_id = $1)"};
 
-due_refund read_due_refund(const pqxx::row& r, const base::keyring& keys)
+due_refund read_due_refund(const pqxx::row& row, const base::keyring& keys)
 {
     due_refund out;
-    out.account = read_provider_account(r, keys);
-    out.poll_count = db::get<int>(r, "poll_count");
+    out.account = read_provider_account(row, keys);
+    out.poll_count = db::get<int>(row, "poll_count");
     auto& one = out.request;
-    one.refund_id = db::get<base::uuid>(r, "refund_id");
-    one.provider_idempotency_key = db::get<base::uuid>(r, "provider_idempotency_key");
-    one.first_asked_at = db::get<base::time_point>(r, "requested_at");
-    one.is_retry = db::get<bool>(r, "again");
-    one.provider_object_id = db::get<std::string>(r, "provider_object_id");
-    one.amount = read_money(r, "amount", "currency").value();
-    one.quantity = db::get<int>(r, "unit_count");
-    one.reason = db::get<std::string>(r, "reason");
+    one.refund_id = db::get<base::uuid>(row, "refund_id");
+    one.provider_idempotency_key = db::get<base::uuid>(row, "provider_idempotency_key");
+    one.first_asked_at = db::get<base::time_point>(row, "requested_at");
+    one.is_retry = db::get<bool>(row, "again");
+    one.provider_object_id = db::get<std::string>(row, "provider_object_id");
+    one.amount = read_money(row, "amount", "currency").value();
+    one.quantity = db::get<int>(row, "unit_count");
+    one.reason = db::get<std::string>(row, "reason");
     auto& p = one.payment;
-    p.payment_id = db::get<base::uuid>(r, "payment_id");
-    p.provider_object_id = db::get<std::string>(r, "payment_object_id");
-    p.amount = read_money(r, "payment_amount", "currency").value();
-    one.is_after_final_receipt = db::get<bool>(r, "is_after_second_receipt");
-    p.is_prepayment = db::get<bool>(r, "is_prepayment") && !one.is_after_final_receipt;
-    p.title = db::get<std::string>(r, "title");
-    p.order_number = db::get<std::int64_t>(r, "number");
-    p.order_id = db::get<base::uuid>(r, "order_id");
-    p.user_id = db::get<base::uuid>(r, "user_id");
-    p.email = db::get<std::string>(r, "email");
-    one.has_new_email = p.email != db::get<std::string>(r, "ordered_email");
-    p.telegram_id = db::get_optional<std::int64_t>(r, "telegram_id");
+    p.payment_id = db::get<base::uuid>(row, "payment_id");
+    p.provider_object_id = db::get<std::string>(row, "payment_object_id");
+    p.amount = read_money(row, "payment_amount", "currency").value();
+    one.is_after_final_receipt = db::get<bool>(row, "is_after_second_receipt");
+    p.is_prepayment = db::get<bool>(row, "is_prepayment") && !one.is_after_final_receipt;
+    p.title = db::get<std::string>(row, "title");
+    p.order_number = db::get<std::int64_t>(row, "number");
+    p.order_id = db::get<base::uuid>(row, "order_id");
+    p.user_id = db::get<base::uuid>(row, "user_id");
+    p.email = db::get<std::string>(row, "email");
+    one.has_new_email = p.email != db::get<std::string>(row, "ordered_email");
+    p.telegram_id = db::get_optional<std::int64_t>(row, "telegram_id");
     return out;
 }
 

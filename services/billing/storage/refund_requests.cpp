@@ -126,11 +126,11 @@ void add_refund_request(db::transaction& tx, const order& o, const std::string& 
     tx.exec(insert_request, o.order_id, reason);
     const auto id = base::to_string(o.order_id);
     for (const auto& user_id : list_staff_to_notify(tx, o.seller_id, "refunds")) {
-        events::notification_requested n(events::sender::school(), user_id, "sale/" + id + "/refund-asked",
-            say("A buyer requested a refund"), say("“{title}”, order {number}"),
-            {{"title", o.title}, {"number", std::to_string(o.number)}});
-        n.set_link("/admin/sales/orders/" + id, say("View order"));
-        outbox::add(tx, "billing", n);
+        events::notification_requested notification(events::sender::school(), user_id,
+            "sale/" + id + "/refund-asked", say("A buyer requested a refund"),
+            say("“{title}”, order {number}"), {{"title", o.title}, {"number", std::to_string(o.number)}});
+        notification.set_link("/admin/sales/orders/" + id, say("View order"));
+        outbox::add(tx, "billing", notification);
     }
 }
 
@@ -159,13 +159,13 @@ void decline_refund(
         throw validation_error("answer", say("Enter a short reason for the buyer."));
     tx.exec(update_request, order_id, refund_request_state::declined, why);
     const auto id = base::to_string(order_id);
-    events::notification_requested n(events::sender::reply(), o.user_id, "order/" + id + "/refund-declined",
-        say("The seller declined the refund request"), say("“{title}”, order {number}"),
-        {{"title", o.title}, {"number", std::to_string(o.number)}});
-    n.topic = events::topics::purchases;
-    n.set_link("/purchases/" + id, say("View order"));
+    events::notification_requested notification(events::sender::reply(), o.user_id,
+        "order/" + id + "/refund-declined", say("The seller declined the refund request"),
+        say("“{title}”, order {number}"), {{"title", o.title}, {"number", std::to_string(o.number)}});
+    notification.topic = events::topics::purchases;
+    notification.set_link("/purchases/" + id, say("View order"));
     if (!is_buyer_deleted(tx, o.user_id))
-        outbox::add(tx, "billing", n, site::cause_of(by));
+        outbox::add(tx, "billing", notification, site::cause_of(by));
     site::write_audit(tx, "billing", by, "order.decline_refund",
         seller_audit_target(tx, o.seller_id, "order/" + std::to_string(o.number)), nullptr, nullptr);
 }

@@ -80,13 +80,13 @@ void retry_other_parts_in_stars(db::transaction& tx, const base::uuid& payment_i
     tx.exec(retry_star_refunds, payment_id, from, to);
 }
 
-refund read_refund(const pqxx::row& r)
+refund read_refund(const pqxx::row& row)
 {
-    auto out = db::read<refund>(r);
-    out.amount = read_money(r, "amount", "currency").value();
-    out.state = db::get<refund_state>(r, "state");
-    out.is_automatic = db::get<std::string>(r, "decided_by") == service;
-    out.is_external = db::get<std::string>(r, "decided_by") == decided_by_provider;
+    auto out = db::read<refund>(row);
+    out.amount = read_money(row, "amount", "currency").value();
+    out.state = db::get<refund_state>(row, "state");
+    out.is_automatic = db::get<std::string>(row, "decided_by") == service;
+    out.is_external = db::get<std::string>(row, "decided_by") == decided_by_provider;
     return out;
 }
 

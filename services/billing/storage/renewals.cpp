@@ -302,11 +302,11 @@ void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription
     credit_untracked_payment(tx, charge, because);
 }
 
-bool restore_renewal_payment(db::transaction& tx, const provider_account& a, const base::uuid& order_id,
+bool restore_renewal_payment(db::transaction& tx, const provider_account& account, const base::uuid& order_id,
     const provider_payment& listed)
 {
     const auto payment_id = payment_id_from_reference(listed.reference);
-    const auto found = tx.exec(select_subscription_of_period, order_id, a.seller_id);
+    const auto found = tx.exec(select_subscription_of_period, order_id, account.seller_id);
     if (found.empty() || !payment_id || !listed.amount || listed.amount->parts <= 0)
         return false;
     const auto subscription_id = db::get<base::uuid>(found[0], "subscription_id");
@@ -314,9 +314,9 @@ bool restore_renewal_payment(db::transaction& tx, const provider_account& a, con
     if (!db::get<bool>(found[0], "has_order"))
         open_next_period(tx, subscription_id);
     tx.wake_after_commit(std::string(payments_topic));
-    const auto stored = tx.exec(insert_lost_payment, *payment_id, order_id, a.account_id,
+    const auto stored = tx.exec(insert_lost_payment, *payment_id, order_id, account.account_id,
         listed.unpaid_id.empty() ? listed.provider_object_id : listed.unpaid_id, listed.amount->parts,
-        to_string(listed.amount->currency), a.mode.is_test);
+        to_string(listed.amount->currency), account.mode.is_test);
     // The subscription's own attempt may have been stored since the caller looked.
     return stored.affected_rows() > 0 ||
            !tx.exec(select_same_payment, *payment_id, listed.provider_object_id).empty();

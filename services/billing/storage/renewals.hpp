@@ -36,7 +36,7 @@ void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription
 
 // For a payment in the provider's list that a restored backup has lost. If it belongs to a renewal, stores it again
 // for the payment worker to read, and returns true.
-bool restore_renewal_payment(db::transaction& tx, const provider_account& a, const base::uuid& order_id,
+bool restore_renewal_payment(db::transaction& tx, const provider_account& account, const base::uuid& order_id,
     const provider_payment& listed);
 
 extern const db::due_condition subscription_is_due;

@@ -65,10 +65,10 @@ constexpr db::statement delete_former_subscribers{"billing.delete_former_subscri
     delete from billing.sale_notification_settings n
     where not exists (select from accounts.v_notification_settings s where s.user_id = n.user_id))"};
 
-std::string format_total(const pqxx::row& r)
+std::string format_total(const pqxx::row& row)
 {
-    const auto in = parse_currency(db::get<std::string>(r, "currency")).value();
-    return format_money({db::get<std::int64_t>(r, "total"), in}, db::get<std::string>(r, "locale"));
+    const auto in = parse_currency(db::get<std::string>(row, "currency")).value();
+    return format_money({db::get<std::int64_t>(row, "total"), in}, db::get<std::string>(row, "locale"));
 }
 
 } // namespace
@@ -100,15 +100,15 @@ void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, cons
 {
     const auto path = "/admin/sales/orders/" + base::to_string(order_id);
     for (const auto& r : tx.exec(select_order_recipients, order_id)) {
-        events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
-            "sale/" + base::to_string(order_id),
+        events::notification_requested notification(events::sender::school(),
+            db::get<base::uuid>(r, "user_id"), "sale/" + base::to_string(order_id),
             db::get<bool>(r, "is_test") ? say("Test order paid: {total}") : say("Order paid: {total}"),
             say("“{title}”, order {number}"),
             {{"total", format_total(r)},
                 {"title", title_with_quantity(db::get<std::string>(r, "title"), db::get<int>(r, "quantity"))},
                 {"number", std::to_string(db::get<std::int64_t>(r, "number"))}});
-        n.set_link(path, say("View order"));
-        outbox::add(tx, "billing", n, because);
+        notification.set_link(path, say("View order"));
+        outbox::add(tx, "billing", notification, because);
     }
 }
 
@@ -120,14 +120,15 @@ void send_daily_sales_digests(db::transaction& tx)
         const bool is_free = db::get<std::int64_t>(r, "total") == 0;
         const auto deduplication_key = "sales/" + seller + "/" + db::get<std::string>(r, "currency") + "/" +
                                        base::to_iso8601(db::get<base::time_point>(r, "at"));
-        events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
-            deduplication_key, is_free ? say("Free orders today: {orders}") : say("Sales today: {total}"),
+        events::notification_requested notification(events::sender::school(),
+            db::get<base::uuid>(r, "user_id"), deduplication_key,
+            is_free ? say("Free orders today: {orders}") : say("Sales today: {total}"),
             is_free ? say("Registrations and other free orders since yesterday evening.")
                     : say("Orders paid since yesterday evening: {orders}"),
             {{"total", is_free ? "" : format_total(r)},
                 {"orders", std::to_string(db::get<int>(r, "orders"))}});
-        n.set_link("/admin/sales?seller=" + seller, say("View sales"));
-        outbox::add(tx, "billing", n);
+        notification.set_link("/admin/sales?seller=" + seller, say("View sales"));
+        outbox::add(tx, "billing", notification);
     }
 }
 

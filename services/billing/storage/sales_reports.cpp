@@ -48,9 +48,9 @@ constexpr db::statement select_imbalances{"billing.select_imbalances", R"(
     select o.order_id, o.number, f.description from billing.ledger_errors f join billing.orders o using (order_id)
     where o.seller_id = $1 order by o.number)"};
 
-currency read_currency(const pqxx::row& r)
+currency read_currency(const pqxx::row& row)
 {
-    return parse_currency(db::get<std::string>(r, "currency")).value();
+    return parse_currency(db::get<std::string>(row, "currency")).value();
 }
 
 std::string currency_code_or_empty(const std::optional<currency>& c)

@@ -84,10 +84,10 @@ constexpr db::statement select_first_charge{"billing.select_first_charge", R"(
     select f.charge_id from telegram.v_star_payments s join telegram.v_star_payments f using (payment_id)
     where s.charge_id = $1 order by f.paid_at, f.charge_id limit 1)"};
 
-star_charge read_star_charge(const pqxx::row& r)
+star_charge read_star_charge(const pqxx::row& row)
 {
-    auto out = db::read<star_charge>(r);
-    out.refused_request = db::get_optional<base::uuid>(r, "requested_by");
+    auto out = db::read<star_charge>(row);
+    out.refused_request = db::get_optional<base::uuid>(row, "requested_by");
     return out;
 }
 
@@ -112,18 +112,18 @@ std::optional<star_invoice> find_star_invoice(db::transaction& tx, const base::u
     return star_invoice{db::get<std::string>(rows[0], "link"), db::get<std::string>(rows[0], "refusal")};
 }
 
-void request_star_invoice(db::transaction& tx, const std::string& bot, const payment_request& p)
+void request_star_invoice(db::transaction& tx, const std::string& bot, const payment_request& request)
 {
     events::stars_invoice_requested e{
-        p.payment_id, bot, title_with_quantity(p.title, p.quantity), p.amount.parts};
-    if (p.saves_method)
+        request.payment_id, bot, title_with_quantity(request.title, request.quantity), request.amount.parts};
+    if (request.saves_method)
         e.is_subscription = true;
     outbox::add(tx, "billing", e);
 }
 
-std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& p)
+std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& request)
 {
-    const auto rows = tx.exec(select_star_charge, p.payment_id, p.provider_object_id);
+    const auto rows = tx.exec(select_star_charge, request.payment_id, request.provider_object_id);
     return rows.empty() ? std::nullopt : std::optional(read_star_charge(rows[0]));
 }
 
@@ -178,10 +178,10 @@ void record_star_charge(db::transaction& tx, const events::stars_paid& e, const 
         credit_untracked_payment(tx, charge, because);
 }
 
-void record_unknown_star_charges(db::transaction& tx, const provider_account& a)
+void record_unknown_star_charges(db::transaction& tx, const provider_account& account)
 {
-    if (const auto bot = find_seller_bot(tx, a.seller_id))
-        tx.exec(insert_unknown_charges, a.account_id, *bot);
+    if (const auto bot = find_seller_bot(tx, account.seller_id))
+        tx.exec(insert_unknown_charges, account.account_id, *bot);
 }
 
 void refund_unknown_star_charge(db::transaction& tx, const std::string& charge_id)

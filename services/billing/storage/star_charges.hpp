@@ -29,7 +29,7 @@ struct star_invoice
     std::string refusal;
 };
 std::optional<star_invoice> find_star_invoice(db::transaction& tx, const base::uuid& payment_id);
-void request_star_invoice(db::transaction& tx, const std::string& bot, const payment_request& p);
+void request_star_invoice(db::transaction& tx, const std::string& bot, const payment_request& request);
 
 struct star_charge
 {
@@ -42,7 +42,7 @@ struct star_charge
     std::string reference; // as payment_request has it
 };
 // The charge that paid this payment. If an invoice was paid twice, the second charge gets its own payment.
-std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& p);
+std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& request);
 // Whether the payment's refunds add up to all of it, without those that staff have sent by other means.
 bool is_owed_in_full(db::transaction& tx, const base::uuid& payment_id);
 void request_star_refund(
@@ -63,7 +63,7 @@ void record_star_charge(db::transaction& tx, const events::stars_paid& e, const 
 void schedule_stars_poll(db::transaction& tx, const base::uuid& payment_id);
 
 // Records a discrepancy for each charge of the seller's bot whose invoice we do not have, as after a restore.
-void record_unknown_star_charges(db::transaction& tx, const provider_account& a);
+void record_unknown_star_charges(db::transaction& tx, const provider_account& account);
 // Asks the bot, through the outbox, to refund such a charge and to stop its subscription. The ledger never had it.
 void refund_unknown_star_charge(db::transaction& tx, const std::string& charge_id);
 

@@ -45,13 +45,13 @@ void offer_refund(db::transaction& tx, const pqxx::row& offer)
 {
     const auto id = base::to_string(db::get<base::uuid>(offer, "order_id"));
     for (const auto& user_id : list_staff_to_notify(tx, db::get<base::uuid>(offer, "seller_id"), "refunds")) {
-        events::notification_requested n(events::sender::school(), user_id, "sale/" + id + "/blocked",
-            say("A subscriber has lost access"),
+        events::notification_requested notification(events::sender::school(), user_id,
+            "sale/" + id + "/blocked", say("A subscriber has lost access"),
             say("“{title}”, order {number}: the buyer was banned, or a lesson was locked, during the paid period. You can refund the payment."),
             {{"title", db::get<std::string>(offer, "title")},
                 {"number", std::to_string(db::get<std::int64_t>(offer, "number"))}});
-        n.set_link("/admin/sales/orders/" + id, say("View order"));
-        outbox::add(tx, service, n);
+        notification.set_link("/admin/sales/orders/" + id, say("View order"));
+        outbox::add(tx, service, notification);
     }
 }
 
@@ -78,13 +78,13 @@ void notify_staff_of_unknown_card(db::transaction& tx, const base::uuid& subscri
     const auto seller_id = db::get<base::uuid>(found[0], "seller_id");
     const auto seller = base::to_string(seller_id);
     for (const auto& user_id : list_staff_to_notify(tx, seller_id, "owner")) {
-        events::notification_requested n(events::sender::school(), user_id,
+        events::notification_requested notification(events::sender::school(), user_id,
             "sales/" + seller + "/unknown-cards/" + db::get<std::string>(found[0], "day"),
             say("Saved cards cannot be charged"),
             say("Your payment provider does not recognize a subscriber’s card, so we asked them to pay again. If you changed your API keys by mistake, restore them within three days."),
             {});
-        n.set_link("/admin/sales/payment-methods?seller=" + seller, say("Payment methods"));
-        outbox::add(tx, service, n);
+        notification.set_link("/admin/sales/payment-methods?seller=" + seller, say("Payment methods"));
+        outbox::add(tx, service, notification);
     }
 }
 

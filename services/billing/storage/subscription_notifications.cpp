@@ -15,13 +15,13 @@ using texts::say;
 events::notification_requested subscription_notification(db::transaction& tx, const subscription& s,
     const std::string& what, std::string_view heading, std::string_view text)
 {
-    events::notification_requested n(events::sender::reply(), s.user_id,
+    events::notification_requested notification(events::sender::reply(), s.user_id,
         "subscription/" + base::to_string(s.subscription_id) + "/" + what, heading, text,
         {{"title", s.title}, {"amount", format_money_for_user(tx, s.user_id, s.amount)}});
-    n.topic = events::topics::purchases;
-    n.course_id = s.course_id;
-    n.set_link(path_of_subscription(s.subscription_id), say("Manage subscription"));
-    return n;
+    notification.topic = events::topics::purchases;
+    notification.course_id = s.course_id;
+    notification.set_link(path_of_subscription(s.subscription_id), say("Manage subscription"));
+    return notification;
 }
 
 // A charge is announced again after a hold, even if its date has stayed.

@@ -71,25 +71,25 @@ constexpr db::statement select_ended_offer{"billing.select_ended_offer", R"(
 constexpr db::statement select_offer_zone{
     "billing.select_offer_zone", "select billing.product_time_zone($1) as zone"};
 
-// `r` has the columns of billing.waitlist_entries, `title` and `course_id`. `what` happens once for each waitlist position.
+// `row` has the columns of billing.waitlist_entries, `title` and `course_id`. `what` happens once for each waitlist position.
 events::notification_requested waitlist_notification(
-    const pqxx::row& r, const std::string& what, std::string_view heading, std::string_view text)
+    const pqxx::row& row, const std::string& what, std::string_view heading, std::string_view text)
 {
-    const auto product = base::to_string(db::get<base::uuid>(r, "product_id"));
-    events::notification_requested n(events::sender::reply(), db::get<base::uuid>(r, "user_id"),
-        "waiting/" + product + "/" + base::to_iso8601(db::get<base::time_point>(r, "since")) + "/" + what,
+    const auto product = base::to_string(db::get<base::uuid>(row, "product_id"));
+    events::notification_requested notification(events::sender::reply(), db::get<base::uuid>(row, "user_id"),
+        "waiting/" + product + "/" + base::to_iso8601(db::get<base::time_point>(row, "since")) + "/" + what,
         heading, text,
-        {{"title", title_with_quantity(db::get<std::string>(r, "title"), db::get<int>(r, "quantity"))}});
-    n.course_id = db::get_optional<std::int64_t>(r, "course_id");
-    return n;
+        {{"title", title_with_quantity(db::get<std::string>(row, "title"), db::get<int>(row, "quantity"))}});
+    notification.course_id = db::get_optional<std::int64_t>(row, "course_id");
+    return notification;
 }
 
 // For a person who is no longer on the list, and may want to join again.
-void remove_from_waitlist(db::transaction& tx, const pqxx::row& r, std::string_view why)
+void remove_from_waitlist(db::transaction& tx, const pqxx::row& row, std::string_view why)
 {
-    const auto product_id = db::get<base::uuid>(r, "product_id");
-    tx.exec(delete_dropped_entry, product_id, db::get<base::uuid>(r, "user_id"));
-    auto n = waitlist_notification(r, "dropped", say("You were removed from the waitlist"), why);
+    const auto product_id = db::get<base::uuid>(row, "product_id");
+    tx.exec(delete_dropped_entry, product_id, db::get<base::uuid>(row, "user_id"));
+    auto n = waitlist_notification(row, "dropped", say("You were removed from the waitlist"), why);
     n.set_link("/shop/" + base::to_string(product_id), say("Check availability"));
     outbox::add(tx, service, n);
 }
@@ -113,9 +113,9 @@ bool requeue_lapsed_offers(db::transaction& tx)
     return !lapsed.empty();
 }
 
-void notify_seat_offer(db::transaction& tx, const pqxx::row& r, const order& o, base::time_point until)
+void notify_seat_offer(db::transaction& tx, const pqxx::row& row, const order& o, base::time_point until)
 {
-    auto n = waitlist_notification(r, "offered", say("A seat is available for you: “{title}”"),
+    auto n = waitlist_notification(row, "offered", say("A seat is available for you: “{title}”"),
         o.total.parts == 0
             ? say("Your seat is reserved until {until}. Confirm it, or decline to pass it to the next person.")
             : say("Your order is reserved until {until}. Pay for it, or decline to pass it to the next "
@@ -128,10 +128,10 @@ void notify_seat_offer(db::transaction& tx, const pqxx::row& r, const order& o, 
     outbox::add(tx, service, n);
 }
 
-void notify_waitlist_closed(db::transaction& tx, const pqxx::row& r)
+void notify_waitlist_closed(db::transaction& tx, const pqxx::row& row)
 {
     outbox::add(tx, service,
-        waitlist_notification(r, "ended", say("The waitlist is closed"),
+        waitlist_notification(row, "ended", say("The waitlist is closed"),
             say("Sales for “{title}” have ended. We are sorry we could not offer you a seat.")));
 }
 

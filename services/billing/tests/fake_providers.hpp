@@ -93,8 +93,10 @@ private:
     {
         const auto route = [this](const char* method, const char* path,
                                json (fake_providers::*use)(http::request&)) {
-            return http::route{method, path,
-                [this, use](http::request& r) -> async::task<http::response> { return respond(r, use); }};
+            return http::route{
+                method, path, [this, use](http::request& request) -> async::task<http::response> {
+                    return respond(request, use);
+                }};
         };
         return {route("GET", "/v3/me", &fake_providers::get_shop_info),
             route("POST", "/v3/payments", &fake_providers::create_payment),
@@ -106,9 +108,9 @@ private:
             route("POST", "/api/{method}", &fake_providers::handle_crypto_pay)};
     }
 
-    async::task<http::response> respond(http::request& r, json (fake_providers::*use)(http::request&))
+    async::task<http::response> respond(http::request& request, json (fake_providers::*use)(http::request&))
     {
-        const auto body = (this->*use)(r);
+        const auto body = (this->*use)(request);
         if (silent_calls > 0) {
             --silent_calls;
             co_return http::response::json(500, {{"type", "error"}, {"code", "internal_server_error"}});
@@ -118,27 +120,28 @@ private:
     }
 
     // Runs `work` once per Idempotence-Key.
-    json run_idempotent(http::request& r, const std::function<json(const json&)>& work)
+    json run_idempotent(http::request& request, const std::function<json(const json&)>& work)
     {
-        const auto key = r.headers.get("Idempotence-Key").value_or("");
+        const auto key = request.headers.get("Idempotence-Key").value_or("");
         const auto known = calls_.find(key);
         if (known == calls_.end())
-            return calls_.emplace(key, std::pair(r.body, work(json::parse(r.body)))).first->second.second;
-        if (known->second.first != r.body)
+            return calls_.emplace(key, std::pair(request.body, work(json::parse(request.body))))
+                .first->second.second;
+        if (known->second.first != request.body)
             return {{"type", "error"}, {"code", "invalid_request"}, {"parameter", "Idempotence-Key"}};
         return known->second.second;
     }
 
-    json get_shop_info(http::request& r)
+    json get_shop_info(http::request& request)
     {
         const auto right = "Basic " + base::to_base64("100500:live_key");
-        if (r.headers.get("Authorization") != right)
+        if (request.headers.get("Authorization") != right)
             return {{"type", "error"}, {"code", "invalid_credentials"}, {"status", 401}};
         return shop;
     }
-    json create_payment(http::request& r)
+    json create_payment(http::request& request)
     {
-        return run_idempotent(r, [this](const json& payload) {
+        return run_idempotent(request, [this](const json& payload) {
             const auto id = base::to_string(base::new_uuid());
             return payments[id] = {{"id", id}, {"status", "pending"}, {"amount", payload.at("amount")},
                        {"metadata", payload.at("metadata")}, {"created_at", base::to_iso8601(base::now())},
@@ -147,26 +150,26 @@ private:
                        {"receipt_was", payload.value("receipt", json())}};
         });
     }
-    json get_payment(http::request& r)
+    json get_payment(http::request& request)
     {
-        const auto at = payments.find(r.path_parameters.at("id"));
+        const auto at = payments.find(request.path_parameters.at("id"));
         return at == payments.end() ? json{{"type", "error"}, {"code", "not_found"}, {"status", 404}}
                                     : at->second;
     }
-    json filtered_list(const std::map<std::string, json>& all, const http::request& r, const char* by)
+    json filtered_list(const std::map<std::string, json>& all, const http::request& request, const char* by)
     {
         json out{{"type", "list"}, {"items", json::array()}};
         for (const auto& [id, one] : all)
-            if (r.query.get(by).value_or(one.value(by, "")) == one.value(by, ""))
+            if (request.query.get(by).value_or(one.value(by, "")) == one.value(by, ""))
                 out["items"].push_back(one);
         return out;
     }
-    json list_payments(http::request& r) { return filtered_list(payments, r, "status"); }
-    json get_refund(http::request& r) { return refunds.at(r.path_parameters.at("id")); }
-    json list_refunds(http::request& r) { return filtered_list(refunds, r, "payment_id"); }
-    json create_refund(http::request& r)
+    json list_payments(http::request& request) { return filtered_list(payments, request, "status"); }
+    json get_refund(http::request& request) { return refunds.at(request.path_parameters.at("id")); }
+    json list_refunds(http::request& request) { return filtered_list(refunds, request, "payment_id"); }
+    json create_refund(http::request& request)
     {
-        return run_idempotent(r, [this](const json& payload) -> json {
+        return run_idempotent(request, [this](const json& payload) -> json {
             if (!payments.contains(payload.at("payment_id")))
                 return {{"type", "error"}, {"code", "not_found"}, {"status", 404}};
             auto& paid = payments.at(payload.at("payment_id"));
@@ -189,12 +192,12 @@ private:
         });
     }
 
-    json handle_crypto_pay(http::request& r)
+    json handle_crypto_pay(http::request& request)
     {
-        if (r.headers.get("Crypto-Pay-API-Token") != crypto_token)
+        if (request.headers.get("Crypto-Pay-API-Token") != crypto_token)
             return {{"type", "error"}, {"status", 401}, {"ok", false}, {"error", {{"name", "UNAUTHORIZED"}}}};
-        const auto payload = json::parse(r.body);
-        const auto method = r.path_parameters.at("method");
+        const auto payload = json::parse(request.body);
+        const auto method = request.path_parameters.at("method");
         json out{{"ok", true}, {"result", {{"items", json::array()}}}};
         if (method == "createInvoice") {
             const auto id = std::to_string(7000 + invoices.size());

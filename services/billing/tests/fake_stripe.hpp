@@ -70,8 +70,9 @@ private:
 
     std::vector<http::route> routes()
     {
-        const auto handler = [this](
-                                 http::request& r) -> async::task<http::response> { co_return respond(r); };
+        const auto handler = [this](http::request& request) -> async::task<http::response> {
+            co_return respond(request);
+        };
         std::vector<http::route> out;
         for (const auto* path :
             {"/checkout/sessions", "/checkout/sessions/{id}", "/payment_intents", "/refunds", "/disputes"})
@@ -80,17 +81,18 @@ private:
         return out;
     }
 
-    http::response respond(const http::request& r)
+    http::response respond(const http::request& request)
     {
-        if (r.headers.get("Authorization") != std::string("Bearer ") + key)
+        if (request.headers.get("Authorization") != std::string("Bearer ") + key)
             return http::response::json(401, json::object());
-        if (r.method == "GET")
-            return http::response::json(200,
-                r.path_parameters.contains("id") ? objects.at(r.path_parameters.at("id")) : list_objects(r));
-        const auto [call, is_new] = calls_.try_emplace(r.headers.get("Idempotency-Key").value());
+        if (request.method == "GET")
+            return http::response::json(200, request.path_parameters.contains("id")
+                                                 ? objects.at(request.path_parameters.at("id"))
+                                                 : list_objects(request));
+        const auto [call, is_new] = calls_.try_emplace(request.headers.get("Idempotency-Key").value());
         if (is_new) {
-            const auto form = http::query::parse(r.body);
-            call->second = r.path == "/refunds" ? create_refund(form) : create_session(form);
+            const auto form = http::query::parse(request.body);
+            call->second = request.path == "/refunds" ? create_refund(form) : create_session(form);
             if (broken_calls > 0) {
                 --broken_calls;
                 call->second = nullptr;
@@ -100,15 +102,15 @@ private:
         return http::response::json(kept.is_null() ? 500 : kept.contains("error") ? 400 : 200, kept);
     }
 
-    json list_objects(const http::request& r) const
+    json list_objects(const http::request& request) const
     {
         json out{{"data", json::array()}, {"has_more", false}};
-        if (r.path == "/payment_intents") // the sandbox has renewals
+        if (request.path == "/payment_intents") // the sandbox has renewals
             return out;
-        const auto kind = r.path == "/refunds"    ? "refund"
-                          : r.path == "/disputes" ? "dispute"
-                                                  : "checkout.session";
-        const auto intent = r.query.get("payment_intent");
+        const auto kind = request.path == "/refunds"    ? "refund"
+                          : request.path == "/disputes" ? "dispute"
+                                                        : "checkout.session";
+        const auto intent = request.query.get("payment_intent");
         for (const auto& [id, one] : objects)
             if (one.at("object") == kind && (!intent || one.value("payment_intent", "") == *intent))
                 out["data"].push_back(one);

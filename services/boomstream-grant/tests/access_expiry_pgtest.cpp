@@ -402,11 +402,11 @@ public:
                 for (const auto& c : view.courses)
                     courses::for_each_lesson(view, c, [&](const courses::visible_lesson& l) {
                         if (l.seen == courses::display_state::open)
-                            published.insert(l.t.lesson.id);
-                        auto asked = l.t;
+                            published.insert(l.trail.lesson.id);
+                        auto asked = l.trail;
                         evaluate_lesson_access(tx, asked);
                         if (asked.current_verdict.open)
-                            why.insert(l.t.lesson.id);
+                            why.insert(l.trail.lesson.id);
                     });
             });
             for (const auto lesson : lessons_) {

@@ -164,8 +164,8 @@ std::optional<faults::player_status> record_verdicts(
             fmt::print("doctor and the course page now show this result.\n");
         return player;
     }
-    catch (const std::exception& e) {
-        fmt::print("The result was not saved for doctor and the course page: {}\n", e.what());
+    catch (const std::exception& error) {
+        fmt::print("The result was not saved for doctor and the course page: {}\n", error.what());
     }
     return std::nullopt;
 }

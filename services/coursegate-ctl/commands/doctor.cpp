@@ -85,11 +85,11 @@ struct diagnostics : diagnosis
         catch (const transaction_pooler_error& e) {
             failure = {e.what(), "coursegate-ctl setup --database URL", "serverlimits", {}, failure.breaks};
         }
-        catch (const std::exception& e) {
-            failure.what = e.what();
-            if (is_connection_limit_error(e.what()))
-                failure = {
-                    e.what(), "close other clients, or raise the limit", "serverlimits", {}, failure.breaks};
+        catch (const std::exception& error) {
+            failure.what = error.what();
+            if (is_connection_limit_error(error.what()))
+                failure = {error.what(), "close other clients, or raise the limit", "serverlimits", {},
+                    failure.breaks};
         }
         add(failure);
     }

@@ -94,9 +94,9 @@ int run_keep_queues(runtime::environment& env, const std::vector<std::string>& a
         try {
             maintain_topology(broker, configured, pause);
         }
-        catch (const std::exception& e) {
+        catch (const std::exception& error) {
             if (pause.failures() == 0)
-                log::warning("queue monitoring is temporarily unavailable", {{"reason", e.what()}});
+                log::warning("queue monitoring is temporarily unavailable", {{"reason", error.what()}});
         }
         std::this_thread::sleep_for(pause.next());
     }

@@ -161,8 +161,8 @@ std::string database_login_error(const setting_values& own, const std::string& s
         const db::session works{runtime::read_database_settings(env, service)};
         return {};
     }
-    catch (const std::exception& e) {
-        return e.what();
+    catch (const std::exception& error) {
+        return error.what();
     }
 }
 
@@ -176,8 +176,8 @@ std::string broker_login_error(const setting_values& all, const std::string& nam
         const amqp::inspector works{runtime::read_broker_settings(env, service)};
         return {};
     }
-    catch (const std::exception& e) {
-        return e.what();
+    catch (const std::exception& error) {
+        return error.what();
     }
 }
 

@@ -10,6 +10,6 @@
 namespace coursegate::fulfilment {
 
 // Of a row with the columns of fulfilment.packages, and `fields` once more as `requested`.
-package read_package(const pqxx::row& r);
+package read_package(const pqxx::row& row);
 
 } // namespace coursegate::fulfilment

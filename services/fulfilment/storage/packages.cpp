@@ -102,17 +102,17 @@ void require_sold_quota_kept(db::transaction& tx, const package& before, const p
 
 } // namespace
 
-package read_package(const pqxx::row& r)
+package read_package(const pqxx::row& row)
 {
-    auto out = db::read<package>(r);
-    for (const auto& word : db::get<std::vector<std::string>>(r, "link_types"))
+    auto out = db::read<package>(row);
+    for (const auto& word : db::get<std::vector<std::string>>(row, "link_types"))
         if (const auto kind = parse_link_type(word))
             out.link_types.push_back(*kind);
-    for (const auto& f : nlohmann::json::parse(db::get<std::string>(r, "asked")))
+    for (const auto& f : nlohmann::json::parse(db::get<std::string>(row, "asked")))
         out.fields.push_back({f.at("name").get<std::string>(), f.at("required").get<bool>()});
-    out.lease = std::chrono::seconds(db::get<int>(r, "lease_seconds"));
-    out.retry_delay = std::chrono::seconds(db::get<int>(r, "retry_seconds"));
-    if (const auto due = db::get_optional<int>(r, "turnaround_seconds"))
+    out.lease = std::chrono::seconds(db::get<int>(row, "lease_seconds"));
+    out.retry_delay = std::chrono::seconds(db::get<int>(row, "retry_seconds"));
+    if (const auto due = db::get_optional<int>(row, "turnaround_seconds"))
         out.due = std::chrono::seconds(*due);
     return out;
 }

@@ -24,10 +24,10 @@ constexpr db::statement select_counts{"fulfilment.select_counts", R"(
     from fulfilment.tasks t join fulfilment.packages p using (package_id)
     where t.created_at >= $2 and ($1::bigint[] is null or p.course_id = any ($1)) group by 1 order by 3, 1)"};
 
-task_counts read_counts(const pqxx::row& r)
+task_counts read_counts(const pqxx::row& row)
 {
-    auto out = db::read<task_counts>(r);
-    if (const auto ms = db::get_optional<std::int64_t>(r, "p95"))
+    auto out = db::read<task_counts>(row);
+    if (const auto ms = db::get_optional<std::int64_t>(row, "p95"))
         out.p95 = std::chrono::milliseconds(*ms);
     return out;
 }

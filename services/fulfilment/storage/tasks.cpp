@@ -121,13 +121,13 @@ std::vector<task> read_tasks(const pqxx::result& rows)
 
 } // namespace
 
-task read_task(const pqxx::row& r)
+task read_task(const pqxx::row& row)
 {
-    auto out = db::read<task>(r);
-    if (const auto fields = db::get<std::string>(r, "fields"); fields != "{}")
+    auto out = db::read<task>(row);
+    if (const auto fields = db::get<std::string>(row, "fields"); fields != "{}")
         out.fields = nlohmann::json::parse(fields).get<std::map<std::string, std::string>>();
-    out.state = db::get<task_state>(r, "state");
-    out.result = db::get<std::string>(r, "result");
+    out.state = db::get<task_state>(row, "state");
+    out.result = db::get<std::string>(row, "result");
     return out;
 }
 

@@ -103,16 +103,17 @@ int flag_unresponsive_workers(db::transaction& tx)
         if (name.empty())
             name = base::to_string(id).substr(0, 8);
         for (const auto& r : tx.exec(select_alert_recipients, id, last_seen)) {
-            events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
+            events::notification_requested notification(events::sender::school(),
+                db::get<base::uuid>(r, "user_id"),
                 "worker/" + base::to_string(id) + "/silent/" + base::to_iso8601(last_seen),
                 say("Reviewer not responding: {worker}"),
                 say("Last seen {when}. Their submissions are now available to other reviewers."),
                 {{"worker", name}});
-            n.about_user_id = db::get_optional<base::uuid>(w, "user_id");
-            n.times = {{"when", last_seen}};
-            n.set_link(path_of_tasks(), say("View submissions"));
-            n.course_id = db::get<std::int64_t>(r, "course_id");
-            outbox::add(tx, service, n);
+            notification.about_user_id = db::get_optional<base::uuid>(w, "user_id");
+            notification.times = {{"when", last_seen}};
+            notification.set_link(path_of_tasks(), say("View submissions"));
+            notification.course_id = db::get<std::int64_t>(r, "course_id");
+            outbox::add(tx, service, notification);
         }
     }
     return db::get<int>(tx.exec(count_silent)[0], "n");
@@ -122,14 +123,15 @@ void notify_pending_reviews(db::transaction& tx)
 {
     for (const auto& r : tx.exec(claim_review_reminders)) {
         const auto course_id = db::get<std::int64_t>(r, "course_id");
-        events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
+        events::notification_requested notification(events::sender::school(),
+            db::get<base::uuid>(r, "user_id"),
             "work/" + std::to_string(course_id) + "/" +
                 base::to_iso8601(db::get<base::time_point>(r, "notified_at")),
             say("Homework is awaiting review"), say("“{course}”: {n} awaiting review"),
             {{"course", db::get<std::string>(r, "title")}, {"n", std::to_string(db::get<int>(r, "n"))}});
-        n.set_link(path_of_tasks(), say("View submissions"));
-        n.course_id = course_id;
-        outbox::add(tx, service, n);
+        notification.set_link(path_of_tasks(), say("View submissions"));
+        notification.course_id = course_id;
+        outbox::add(tx, service, notification);
     }
 }
 

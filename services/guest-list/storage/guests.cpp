@@ -114,10 +114,10 @@ std::string course_title_or_id(std::int64_t course_id, const std::string& title)
     return title.empty() ? std::to_string(course_id) : title;
 }
 
-guest read_guest(const pqxx::row& r)
+guest read_guest(const pqxx::row& row)
 {
-    auto out = db::read<guest>(r);
-    out.user_id = db::get_optional<base::uuid>(r, "user_id");
+    auto out = db::read<guest>(row);
+    out.user_id = db::get_optional<base::uuid>(row, "user_id");
     return out;
 }
 
@@ -153,13 +153,13 @@ void notify_access_granted(db::transaction& tx, const base::uuid& user_id, std::
     using texts::say;
     const auto found = tx.exec(select_title, course_id);
     const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
-    events::notification_requested n(events::sender::course(course_id), user_id,
+    events::notification_requested notification(events::sender::course(course_id), user_id,
         notification_dedup_key(course_id), say("You have guest access to “{course}”"),
         say("All its videos are unlocked, regardless of your progress on Stepik."),
         {{"course", course_title_or_id(course_id, title)}});
-    n.set_link("/invitations", say("View invitation"));
-    n.course_id = course_id;
-    outbox::add(tx, service, n);
+    notification.set_link("/invitations", say("View invitation"));
+    notification.course_id = course_id;
+    outbox::add(tx, service, notification);
     publish_entitlement_change(tx, user_id, course_id, {});
 }
 

@@ -82,10 +82,10 @@ async::task<void> status_monitor::process_new_events()
         try {
             step = co_await db_.transact(body);
         }
-        catch (const std::exception& e) {
-            if (!is_bad_event_error(e))
+        catch (const std::exception& failure) {
+            if (!is_bad_event_error(failure))
                 throw;
-            error = e.what();
+            error = failure.what();
         }
         if (!error.empty() && rows > 1) {
             rows = 1; // find the unreadable event, one row at a time

@@ -193,8 +193,8 @@ private:
         std::vector<http::route> out;
         const auto on = [&out, this](const char* method, const char* pattern,
                             http::response (stub_stepik::*response)(http::request&)) {
-            out.push_back(
-                {method, pattern, [this, response](http::request& r) { return handle(r, response); }});
+            out.push_back({method, pattern,
+                [this, response](http::request& request) { return handle(request, response); }});
         };
         on("POST", "/oauth2/token/", &stub_stepik::serve_token);
         on("GET", "/api/courses/{id}", &stub_stepik::serve_course);
@@ -214,35 +214,35 @@ private:
     }
 
     async::task<http::response> handle(
-        http::request& r, http::response (stub_stepik::*response)(http::request&))
+        http::request& request, http::response (stub_stepik::*response)(http::request&))
     {
-        ++calls[r.path];
+        ++calls[request.path];
         for (auto& [prefix, responses] : overrides)
-            if (r.path.starts_with(prefix) && !responses.empty()) {
+            if (request.path.starts_with(prefix) && !responses.empty()) {
                 auto out = std::move(responses.front());
                 responses.pop_front();
                 co_return out;
             }
-        if (r.path == "/oauth2/token/" && during_token)
+        if (request.path == "/oauth2/token/" && during_token)
             co_await during_token();
-        if (r.path == "/oauth2/token/")
-            co_return r.body.starts_with("grant_type=refresh_token") ? serve_token_refresh(r)
-                                                                     : serve_token(r);
-        if (r.path.starts_with("/pictures/")) // anybody may see them
-            co_return serve_image(r);
-        const auto auth = r.headers.get("Authorization").value_or("");
+        if (request.path == "/oauth2/token/")
+            co_return request.body.starts_with("grant_type=refresh_token") ? serve_token_refresh(request)
+                                                                           : serve_token(request);
+        if (request.path.starts_with("/pictures/")) // anybody may see them
+            co_return serve_image(request);
+        const auto auth = request.headers.get("Authorization").value_or("");
         if (!auth.starts_with("Bearer ") ||
             !(tokens_.contains(auth.substr(7)) || access_tokens.contains(auth.substr(7))))
             co_return error_response(401, "Authentication credentials were not provided.");
-        auto out = (this->*response)(r);
-        if (r.path == "/api/course-grades" && during_grades)
+        auto out = (this->*response)(request);
+        if (request.path == "/api/course-grades" && during_grades)
             co_await during_grades();
         co_return out;
     }
 
-    http::response serve_token(http::request& r)
+    http::response serve_token(http::request& request)
     {
-        const auto auth = r.headers.get("Authorization").value_or("");
+        const auto auth = request.headers.get("Authorization").value_or("");
         if (auth != "Basic " + base::to_base64(client_id + ":" + client_secret))
             return http::response::json(401, nlohmann::json{{"error", "invalid_client"}});
         const std::string name = "token-" + std::to_string(++last_token_);
@@ -253,12 +253,12 @@ private:
                      {"token_type", "Bearer"}, {"scope", "read write"}});
     }
 
-    http::response serve_token_refresh(http::request& r)
+    http::response serve_token_refresh(http::request& request)
     {
-        if (r.headers.get("Authorization") != "Basic " + base::to_base64("sign-in:sign-in-secret"))
+        if (request.headers.get("Authorization") != "Basic " + base::to_base64("sign-in:sign-in-secret"))
             return http::response::json(401, nlohmann::json{{"error", "invalid_client"}});
         const auto used =
-            refresh_tokens.extract(http::query::parse(r.body).get("refresh_token").value_or(""));
+            refresh_tokens.extract(http::query::parse(request.body).get("refresh_token").value_or(""));
         if (!used)
             return http::response::json(401, nlohmann::json{{"error", "invalid_grant"}});
         const auto number = std::to_string(++last_token_);
@@ -269,27 +269,27 @@ private:
     }
 
     // The enrolled student whose own token the request has, or nullptr.
-    const student* caller_of(const http::request& r) const
+    const student* caller_of(const http::request& request) const
     {
-        const auto owner = access_tokens.find(r.headers.get("Authorization")->substr(7));
+        const auto owner = access_tokens.find(request.headers.get("Authorization")->substr(7));
         for (const auto& s : students)
             if (owner != access_tokens.end() && s.id == owner->second)
                 return &s;
         return nullptr;
     }
 
-    http::response serve_current_user(http::request& r)
+    http::response serve_current_user(http::request& request)
     {
         auto users = nlohmann::ordered_json::array();
-        users.push_back({{"id", access_tokens.at(r.headers.get("Authorization")->substr(7))}});
+        users.push_back({{"id", access_tokens.at(request.headers.get("Authorization")->substr(7))}});
         return json_response(list_page_json(false, "users", std::move(users)));
     }
 
-    http::response serve_progresses(http::request& r)
+    http::response serve_progresses(http::request& request)
     {
-        requested_progresses = r.query.get_all("ids[]");
+        requested_progresses = request.query.get_all("ids[]");
         auto list = nlohmann::ordered_json::array();
-        if (const auto* const caller = caller_of(r))
+        if (const auto* const caller = caller_of(request))
             for (const auto& result : caller->results)
                 if (const auto id = "77-" + result["step_id"].dump();
                     std::ranges::count(requested_progresses, id) > 0)
@@ -310,7 +310,7 @@ private:
         return http::response::text(200, j.dump(), "application/json");
     }
 
-    http::response serve_course(http::request& r)
+    http::response serve_course(http::request& request)
     {
         nlohmann::ordered_json c;
         c["id"] = course_id;
@@ -321,7 +321,7 @@ private:
         c["actions"] = {{"view_grade_book", {{"enabled", can_view_grades}, {"needs_permission", "assist"}}}};
         if (is_free)
             c["actions"]["view_grade_book"] = {{"enabled", false}, {"needs_plan", "enterprise"}};
-        const auto* const caller = caller_of(r);
+        const auto* const caller = caller_of(request);
         c["enrollment"] = caller != nullptr ? nlohmann::ordered_json(course_id) : nlohmann::ordered_json();
         if (caller != nullptr && caller->is_teacher)
             c["actions"]["assist_course"] = "#";
@@ -333,17 +333,17 @@ private:
         return json_response(list_page_json(false, "courses", nlohmann::ordered_json::array({c})));
     }
 
-    http::response serve_image(http::request& r)
+    http::response serve_image(http::request& request)
     {
-        return http::response::text(200, images[r.path_parameters.at("name")], "image/png");
+        return http::response::text(200, images[request.path_parameters.at("name")], "image/png");
     }
 
-    http::response serve_grades(http::request& r)
+    http::response serve_grades(http::request& request)
     {
         if (!can_view_grades)
             return error_response(403, "You do not have permission to perform this action.");
-        const auto user = r.query.get("user");
-        const bool no_teachers = r.query.get("is_teacher") == "false";
+        const auto user = request.query.get("user");
+        const bool no_teachers = request.query.get("is_teacher") == "false";
         std::vector<const student*> rows;
         for (const auto& s : students)
             if ((user ? std::to_string(s.id) == *user : s.on_pages) &&
@@ -352,7 +352,7 @@ private:
         single_lookups += user ? 1 : 0;
         if (arrange && !user)
             arrange(rows);
-        const std::size_t page = std::stoul(r.query.get("page").value_or("1"));
+        const std::size_t page = std::stoul(request.query.get("page").value_or("1"));
         const std::size_t first = (page - 1) * page_size;
         if (page > 1 && first >= rows.size())
             return error_response(404, "Invalid page.");
@@ -376,18 +376,18 @@ private:
             list_page_json(rows.size() > first + page_size, "course-grades", std::move(list)));
     }
 
-    http::response serve_public_profile(http::request& r)
+    http::response serve_public_profile(http::request& request)
     {
         auto list = nlohmann::ordered_json::array();
         for (const auto& s : students)
-            if (std::to_string(s.id) == r.path_parameters.at("id"))
+            if (std::to_string(s.id) == request.path_parameters.at("id"))
                 list.push_back({{"id", s.id}, {"full_name", s.name}});
         return json_response(list_page_json(false, "users", std::move(list)));
     }
 
-    http::response serve_members(http::request& r)
+    http::response serve_members(http::request& request)
     {
-        const auto search = r.query.get("search").value_or("");
+        const auto search = request.query.get("search").value_or("");
         auto list = nlohmann::ordered_json::array();
         for (const auto& s : students)
             if (!s.email.empty() && matches(s, search))
@@ -397,9 +397,9 @@ private:
     }
 
     template <class F>
-    http::response serve_by_ids(http::request& r, const char* name, F each)
+    http::response serve_by_ids(http::request& request, const char* name, F each)
     {
-        const auto ids = r.query.get_all("ids[]");
+        const auto ids = request.query.get_all("ids[]");
         if (ids.size() > 100)
             return error_response(414, "too many ids");
         auto list = nlohmann::ordered_json::array();
@@ -408,35 +408,35 @@ private:
         return json_response(list_page_json(false, name, std::move(list)));
     }
 
-    http::response serve_submissions(http::request& r)
+    http::response serve_submissions(http::request& request)
     {
         if (submission_mode == "refused")
             return error_response(403, "You do not have permission to perform this action.");
         const auto listed = submission_mode == "delayed" ? undelayed_submissions : submissions.size();
         std::vector<std::size_t> ids;
         for (std::size_t id = 1; id <= listed && submission_mode != "filtered"; ++id)
-            if (std::to_string(submissions[id - 1].step_id) == r.query.get("step"))
+            if (std::to_string(submissions[id - 1].step_id) == request.query.get("step"))
                 ids.push_back(id);
-        if (r.query.get("order") == "desc" && submission_mode != "misordered")
+        if (request.query.get("order") == "desc" && submission_mode != "misordered")
             std::ranges::reverse(ids);
-        const std::size_t end = std::stoul(r.query.get("page").value_or("1")) * page_size;
+        const std::size_t end = std::stoul(request.query.get("page").value_or("1")) * page_size;
         auto list = nlohmann::ordered_json::array();
         for (auto i = end - page_size; i < std::min(end, ids.size()); ++i)
             list.push_back({{"id", ids[i]}, {"reply", {{"id", 0}}}, {"attempt", ids[i] + 1000}});
         return json_response(list_page_json(end < ids.size(), "submissions", std::move(list)));
     }
 
-    http::response serve_attempts(http::request& r)
+    http::response serve_attempts(http::request& request)
     {
-        return serve_by_ids(r, "attempts", [this](std::int64_t id, nlohmann::ordered_json& list) {
+        return serve_by_ids(request, "attempts", [this](std::int64_t id, nlohmann::ordered_json& list) {
             list.push_back(
                 {{"id", id}, {"user", submissions.at(static_cast<std::size_t>(id - 1001)).student_id}});
         });
     }
 
-    http::response serve_sections(http::request& r)
+    http::response serve_sections(http::request& request)
     {
-        return serve_by_ids(r, "sections", [this](std::int64_t id, nlohmann::ordered_json& list) {
+        return serve_by_ids(request, "sections", [this](std::int64_t id, nlohmann::ordered_json& list) {
             int position = 0;
             for (const auto& m : modules) {
                 ++position;
@@ -452,9 +452,9 @@ private:
         });
     }
 
-    http::response serve_units(http::request& r)
+    http::response serve_units(http::request& request)
     {
-        return serve_by_ids(r, "units", [this](std::int64_t id, nlohmann::ordered_json& list) {
+        return serve_by_ids(request, "units", [this](std::int64_t id, nlohmann::ordered_json& list) {
             for (const auto& m : modules) {
                 int position = 0;
                 for (const auto& l : m.lessons) {
@@ -467,9 +467,9 @@ private:
         });
     }
 
-    http::response serve_lessons(http::request& r)
+    http::response serve_lessons(http::request& request)
     {
-        return serve_by_ids(r, "lessons", [this](std::int64_t id, nlohmann::ordered_json& list) {
+        return serve_by_ids(request, "lessons", [this](std::int64_t id, nlohmann::ordered_json& list) {
             for (const auto& m : modules)
                 for (const auto& l : m.lessons) {
                     if (l.id != id)
@@ -484,12 +484,12 @@ private:
         });
     }
 
-    http::response serve_steps(http::request& r)
+    http::response serve_steps(http::request& request)
     {
-        for (const auto& id : r.query.get_all("ids[]"))
+        for (const auto& id : request.query.get_all("ids[]"))
             if (std::stoll(id) == broken_step)
                 return http::response::html(500, "<h1>Server Error (500)</h1>");
-        return serve_by_ids(r, "steps", [this](std::int64_t id, nlohmann::ordered_json& list) {
+        return serve_by_ids(request, "steps", [this](std::int64_t id, nlohmann::ordered_json& list) {
             for (const auto& m : modules)
                 for (const auto& l : m.lessons) {
                     int position = 0;

@@ -46,8 +46,8 @@ async::task<fetch_result<T>> fetch_from_telegram(telegram_client& telegram, std:
             co_return fetch_result<T>(
                 boost::system::in_place_value, read(nlohmann::json::parse(api_result->body).at("result")));
         }
-        catch (const std::exception& e) {
-            failure.reason = method + ": " + e.what();
+        catch (const std::exception& error) {
+            failure.reason = method + ": " + error.what();
         }
     }
     co_return fetch_result<T>(boost::system::in_place_error, std::move(failure));

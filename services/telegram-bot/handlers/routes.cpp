@@ -97,54 +97,55 @@ update_handler find_route(
 }
 
 // "/start@our_bot lesson_5": in a group a command may be meant for another bot. Phones capitalize commands.
-update_handler handler_for_command(const bot_context& ctx, update_context& t)
+update_handler handler_for_command(const bot_context& ctx, update_context& update)
 {
-    std::string_view text = t.update.text;
+    std::string_view text = update.update.text;
     const auto end = std::min(text.find_first_of(" \n"), text.size());
     auto name = base::to_lower(text.substr(1, end - 1));
     if (const auto at = name.find('@'); at != name.npos) {
-        if (name.substr(at + 1) != base::to_lower(t.bot.username))
+        if (name.substr(at + 1) != base::to_lower(update.bot.username))
             return nullptr;
         name.resize(at);
     }
     const auto first = text.find_first_not_of(" \n", end);
-    t.argument = first == text.npos ? std::string() : std::string(text.substr(first));
+    update.argument = first == text.npos ? std::string() : std::string(text.substr(first));
     const auto found = find_route(commands, ctx.hooks.commands, name);
-    return found != nullptr || t.update.is_group ? found : show_help;
+    return found != nullptr || update.update.is_group ? found : show_help;
 }
 
-update_handler handler_for_text(const bot_context& ctx, update_context& t)
+update_handler handler_for_text(const bot_context& ctx, update_context& update)
 {
-    const auto& u = t.update;
+    const auto& u = update.update;
     if (u.text.starts_with('/'))
-        return handler_for_command(ctx, t);
-    if (t.prompt && t.prompt->telegram_id == u.from.id && t.prompt->step != draft_step)
-        return find_route(prompts, std::string_view(t.prompt->step).substr(0, t.prompt->step.find('.')));
+        return handler_for_command(ctx, update);
+    if (update.prompt && update.prompt->telegram_id == u.from.id && update.prompt->step != draft_step)
+        return find_route(
+            prompts, std::string_view(update.prompt->step).substr(0, update.prompt->step.find('.')));
     if (u.is_group)
         return nullptr;
     // Accept a mailed code without an active prompt: the person may have used other screens until the email came.
-    return !t.account && is_verification_code(u.text) ? handle_linking_input : search_lessons;
+    return !update.account && is_verification_code(u.text) ? handle_linking_input : search_lessons;
 }
 
 // A caption counts as typed text everywhere.
-async::task<response> handle_caption(bot_context& ctx, const update_context& t)
+async::task<response> handle_caption(bot_context& ctx, const update_context& update)
 {
-    auto as_text = t;
+    auto as_text = update;
     const auto handle = handler_for_text(ctx, as_text);
     auto out = co_await handle(ctx, as_text);
-    reply note{message{escape_html(
-        t.tr.text(texts::say("I can only read text, so I used the caption and left out the attachment.")))}};
-    if (!t.update.album.empty())
-        note.key = "album/" + t.update.album; // the album's other files get no answer of their own
+    reply note{message{escape_html(update.tr.text(
+        texts::say("I can only read text, so I used the caption and left out the attachment.")))}};
+    if (!update.update.album.empty())
+        note.key = "album/" + update.update.album; // the album's other files get no answer of their own
     out.replies.insert(out.replies.begin(), std::move(note));
     co_return out;
 }
 
 } // namespace
 
-update_handler handler_for(const bot_context& ctx, update_context& t)
+update_handler handler_for(const bot_context& ctx, update_context& update)
 {
-    const auto& u = t.update;
+    const auto& u = update.update;
     if (u.kind == update_kind::button_pressed) {
         const auto found =
             find_route(buttons, ctx.hooks.buttons, std::string_view(u.data).substr(0, u.data.find('_')));
@@ -161,7 +162,7 @@ update_handler handler_for(const bot_context& ctx, update_context& t)
         return u.is_group ? nullptr : link_by_phone;
     if (u.text.empty())
         return u.is_group ? nullptr : handle_non_text_message;
-    const auto found = handler_for_text(ctx, t);
+    const auto found = handler_for_text(ctx, update);
     return found != nullptr && u.is_caption ? handle_caption : found;
 }
 

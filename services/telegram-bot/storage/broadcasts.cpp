@@ -129,18 +129,18 @@ constexpr db::statement delete_old_recipients{"telegram.delete_old_recipients", 
       join telegram.broadcast_recipients r on r.broadcast_id = b.broadcast_id
       where b.created_at < now() - interval '1 year' and b.state in ('done', 'stopped') limit 5000))"};
 
-broadcast broadcast_from_row(const pqxx::row& r)
+broadcast broadcast_from_row(const pqxx::row& row)
 {
-    auto out = db::read<broadcast>(r);
-    out.id = db::get<base::uuid>(r, "broadcast_id");
-    out.courses = db::get<std::vector<std::int64_t>>(r, "course_ids");
-    const auto name = db::get<std::string>(r, "audience");
+    auto out = db::read<broadcast>(row);
+    out.id = db::get<base::uuid>(row, "broadcast_id");
+    out.courses = db::get<std::vector<std::int64_t>>(row, "course_ids");
+    const auto name = db::get<std::string>(row, "audience");
     out.to = parse_audience(name).value_or(audience{audience::kind::filtered, 0, name});
-    if (const auto filter = db::get_optional<std::string>(r, "filter"))
+    if (const auto filter = db::get_optional<std::string>(row, "filter"))
         out.filter = site::audience_from_json(nlohmann::json::parse(*filter));
-    out.text = db::get<std::string>(r, "body");
-    out.state = db::get<broadcast_state>(r, "stage");
-    out.all_settled = db::get<int>(r, "settled_count");
+    out.text = db::get<std::string>(row, "body");
+    out.state = db::get<broadcast_state>(row, "stage");
+    out.all_settled = db::get<int>(row, "settled_count");
     return out;
 }
 
@@ -270,8 +270,8 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& b)
     queue_status out;
     std::vector<std::int64_t> positions;
     std::vector<std::string> outcomes;
-    const auto settled = [&](const pqxx::row& r, const char* outcome, int& counted) {
-        positions.push_back(db::get<int>(r, "ordinal"));
+    const auto settled = [&](const pqxx::row& row, const char* outcome, int& counted) {
+        positions.push_back(db::get<int>(row, "ordinal"));
         outcomes.emplace_back(outcome);
         ++counted;
     };

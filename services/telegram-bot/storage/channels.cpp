@@ -137,10 +137,10 @@ std::int64_t require_channel_course(const channel_view& c)
 } // namespace
 
 std::optional<channel_change> record_bot_membership(
-    db::transaction& tx, const bot& b, const std::vector<std::string>& bots, const update& u)
+    db::transaction& tx, const bot& app, const std::vector<std::string>& bots, const update& u)
 {
-    const auto noted = tx.exec(call_record_bot_membership, b.name, u.chat_id, u.chat.is_channel, u.chat.title,
-        u.chat.username, permission_names(u.member), u.from.id, b.courses, bots);
+    const auto noted = tx.exec(call_record_bot_membership, app.name, u.chat_id, u.chat.is_channel,
+        u.chat.title, u.chat.username, permission_names(u.member), u.from.id, app.courses, bots);
     const auto what = db::get_optional<channel_change_kind>(noted[0], "what");
     auto out = what ? db::read_first<channel_change>(tx.exec(select_channel_change, u.chat_id, u.from.id))
                     : std::nullopt;

@@ -76,7 +76,7 @@ struct channel_change
 // Stores a change of the bot's own membership in a channel or group. `bots` are the names of all bots. Returns what to
 // report to the person who made the change; outsiders get no message.
 std::optional<channel_change> record_bot_membership(
-    db::transaction& tx, const bot& b, const std::vector<std::string>& bots, const update& u);
+    db::transaction& tx, const bot& app, const std::vector<std::string>& bots, const update& u);
 // Stores a known chat's title and public name.
 void update_channel_info(db::transaction& tx, std::int64_t chat_id, const chat_info& chat);
 

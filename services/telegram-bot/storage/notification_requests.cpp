@@ -51,10 +51,10 @@ constexpr db::statement erase_abandoned{"telegram.erase_abandoned", R"(
     where n.notification_id = w.notification_id and n.channel = 'email' and n.state = 'waiting' and w.payload is not null
       and not exists (select from telegram.mail_queue where email_id = n.notification_id))"};
 
-events::notification_requested read_requested_event(const pqxx::row& r)
+events::notification_requested read_requested_event(const pqxx::row& row)
 {
     events::envelope around;
-    around.data = db::get<std::string>(r, "payload");
+    around.data = db::get<std::string>(row, "payload");
     return events::unwrap<events::notification_requested>(around).value();
 }
 

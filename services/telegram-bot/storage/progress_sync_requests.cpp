@@ -54,10 +54,10 @@ constexpr db::statement select_navigated_away{"checks.select_navigated_away", R"
         and later.edited_message_id = coalesce(own.message_id, own.edited_message_id)
       where own.bot = $1 and own.key = $2) as gone_on)"};
 
-void read_sync_result(const pqxx::row& r, sync_request& into)
+void read_sync_result(const pqxx::row& row, sync_request& into)
 {
-    into.outcome = db::get_optional<std::string>(r, "outcome").value_or("");
-    into.newly_passed_lesson_ids = db::get<std::vector<std::int64_t>>(r, "newly_passed_lesson_ids");
+    into.outcome = db::get_optional<std::string>(row, "outcome").value_or("");
+    into.newly_passed_lesson_ids = db::get<std::vector<std::int64_t>>(row, "newly_passed_lesson_ids");
 }
 
 } // namespace

@@ -108,21 +108,21 @@ constexpr db::statement delete_unlinked_users{"telegram.delete_unlinked_users", 
     db::plan_each_call};
 
 // As find_student_by_telegram does it, for many at once.
-std::optional<student> student_from_row(const pqxx::row& r, std::int64_t telegram_id)
+std::optional<student> student_from_row(const pqxx::row& row, std::int64_t telegram_id)
 {
-    const auto user_id = db::get_optional<base::uuid>(r, "user_id");
+    const auto user_id = db::get_optional<base::uuid>(row, "user_id");
     if (!user_id)
         return std::nullopt;
     student out;
     out.user_id = *user_id;
     out.telegram_id = telegram_id;
-    out.locale = {db::get<std::string>(r, "locale"), db::get<std::string>(r, "time_zone")};
-    if (const auto roles = db::get_optional<std::vector<std::string>>(r, "roles"))
+    out.locale = {db::get<std::string>(row, "locale"), db::get<std::string>(row, "time_zone")};
+    if (const auto roles = db::get_optional<std::vector<std::string>>(row, "roles"))
         out.roles.insert(roles->begin(), roles->end());
-    if (const auto courses = db::get_optional<std::vector<std::int64_t>>(r, "authors_of"))
+    if (const auto courses = db::get_optional<std::vector<std::int64_t>>(row, "authors_of"))
         out.authors_of.insert(courses->begin(), courses->end());
-    out.teams = site::parse_team_rights(db::get<std::vector<std::string>>(r, "teams"));
-    out.is_locked = db::get<bool>(r, "is_locked");
+    out.teams = site::parse_team_rights(db::get<std::vector<std::string>>(row, "teams"));
+    out.is_locked = db::get<bool>(row, "is_locked");
     return out;
 }
 

@@ -72,15 +72,16 @@ bool is_follow_up(const unsolicited_notification& n, const pqxx::row& status)
 } // namespace
 
 std::optional<unsolicited_notification> as_unsolicited(
-    db::transaction& tx, const events::notification_requested& n)
+    db::transaction& tx, const events::notification_requested& notification)
 {
-    if (n.sender_course_id)
-        return unsolicited_notification{
-            n.user_id, n.deduplication_key, *n.sender_course_id, unsolicited_kind::offer};
-    if (!n.course_id || n.is_requested.value_or(false) ||
-        !tx.exec(select_staff_recipient, n.user_id, *n.course_id).empty())
+    if (notification.sender_course_id)
+        return unsolicited_notification{notification.user_id, notification.deduplication_key,
+            *notification.sender_course_id, unsolicited_kind::offer};
+    if (!notification.course_id || notification.is_requested.value_or(false) ||
+        !tx.exec(select_staff_recipient, notification.user_id, *notification.course_id).empty())
         return std::nullopt;
-    return unsolicited_notification{n.user_id, n.deduplication_key, *n.course_id, unsolicited_kind::update};
+    return unsolicited_notification{notification.user_id, notification.deduplication_key,
+        *notification.course_id, unsolicited_kind::update};
 }
 
 std::optional<base::uuid> find_block_token(db::transaction& tx, const base::uuid& notification_id)

@@ -44,7 +44,7 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
 
 // Returns nullopt if no limit applies: the notification names no course, is a reply, or goes to the course's staff.
 std::optional<unsolicited_notification> as_unsolicited(
-    db::transaction& tx, const events::notification_requested& n);
+    db::transaction& tx, const events::notification_requested& notification);
 
 // The token that blocks the senders of an unsolicited notification_requested; nullopt for any other notification.
 std::optional<base::uuid> find_block_token(db::transaction& tx, const base::uuid& notification_id);

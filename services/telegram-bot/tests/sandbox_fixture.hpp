@@ -31,15 +31,15 @@ using nlohmann::json;
 inline constexpr const char* sandbox_token = "8090000001:sandbox-bot-token-known-to-everyone";
 inline constexpr std::int64_t ann = 7'000'000'001, bob = 7'000'000'002, joe = 7'000'000'003;
 
-inline async::task<response> echo_handler(bot_context&, const update_context& t)
+inline async::task<response> echo_handler(bot_context&, const update_context& update)
 {
-    message m{escape_html(t.update.text)};
+    message m{escape_html(update.update.text)};
     m.rows = {{{"again", button::kind::callback, "again_1"}}};
     co_return response(m);
 }
-inline async::task<response> edit_handler(bot_context&, const update_context& t)
+inline async::task<response> edit_handler(bot_context&, const update_context& update)
 {
-    co_return response::edit_or_send(t, {"pressed " + escape_html(t.update.data)});
+    co_return response::edit_or_send(update, {"pressed " + escape_html(update.update.data)});
 }
 inline async::task<response> failing_handler(bot_context&, const update_context&)
 {
@@ -51,13 +51,13 @@ inline async::task<response> dependency_down_handler(bot_context&, const update_
     throw base::dependency_down("somebody is away");
     co_return response();
 }
-inline update_handler find_handler(const bot_context&, update_context& t)
+inline update_handler find_handler(const bot_context&, update_context& update)
 {
-    if (t.update.kind == update_kind::button_pressed)
+    if (update.update.kind == update_kind::button_pressed)
         return edit_handler;
-    return t.update.text.starts_with("/fail") ? failing_handler
-           : t.update.text == "/miss"         ? dependency_down_handler
-                                              : echo_handler;
+    return update.update.text.starts_with("/fail") ? failing_handler
+           : update.update.text == "/miss"         ? dependency_down_handler
+                                                   : echo_handler;
 }
 
 struct instance_options

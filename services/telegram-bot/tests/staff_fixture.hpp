@@ -149,18 +149,18 @@ public:
             return std::pair(find_student_by_telegram(tx, who), find_active_prompt(tx, "main", u.chat_id));
         });
         const auto speaks = there.first ? there.first->locale : texts::user_locale{"en", "UTC"};
-        update_context t{
+        update_context update{
             bots.front(), std::move(u), there.first, there.second, texts::localizer(catalogue, speaks), {}};
-        const auto handle = handler_for(*ctx, t);
+        const auto handle = handler_for(*ctx, update);
         REQUIRE(handle != nullptr);
-        auto out = co_await handle(*ctx, t);
+        auto out = co_await handle(*ctx, update);
         for (const auto& s : out.replies)
             check_telegram_limits(s.content);
         co_await pool.transact([&](db::transaction& tx) {
             for (const auto& w : out.writes)
                 w(tx);
         });
-        last_key = t.idempotency_key();
+        last_key = update.idempotency_key();
         co_return out;
     }
 

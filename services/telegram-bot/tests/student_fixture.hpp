@@ -163,11 +163,11 @@ public:
         return {main, std::move(u), std::move(known), {}, texts::localizer(texts_, to), {}};
     }
 
-    response run_command(update_handler u, update_context t, const std::string& argument = {})
+    response run_command(update_handler u, update_context update, const std::string& argument = {})
     {
-        t.update.kind = update_kind::message;
-        t.argument = argument;
-        return run_handler(u, t);
+        update.update.kind = update_kind::message;
+        update.argument = argument;
+        return run_handler(u, update);
     }
     response run_command(update_handler u, const std::string& argument = {})
     {
@@ -175,25 +175,25 @@ public:
     }
 
     // A button below message 42.
-    response press_button(const std::string& data, update_context t)
+    response press_button(const std::string& data, update_context update)
     {
-        t.update.kind = update_kind::button_pressed;
-        t.update.data = data;
-        t.update.message_id = 42;
-        return run_handler(handler_for(*ctx, t), t);
+        update.update.kind = update_kind::button_pressed;
+        update.update.data = data;
+        update.update.message_id = 42;
+        return run_handler(handler_for(*ctx, update), update);
     }
     response press_button(const std::string& data) { return press_button(data, make_update(anna)); }
 
     // As the dispatcher does it: messages, then writes.
-    void commit_response(const update_context& t, const response& a)
+    void commit_response(const update_context& update, const response& a)
     {
         auto body = [&](db::transaction& tx) {
             std::vector<new_message> all;
             for (const auto& s : a.replies) {
                 new_message m;
-                m.bot = t.bot.name;
-                m.chat_id = t.update.chat_id;
-                m.key = s.key.empty() ? t.idempotency_key() : s.key;
+                m.bot = update.bot.name;
+                m.chat_id = update.update.chat_id;
+                m.key = s.key.empty() ? update.idempotency_key() : s.key;
                 m.content = s.content;
                 m.edits = s.edits;
                 encrypt_message_secret(m, ctx->keys);
@@ -219,9 +219,9 @@ public:
         });
     }
 
-    response run_handler(update_handler u, const update_context& t)
+    response run_handler(update_handler u, const update_context& update)
     {
-        return testkit::run(loop_, [&]() -> async::task<response> { return u(*ctx, t); });
+        return testkit::run(loop_, [&]() -> async::task<response> { return u(*ctx, update); });
     }
     void run_on_loop(testkit::scenario body) { testkit::run(loop_, std::move(body)); }
 

@@ -71,54 +71,54 @@ constexpr db::statement select_last_audits{"access.select_last_audits", R"(
       from access.v_audits where $1::bigint[] is null or course_id = any ($1)) a
     where ordinal <= 3 order by course_id, ordinal)"};
 
-trail_grant read_grant(const pqxx::row& r)
+trail_grant read_grant(const pqxx::row& row)
 {
     trail_grant out;
-    out.id = db::get<base::uuid>(r, "grant_id");
-    out.subscription_code = db::get<std::string>(r, "subscription_code");
-    out.state = db::get<grant_state>(r, "state");
-    out.cause = db::get_optional<std::string>(r, "cause").value_or("");
-    out.priority = db::get_optional<std::string>(r, "priority").value_or("");
-    out.attempts = db::get_optional<int>(r, "attempts").value_or(0);
-    out.provider_reason = db::get_optional<std::string>(r, "provider_reason");
-    out.next_attempt_at = db::get_optional<base::time_point>(r, "next_attempt_at");
-    out.queued_at = db::get_optional<base::time_point>(r, "queued_at");
-    out.requested_at = db::get_optional<base::time_point>(r, "requested_at");
-    out.confirmed_at = db::get_optional<base::time_point>(r, "confirmed_at");
-    out.revoked_at = db::get_optional<base::time_point>(r, "revoked_at");
-    out.revoked_by = db::get_optional<std::string>(r, "revoked_by");
-    out.revoke_reason = db::get_optional<std::string>(r, "revoke_reason");
-    out.end_date = db::get_optional<base::time_point>(r, "end_date");
-    out.videos = db::get<std::vector<std::string>>(r, "videos");
-    out.has_group_code = db::get<bool>(r, "has_group_code");
+    out.id = db::get<base::uuid>(row, "grant_id");
+    out.subscription_code = db::get<std::string>(row, "subscription_code");
+    out.state = db::get<grant_state>(row, "state");
+    out.cause = db::get_optional<std::string>(row, "cause").value_or("");
+    out.priority = db::get_optional<std::string>(row, "priority").value_or("");
+    out.attempts = db::get_optional<int>(row, "attempts").value_or(0);
+    out.provider_reason = db::get_optional<std::string>(row, "provider_reason");
+    out.next_attempt_at = db::get_optional<base::time_point>(row, "next_attempt_at");
+    out.queued_at = db::get_optional<base::time_point>(row, "queued_at");
+    out.requested_at = db::get_optional<base::time_point>(row, "requested_at");
+    out.confirmed_at = db::get_optional<base::time_point>(row, "confirmed_at");
+    out.revoked_at = db::get_optional<base::time_point>(row, "revoked_at");
+    out.revoked_by = db::get_optional<std::string>(row, "revoked_by");
+    out.revoke_reason = db::get_optional<std::string>(row, "revoke_reason");
+    out.end_date = db::get_optional<base::time_point>(row, "end_date");
+    out.videos = db::get<std::vector<std::string>>(row, "videos");
+    out.has_group_code = db::get<bool>(row, "has_group_code");
     out.is_revoked = out.revoked_by.has_value();
-    out.has_entitlement_ended = db::get_optional<std::string>(r, "revocation_kind") == "entitlement_ended";
-    out.entitled_by = db::get_optional<std::string>(r, "entitled_by").value_or("");
+    out.has_entitlement_ended = db::get_optional<std::string>(row, "revocation_kind") == "entitlement_ended";
+    out.entitled_by = db::get_optional<std::string>(row, "entitled_by").value_or("");
     return out;
 }
 
-provider_health read_provider_health(const pqxx::row& r)
+provider_health read_provider_health(const pqxx::row& row)
 {
     provider_health out;
-    out.ok = db::get<bool>(r, "ok");
-    out.problems = texts::phrases_from_json(db::get<std::string>(r, "problems"));
-    out.last_ok_at = db::get_optional<base::time_point>(r, "last_ok_at");
-    out.circuit = db::get_optional<std::string>(r, "circuit").value_or("");
-    out.rate_per_second = db::get_optional<double>(r, "rate_per_second").value_or(0);
-    out.pending_new_grants = db::get_optional<int>(r, "pending_new_grants").value_or(0);
-    out.pending_backfill_grants = db::get_optional<int>(r, "pending_backfill_grants").value_or(0);
-    out.pending_expiry_updates = db::get<int>(r, "pending_expiry_updates");
+    out.ok = db::get<bool>(row, "ok");
+    out.problems = texts::phrases_from_json(db::get<std::string>(row, "problems"));
+    out.last_ok_at = db::get_optional<base::time_point>(row, "last_ok_at");
+    out.circuit = db::get_optional<std::string>(row, "circuit").value_or("");
+    out.rate_per_second = db::get_optional<double>(row, "rate_per_second").value_or(0);
+    out.pending_new_grants = db::get_optional<int>(row, "pending_new_grants").value_or(0);
+    out.pending_backfill_grants = db::get_optional<int>(row, "pending_backfill_grants").value_or(0);
+    out.pending_expiry_updates = db::get<int>(row, "pending_expiry_updates");
     return out;
 }
 
-boomstream_audit read_audit(const pqxx::row& r)
+boomstream_audit read_audit(const pqxx::row& row)
 {
-    auto out = db::read<boomstream_audit>(r);
-    out.missing = db::get_optional<int>(r, "missing").value_or(0);
-    out.extra = db::get_optional<int>(r, "extra").value_or(0);
-    out.wrong_expiry_count = db::get_optional<int>(r, "wrong_expiry_count").value_or(0);
-    out.repaired = db::get_optional<int>(r, "repaired").value_or(0);
-    out.findings = db::get_optional<std::string>(r, "findings").value_or("null");
+    auto out = db::read<boomstream_audit>(row);
+    out.missing = db::get_optional<int>(row, "missing").value_or(0);
+    out.extra = db::get_optional<int>(row, "extra").value_or(0);
+    out.wrong_expiry_count = db::get_optional<int>(row, "wrong_expiry_count").value_or(0);
+    out.repaired = db::get_optional<int>(row, "repaired").value_or(0);
+    out.findings = db::get_optional<std::string>(row, "findings").value_or("null");
     return out;
 }
 

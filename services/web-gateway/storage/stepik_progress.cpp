@@ -49,23 +49,23 @@ constexpr db::statement select_health{"learning.select_health", R"(
       and problem_names && '{unreadable_key,wrong_secret,token_refused,course_not_found,grade_book_not_visible}') k on true
     where $1::bigint is null or course_id = $1)"};
 
-course_health read_health(const pqxx::row& r)
+course_health read_health(const pqxx::row& row)
 {
     course_health out;
-    out.ok = db::get<bool>(r, "ok");
-    out.problems = texts::phrases_from_json(db::get<std::string>(r, "problems"));
+    out.ok = db::get<bool>(row, "ok");
+    out.problems = texts::phrases_from_json(db::get<std::string>(row, "problems"));
     out.token_state =
-        db::get_optional<stepik_token_state>(r, "token_state").value_or(stepik_token_state::unknown);
-    out.grade_book_plan = db::get_optional<std::string>(r, "needed_plan");
-    out.can_view_grades = db::get_optional<bool>(r, "can_view_grades").value_or(false);
-    out.has_learners_group = db::get_optional<bool>(r, "has_learners_group").value_or(false);
-    out.last_good_sweep_at = db::get_optional<base::time_point>(r, "last_good_sweep_at");
-    out.structure_synced_at = db::get_optional<base::time_point>(r, "structure_synced_at");
-    out.last_error = db::get_optional<std::string>(r, "last_error");
-    out.checked_at = db::get_optional<base::time_point>(r, "checked_at");
-    out.students = db::get_optional<int>(r, "students").value_or(0);
-    out.pages_done = db::get_optional<int>(r, "pages_done").value_or(0);
-    out.pages_expected = db::get_optional<int>(r, "pages_expected").value_or(0);
+        db::get_optional<stepik_token_state>(row, "token_state").value_or(stepik_token_state::unknown);
+    out.grade_book_plan = db::get_optional<std::string>(row, "needed_plan");
+    out.can_view_grades = db::get_optional<bool>(row, "can_view_grades").value_or(false);
+    out.has_learners_group = db::get_optional<bool>(row, "has_learners_group").value_or(false);
+    out.last_good_sweep_at = db::get_optional<base::time_point>(row, "last_good_sweep_at");
+    out.structure_synced_at = db::get_optional<base::time_point>(row, "structure_synced_at");
+    out.last_error = db::get_optional<std::string>(row, "last_error");
+    out.checked_at = db::get_optional<base::time_point>(row, "checked_at");
+    out.students = db::get_optional<int>(row, "students").value_or(0);
+    out.pages_done = db::get_optional<int>(row, "pages_done").value_or(0);
+    out.pages_expected = db::get_optional<int>(row, "pages_expected").value_or(0);
     return out;
 }
 

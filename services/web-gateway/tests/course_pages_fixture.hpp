@@ -47,8 +47,8 @@ private:
     std::vector<http::route> route_table()
     {
         const auto by = [this](http::response (stub_providers::*what)(http::request&)) -> http::handler {
-            return [this, what](http::request& r) -> async::task<http::response> {
-                co_return is_down ? http::response::text(500, "") : (this->*what)(r);
+            return [this, what](http::request& request) -> async::task<http::response> {
+                co_return is_down ? http::response::text(500, "") : (this->*what)(request);
             };
         };
         return {{"POST", "/oauth2/token/", by(&stub_providers::serve_token)},
@@ -59,18 +59,19 @@ private:
             {"POST", "/api/ppv/{method}", by(&stub_providers::serve_boomstream)}};
     }
 
-    http::response serve_token(http::request& r)
+    http::response serve_token(http::request& request)
     {
-        if (r.headers.get("Authorization") != "Basic " + base::to_base64("right-id:right-secret"))
+        if (request.headers.get("Authorization") != "Basic " + base::to_base64("right-id:right-secret"))
             return http::response::json(401, {{"error", "invalid_client"}});
         return http::response::json(200, {{"access_token", "of-stepik"}});
     }
-    http::response serve_course(http::request& r)
+    http::response serve_course(http::request& request)
     {
-        if (r.headers.get("Authorization") != "Bearer of-stepik" || r.path_parameters.at("id") == "9")
+        if (request.headers.get("Authorization") != "Bearer of-stepik" ||
+            request.path_parameters.at("id") == "9")
             return http::response::json(404, {{"detail", "not found"}});
         nlohmann::json course;
-        course["id"] = std::stoi(r.path_parameters.at("id"));
+        course["id"] = std::stoi(request.path_parameters.at("id"));
         course["title"] = "Of <Stepik>";
         course["actions"]["view_grade_book"]["enabled"] = sees_grades;
         course["actions"]["manage_permissions"]["enabled"] = manages;
@@ -89,28 +90,28 @@ private:
         return sees_grades ? http::response::json(200, {{"course-grades", nlohmann::json::array()}})
                            : http::response::json(403, {{"detail", "no permission"}});
     }
-    http::response serve_members(http::request& r)
+    http::response serve_members(http::request& request)
     {
         auto list = nlohmann::json::array();
-        if (r.query.get("group") == "77" && r.query.get("search") == "boris+b@example.net")
+        if (request.query.get("group") == "77" && request.query.get("search") == "boris+b@example.net")
             list.push_back(
                 {{"id", 71000001}, {"group", 77}, {"user", 901}, {"date_joined", "2025-07-01T09:00:00Z"}});
         return http::response::json(200, {{"members", list}});
     }
-    http::response serve_users(http::request& r)
+    http::response serve_users(http::request& request)
     {
-        REQUIRE(r.query.get("ids[]") == "901");
+        REQUIRE(request.query.get("ids[]") == "901");
         return http::response::json(200, {{"users", {{{"id", 901}, {"full_name", "Boris <B>"}}}}});
     }
-    http::response serve_boomstream(http::request& r)
+    http::response serve_boomstream(http::request& request)
     {
-        if (r.headers.get("Authorization") != "Bearer right-key")
+        if (request.headers.get("Authorization") != "Bearer right-key")
             return http::response::json(200, {{"Status", "Failed"}, {"Message", "Wrong api key"}});
-        const auto asked = nlohmann::json::parse(r.body);
+        const auto asked = nlohmann::json::parse(request.body);
         if (asked.contains("code") && asked["code"] != "GROUP1")
             return http::response::json(200, {{"Status", "Failed"}, {"Message", "Subscription not found"}});
         nlohmann::json out{{"Status", "Success"}};
-        if (r.path_parameters.at("method") == "listmedia")
+        if (request.path_parameters.at("method") == "listmedia")
             for (const auto& code : videos)
                 out["Medias"].push_back(
                     {{"Code", code}, {"Title", titles.contains(code) ? titles[code] : "Video " + code}});

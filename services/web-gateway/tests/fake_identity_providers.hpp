@@ -71,8 +71,8 @@ private:
     {
         const auto by =
             [this](http::response (fake_identity_providers::*what)(http::request&)) -> http::handler {
-            return [this, what](http::request& r) -> async::task<http::response> {
-                co_return is_down ? http::response::text(503, "") : (this->*what)(r);
+            return [this, what](http::request& request) -> async::task<http::response> {
+                co_return is_down ? http::response::text(503, "") : (this->*what)(request);
             };
         };
         return {{"GET", "/.well-known/openid-configuration", by(&fake_identity_providers::serve_discovery)},
@@ -95,9 +95,9 @@ private:
         ++keys_read;
         return http::response::json(200, {{"keys", {provider_signer(key).jwk()}}});
     }
-    http::response serve_token(http::request& r)
+    http::response serve_token(http::request& request)
     {
-        const auto form = http::query::parse(r.body);
+        const auto form = http::query::parse(request.body);
         const auto who = people.find(form.get("code").value_or(""));
         if (who == people.end() || !is_pkce_verifier(form.get("code_verifier").value_or("")))
             return http::response::json(400, {{"error", "invalid_grant"}});
@@ -107,39 +107,40 @@ private:
         claims.update(who->second);
         return http::response::json(200, {{"id_token", provider_signer(key).sign_token(claims)}});
     }
-    http::response serve_stepik_token(http::request& r)
+    http::response serve_stepik_token(http::request& request)
     {
-        const auto form = http::query::parse(r.body);
-        if (r.headers.get("Authorization") != "Basic " + base::to_base64("stepik-client:stepik-secret") ||
+        const auto form = http::query::parse(request.body);
+        if (request.headers.get("Authorization") !=
+                "Basic " + base::to_base64("stepik-client:stepik-secret") ||
             form.get("code") == "bad")
             return http::response::json(400, {{"error", "invalid_grant"}});
         return http::response::json(200, {{"access_token", "of-" + form.get("code").value_or("")}});
     }
-    static std::int64_t caller_id(const http::request& r)
+    static std::int64_t caller_id(const http::request& request)
     {
-        return std::stoll(r.headers.get("Authorization").value_or("").substr(10));
+        return std::stoll(request.headers.get("Authorization").value_or("").substr(10));
     }
-    http::response serve_stepik_profile(http::request& r)
+    http::response serve_stepik_profile(http::request& request)
     {
-        const auto id = caller_id(r);
+        const auto id = caller_id(request);
         const nlohmann::json person{{"id", id}, {"first_name", "Vera"}, {"last_name", "Petrova"}};
         const nlohmann::json profile{{"id", id}, {"is_guest", id == 13}, {"email_addresses", {id}}};
         return http::response::json(200,
             {{"users", nlohmann::json::array({person})}, {"profiles", nlohmann::json::array({profile})}});
     }
-    http::response serve_email_addresses(http::request& r)
+    http::response serve_email_addresses(http::request& request)
     {
         auto all = nlohmann::json::array();
         all.push_back({{"email", "not.verified@example.org"}, {"is_verified", false}, {"is_primary", false}});
-        for (const auto& email : emails[caller_id(r)])
+        for (const auto& email : emails[caller_id(request)])
             all.push_back({{"email", email}, {"is_verified", true}, {"is_primary", true}});
         return http::response::json(200, {{"email-addresses", all}});
     }
-    http::response serve_courses(http::request& r)
+    http::response serve_courses(http::request& request)
     {
-        const auto own = enrolled_in[caller_id(r)];
+        const auto own = enrolled_in[caller_id(request)];
         auto all = nlohmann::json::array();
-        for (const auto& id : r.query.get_all("ids[]")) {
+        for (const auto& id : request.query.get_all("ids[]")) {
             const auto is_in = std::find(own.begin(), own.end(), std::stoll(id)) != own.end();
             all.push_back(
                 {{"id", std::stoll(id)}, {"enrollment", is_in ? nlohmann::json(7) : nlohmann::json()}});

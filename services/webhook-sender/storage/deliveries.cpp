@@ -141,14 +141,14 @@ constexpr db::statement delete_old{"webhooks.delete_old", R"(
       limit $1)
     returning webhook_id, ordering_key)"};
 
-owner_rights read_owner_rights(const pqxx::row& r)
+owner_rights read_owner_rights(const pqxx::row& row)
 {
-    if (db::get<bool>(r, "by_token"))
+    if (db::get<bool>(row, "by_token"))
         return {all_rights()};
-    const auto roles = db::get<std::vector<std::string>>(r, "roles");
-    const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
+    const auto roles = db::get<std::vector<std::string>>(row, "roles");
+    const auto courses = db::get<std::vector<std::int64_t>>(row, "courses");
     return {rights_of({roles.begin(), roles.end()}, {courses.begin(), courses.end()}),
-        parse_team_rights(db::get<std::vector<std::string>>(r, "teams"))};
+        parse_team_rights(db::get<std::vector<std::string>>(row, "teams"))};
 }
 
 // Changes only the copy that is sent, so that no row keeps contacts and each attempt asks again.
@@ -188,7 +188,7 @@ void notify_owner_disabled(db::transaction& tx, const actor& by, const due_webho
     if (!owner)
         return; // created with the admin token, whose holder reads the audit log
     const auto id = base::to_string(w.webhook_id);
-    events::notification_requested n(events::sender::school(), *owner,
+    events::notification_requested notification(events::sender::school(), *owner,
         "webhook_off/" + id + "/" + std::to_string(d.delivery_id), say("Your webhook was disabled"),
         t.is_gone
             ? say("{address} returned 410 Gone, so it no longer accepts events. If this was a mistake, "
@@ -198,10 +198,10 @@ void notify_owner_disabled(db::transaction& tx, const actor& by, const due_webho
                   "also resend failed deliveries there."),
         {{"address", webhook_host(w.url)}});
     if (!t.is_gone)
-        n.times = {{"when", db::get<base::time_point>(found, "failing_since")}};
-    n.set_link("/admin/webhooks/" + id, say("View webhook"));
-    n.course_id = db::get_optional<std::int64_t>(found, "course_id");
-    outbox::add(tx, service, n, cause_of(by));
+        notification.times = {{"when", db::get<base::time_point>(found, "failing_since")}};
+    notification.set_link("/admin/webhooks/" + id, say("View webhook"));
+    notification.course_id = db::get_optional<std::int64_t>(found, "course_id");
+    outbox::add(tx, service, notification, cause_of(by));
 }
 
 int schedule_resent(db::transaction& tx, const base::uuid& webhook_id, const pqxx::result& sent_again)

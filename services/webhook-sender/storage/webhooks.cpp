@@ -105,14 +105,14 @@ std::vector<std::string> to_vector(const std::set<std::string>& types)
     return {types.begin(), types.end()};
 }
 
-webhook read_webhook(const pqxx::row& r)
+webhook read_webhook(const pqxx::row& row)
 {
-    auto out = db::read<webhook>(r);
-    out.settings.url = db::get<std::string>(r, "url");
-    const auto types = db::get<std::vector<std::string>>(r, "types");
+    auto out = db::read<webhook>(row);
+    out.settings.url = db::get<std::string>(row, "url");
+    const auto types = db::get<std::vector<std::string>>(row, "types");
     out.settings.types = {types.begin(), types.end()};
-    out.settings.course_id = db::get_optional<std::int64_t>(r, "course_id");
-    out.settings.includes_contact_details = db::get<bool>(r, "includes_contact_details");
+    out.settings.course_id = db::get_optional<std::int64_t>(row, "course_id");
+    out.settings.includes_contact_details = db::get<bool>(row, "includes_contact_details");
     return out;
 }
 

@@ -39,7 +39,7 @@ public:
 
     explicit test_endpoint(boost::asio::io_context& loop)
         : loop_(loop), server_(loop.get_executor(), quiet_settings(),
-                           {{"POST", "/hook", [this](http::request& r) { return handle(r); }}})
+                           {{"POST", "/hook", [this](http::request& request) { return handle(request); }}})
     {
         testkit::run(loop_, [this] { return server_.start(); });
     }
@@ -64,9 +64,9 @@ private:
         return s;
     }
 
-    async::task<http::response> handle(http::request& r)
+    async::task<http::response> handle(http::request& request)
     {
-        requests.push_back({r.headers.get("webhook-id").value_or(""), r.body, r.headers});
+        requests.push_back({request.headers.get("webhook-id").value_or(""), request.body, request.headers});
         const auto status = respond(requests.back());
         max_concurrent = std::max(max_concurrent, ++concurrent_);
         co_await testkit::eventually_async(20s, [this] { return !is_stalled; });

@@ -93,10 +93,10 @@ async::task<call_outcome> workers::send_call(call claimed)
         }
         }
     }
-    catch (const std::exception& e) {
+    catch (const std::exception& error) {
         // The client has a bug. The request may have been sent, so the outcome is unknown.
         log::error("Boomstream request failed unexpectedly",
-            {{"buyer_id", result.made.buyer_id}, {"error", e.what()}});
+            {{"buyer_id", result.made.buyer_id}, {"error", error.what()}});
         call_error unexpected;
         unexpected.message = "the request failed unexpectedly";
         result.error = unexpected;

@@ -14,7 +14,8 @@ events::notification_requested reminder_notification(
 {
     const bool is_hour = step == "hour";
     const bool watches = s.is_live && !who.has_entrance;
-    events::notification_requested n(events::sender::course_update(s.course_id, !who.is_unasked), who.user_id,
+    events::notification_requested notification(events::sender::course_update(s.course_id, !who.is_unasked),
+        who.user_id,
         "show_reminder/" + base::to_string(s.show_id) + "/" + base::to_iso8601(s.starts_at) + "/" + step,
         is_hour ? say("Starting soon: “{title}”") : say("Reminder: “{title}”"),
         watches       ? say("The live stream starts {when}.")
@@ -22,20 +23,20 @@ events::notification_requested reminder_notification(
                       : say("The event starts {when}. Venue: {venue}"),
         {{"title", s.title}});
     if (!s.is_online && !watches)
-        n.values["venue"] = s.venue.empty() ? "—" : s.venue;
-    n.times = {{"when", s.starts_at}};
-    n.set_event_zone(s.time_zone, !s.is_online && !watches);
-    n.topic = "events";
-    n.course_id = s.course_id;
-    n.until = std::min<base::time_point>(s.starts_at, now + std::chrono::hours(1));
+        notification.values["venue"] = s.venue.empty() ? "—" : s.venue;
+    notification.times = {{"when", s.starts_at}};
+    notification.set_event_zone(s.time_zone, !s.is_online && !watches);
+    notification.topic = "events";
+    notification.course_id = s.course_id;
+    notification.until = std::min<base::time_point>(s.starts_at, now + std::chrono::hours(1));
     if (watches)
-        n.set_link(s.live_path(), say("Go to live stream"));
+        notification.set_link(s.live_path(), say("Go to live stream"));
     else if (who.has_entrance)
-        n.set_link("/tickets", say("My tickets"));
+        notification.set_link("/tickets", say("My tickets"));
     else
-        n.set_link(s.path(), say("View event"));
-    n.urgent = is_hour && who.is_holder;
-    return n;
+        notification.set_link(s.path(), say("View event"));
+    notification.urgent = is_hour && who.is_holder;
+    return notification;
 }
 
 } // namespace coursegate::box_office

@@ -53,27 +53,27 @@ bool requires_notification(const show& before, const show& after)
 events::notification_requested show_change_notification(const show& before, const show& after,
     const base::uuid& recipient, bool has_opted_in, base::time_point now)
 {
-    events::notification_requested n(events::sender::course_update(after.course_id, has_opted_in), recipient,
-        "show/" + base::to_string(after.show_id) + "/" + std::to_string(after.sequence),
+    events::notification_requested notification(events::sender::course_update(after.course_id, has_opted_in),
+        recipient, "show/" + base::to_string(after.show_id) + "/" + std::to_string(after.sequence),
         change_notification_heading(before, after), change_notification_text(before, after),
         {{"title", after.title}});
     if (after.is_cancelled()) // telegram-bot lets such a key pass the sender's daily limit
-        n.deduplication_key += "/cancelled";
+        notification.deduplication_key += "/cancelled";
     if (!after.is_online)
-        n.values["venue"] = after.venue;
-    n.times = {{"when", after.starts_at}, {"before", before.starts_at}, {"over", after.ends_at}};
-    n.set_event_zone(after.time_zone, !after.is_online);
+        notification.values["venue"] = after.venue;
+    notification.times = {{"when", after.starts_at}, {"before", before.starts_at}, {"over", after.ends_at}};
+    notification.set_event_zone(after.time_zone, !after.is_online);
     // Turning reminders off must not send anybody to a venue in vain.
     const bool can_be_muted = !has_opted_in && after.is_for_course() && before.is_online;
-    n.topic = can_be_muted ? "events" : events::topics::account;
+    notification.topic = can_be_muted ? "events" : events::topics::account;
     if (after.is_live && after.is_online && !after.is_cancelled())
-        n.set_link(after.live_path(), say("Go to live stream"));
+        notification.set_link(after.live_path(), say("Go to live stream"));
     else
-        n.set_link(after.path(), say("View event"));
-    n.course_id = after.course_id;
+        notification.set_link(after.path(), say("View event"));
+    notification.course_id = after.course_id;
     const bool is_near = std::min(before.starts_at, after.starts_at) < now + std::chrono::hours(24);
-    n.urgent = has_opted_in && (is_near || after.is_cancelled());
-    return n;
+    notification.urgent = has_opted_in && (is_near || after.is_cancelled());
+    return notification;
 }
 
 } // namespace coursegate::box_office

@@ -16,14 +16,14 @@ events::notification_requested ticket_notification(events::sender from, const ti
     const base::uuid& recipient, std::string deduplication_key, std::string_view heading,
     std::string_view text)
 {
-    events::notification_requested n(from, recipient, std::move(deduplication_key), heading, text,
+    events::notification_requested notification(from, recipient, std::move(deduplication_key), heading, text,
         {{"title", t.show_title}, {"number", std::to_string(t.number)}});
-    n.topic = events::topics::purchases;
-    n.set_event_zone(t.time_zone, t.has_entrance);
-    n.times = {{"when", t.starts_at}};
-    n.course_id = t.course_id;
-    n.set_link("/tickets", say("My tickets"));
-    return n;
+    notification.topic = events::topics::purchases;
+    notification.set_event_zone(t.time_zone, t.has_entrance);
+    notification.times = {{"when", t.starts_at}};
+    notification.course_id = t.course_id;
+    notification.set_link("/tickets", say("My tickets"));
+    return notification;
 }
 
 std::string transfer_deduplication_key(const ticket& t)

@@ -34,10 +34,10 @@ async::task<wallet> reconcile_and_load_wallet(const context& ctx, http::request&
     try {
         found = co_await ctx.db.transact(reconcile);
     }
-    catch (const std::exception& e) {
-        if (async::is_cancellation(e))
+    catch (const std::exception& error) {
+        if (async::is_cancellation(error))
             throw;
-        request.log.warning("could not issue a paid ticket on demand", {{"error", e.what()}});
+        request.log.warning("could not issue a paid ticket on demand", {{"error", error.what()}});
     }
     co_return found;
 }

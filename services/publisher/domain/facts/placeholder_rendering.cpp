@@ -33,40 +33,41 @@ std::string map_first_character(std::string_view text, char32_t (*change)(char32
     return input::to_utf8(all);
 }
 
-std::string format_access_term(const post_facts& f, const texts::localizer& v)
+std::string format_access_term(const post_facts& f, const texts::localizer& localizer)
 {
     if (f.term == "days")
-        return v.plural(say("for {n} day"), say("for {n} days"), f.days);
+        return localizer.plural(say("for {n} day"), say("for {n} days"), f.days);
     // The end is a midnight in the seller's zone, which is unknown here. Twelve hours earlier, UTC has the last day.
     if (f.until)
-        return v.text(say("until {day}"), {{"day", v.format_day(*f.until - std::chrono::hours(12))}});
+        return localizer.text(
+            say("until {day}"), {{"day", localizer.format_day(*f.until - std::chrono::hours(12))}});
     if (f.term == "forever")
-        return v.text(say("with no time limit"));
-    return f.term.empty() ? "" : v.text(f.term == "month" ? say("for a month") : say("for a year"));
+        return localizer.text(say("with no time limit"));
+    return f.term.empty() ? "" : localizer.text(f.term == "month" ? say("for a month") : say("for a year"));
 }
 
-std::string format_price(const post_facts& f, const texts::localizer& v)
+std::string format_price(const post_facts& f, const texts::localizer& localizer)
 {
     std::string out;
     for (const auto& price : f.prices) {
         if (price.parts == 0 && !f.is_lowest_price)
-            return v.text(say("free"));
-        out += (out.empty() ? "" : " / ") + base::format_money(price, v.language());
+            return localizer.text(say("free"));
+        out += (out.empty() ? "" : " / ") + base::format_money(price, localizer.language());
     }
     if (f.is_lowest_price)
-        return v.text(say("from {price}"), {{"price", out}});
+        return localizer.text(say("from {price}"), {{"price", out}});
     if (f.term == "month")
-        return v.text(say("{price} a month"), {{"price", out}});
-    return f.term == "year" ? v.text(say("{price} a year"), {{"price", out}}) : out;
+        return localizer.text(say("{price} a month"), {{"price", out}});
+    return f.term == "year" ? localizer.text(say("{price} a year"), {{"price", out}}) : out;
 }
 
-std::string format_seats_left(const post_facts& f, const texts::localizer& v)
+std::string format_seats_left(const post_facts& f, const texts::localizer& localizer)
 {
     if (!f.seats_left)
         return "";
     const auto rendered = *f.seats_left == 0
-                              ? v.text(say("Sold out"))
-                              : v.plural(say("{n} seat left"), say("{n} seats left"), *f.seats_left);
+                              ? localizer.text(say("Sold out"))
+                              : localizer.plural(say("{n} seat left"), say("{n} seats left"), *f.seats_left);
     return map_first_character(rendered, input::lower_case);
 }
 
@@ -149,27 +150,27 @@ struct post_lines
 std::vector<placeholder> placeholders_of(const post_facts& f, std::string_view locale, std::string_view link)
 {
     static const texts::catalogue catalogue;
-    const texts::localizer v(catalogue, {std::string(locale), f.starts_at ? f.time_zone : "UTC"});
+    const texts::localizer localizer(catalogue, {std::string(locale), f.starts_at ? f.time_zone : "UTC"});
 
     std::vector<placeholder> out;
     out.push_back({"title", sanitize_line(f.title, max_value_length), f.has_subject()});
     out.push_back({"course", sanitize_line(f.course, max_value_length)});
     if (f.starts_at) {
-        out.push_back({"date", v.format_day(*f.starts_at), true});
-        out.push_back({"time", v.format_clock(*f.starts_at), true});
-        out.push_back(
-            {"venue", f.is_online ? v.text(say("Online")) : sanitize_line(f.place, max_value_length)});
+        out.push_back({"date", localizer.format_day(*f.starts_at), true});
+        out.push_back({"time", localizer.format_clock(*f.starts_at), true});
+        out.push_back({"venue",
+            f.is_online ? localizer.text(say("Online")) : sanitize_line(f.place, max_value_length)});
     }
     if (f.kind != "lesson" && f.has_subject()) {
         const auto description = site::render_message(description_lines(f)).plain;
         out.push_back({"description", sanitize_line(description, max_value_length)});
-        out.push_back({"price", format_price(f, v)});
-        out.push_back({"seats_left", format_seats_left(f, v)});
+        out.push_back({"price", format_price(f, localizer)});
+        out.push_back({"seats_left", format_seats_left(f, localizer)});
     }
     if (f.kind == "product" || f.kind == "course") {
-        out.push_back({"term", format_access_term(f, v)});
-        out.push_back(
-            {"lessons", f.lessons > 0 ? v.plural(say("{n} lesson"), say("{n} lessons"), f.lessons) : ""});
+        out.push_back({"term", format_access_term(f, localizer)});
+        out.push_back({"lessons",
+            f.lessons > 0 ? localizer.plural(say("{n} lesson"), say("{n} lessons"), f.lessons) : ""});
     }
     out.push_back({"link", std::string(link), f.has_subject()});
     return out;

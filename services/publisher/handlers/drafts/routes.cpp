@@ -231,7 +231,8 @@ void register_drafts(wiring& w)
     // The routes own the generator, so its HTTP client ends before the daemon's event loop does.
     const auto model = std::make_shared<draft_generator>(w.daemon, w.ctx);
     const auto by = [&](auto* handler) -> site::route_handler {
-        return [model, handler](http::request& r, const visitor& who) { return handler(*model, r, who); };
+        return [model, handler](
+                   http::request& request, const visitor& who) { return handler(*model, request, who); };
     };
     w.add({{"GET", "/admin/posts/{id}/drafts", by(drafts_page)},
         {"POST", "/admin/posts/{id}/drafts", by(handle_prompt_form)},

@@ -38,8 +38,9 @@ async::task<void> for_each_in_transaction(const context& ctx, std::exception_ptr
         try {
             co_await ctx.db.transact(one);
         }
-        catch (const std::exception& e) {
-            if (async::is_cancellation(e) || dynamic_cast<const base::dependency_down*>(&e) != nullptr)
+        catch (const std::exception& error) {
+            if (async::is_cancellation(error) ||
+                dynamic_cast<const base::dependency_down*>(&error) != nullptr)
                 throw;
             failure = std::current_exception();
         }

@@ -48,15 +48,15 @@ void request_approvals(db::transaction& tx)
     for (const auto& row : tx.exec(update_approvals_requested)) {
         const auto p = find_post(tx, db::get<base::uuid>(row, "post_id")).value();
         const auto waiting = db::get<std::int64_t>(row, "waiting");
-        events::notification_requested n(events::sender::school(), {}, "draft/" + std::to_string(p.revision),
-            say("A post is awaiting approval"),
+        events::notification_requested notification(events::sender::school(), {},
+            "draft/" + std::to_string(p.revision), say("A post is awaiting approval"),
             waiting == 1
                 ? say("The post about “{title}” is scheduled for {when}. It will not be published until it is "
                       "approved.")
                 : say("The post about “{title}” is scheduled for {when}. Posts awaiting approval: {count}."),
             {{"title", p.subject_title}, {"count", std::to_string(waiting)}});
-        n.times = {{"when", p.send_at}};
-        notify_approvers(tx, p, std::move(n));
+        notification.times = {{"when", p.send_at}};
+        notify_approvers(tx, p, std::move(notification));
     }
 }
 

@@ -51,16 +51,16 @@ struct document_labels
 document_labels localize_document_labels(
     const texts::catalogue& translations, const certificate_document& p, const std::string& site_url)
 {
-    const texts::localizer v(translations, {p.language, p.time_zone});
-    document_labels out{v.text(say("CERTIFICATE")), {}, v.format_day(p.date),
-        v.text(say("Date of completion")), v.text(say("Scan to verify")),
+    const texts::localizer localizer(translations, {p.language, p.time_zone});
+    document_labels out{localizer.text(say("CERTIFICATE")), {}, localizer.format_day(p.date),
+        localizer.text(say("Date of completion")), localizer.text(say("Scan to verify")),
         site_url + "/certificates/" + p.code};
     const auto add = [&](const std::string& text) { out.done += (out.done.empty() ? "" : " · ") + text; };
     for (const auto& c : p.courses)
         add((p.courses.size() > 1 ? c.title + ": " : "") +
-            v.plural(say("{n} lesson completed"), say("{n} lessons completed"), c.lessons));
+            localizer.plural(say("{n} lesson completed"), say("{n} lessons completed"), c.lessons));
     if (p.exam)
-        add(v.text(say("Exam score: {percent}%"), {{"percent", std::to_string(p.exam->percent)}}));
+        add(localizer.text(say("Exam score: {percent}%"), {{"percent", std::to_string(p.exam->percent)}}));
     return out;
 }
 

@@ -110,8 +110,8 @@ api_response preview_gift_plan_route(const context& ctx, http::request& request,
     site::query_reader query(request);
     const auto name = query.text("bot"), gift_id = query.text("gift_id");
     query.reject_unread_fields();
-    return run_bot_query(ctx, who, name, [&ctx, gift_id](db::transaction& tx, const bot& b) {
-        const auto s = load_planner_input(tx, b, ctx.gift_stars_a_day);
+    return run_bot_query(ctx, who, name, [&ctx, gift_id](db::transaction& tx, const bot& app) {
+        const auto s = load_planner_input(tx, app, ctx.gift_stars_a_day);
         const dry_run run(s, gift_id);
         nlohmann::json out{{"decisions", nlohmann::json::array()}};
         for (const auto& one : run.decisions) {
@@ -132,9 +132,9 @@ api_response list_purchases_route(const context& ctx, http::request& request, co
     const auto before = query.cursor();
     const int limit = query.limit(100, 500);
     query.reject_unread_fields();
-    return run_bot_query(ctx, who, name, [&who, before, limit](db::transaction& tx, const bot& b) {
+    return run_bot_query(ctx, who, name, [&who, before, limit](db::transaction& tx, const bot& app) {
         return site::list_response("purchases",
-            list_purchases(tx, site::rights_of(who), b, before, limit + 1), limit, purchase_json,
+            list_purchases(tx, site::rights_of(who), app, before, limit + 1), limit, purchase_json,
             [](const purchase& p) { return site::cursor_after(p.purchase_id); });
     });
 }
@@ -146,8 +146,8 @@ api_response catalog_changes_route(const context& ctx, http::request& request, c
     const auto before = query.number("cursor");
     const int limit = query.limit(100, 500);
     query.reject_unread_fields();
-    return run_bot_query(ctx, who, name, [before, limit](db::transaction& tx, const bot& b) {
-        return site::list_response("catalog_changes", list_catalog_changes(tx, b, before, limit + 1), limit,
+    return run_bot_query(ctx, who, name, [before, limit](db::transaction& tx, const bot& app) {
+        return site::list_response("catalog_changes", list_catalog_changes(tx, app, before, limit + 1), limit,
             &catalog_change::change_id);
     });
 }
@@ -163,9 +163,9 @@ api_response send_gifts_route(const context& ctx, http::request& request, const 
     }
     body.reject_unread_fields();
     return run_bot_mutation(
-        ctx, request, who, name, [&ctx, a, by = who.as_actor(request)](db::transaction& tx, const bot& b) {
+        ctx, request, who, name, [&ctx, a, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
             return nlohmann::json{
-                {"purchase_ids", site::json_of(send_gifts(tx, by, b, ctx.gift_stars_a_day, a))}};
+                {"purchase_ids", site::json_of(send_gifts(tx, by, app, ctx.gift_stars_a_day, a))}};
         });
 }
 
@@ -180,8 +180,8 @@ api_response skip_gifts_route(const context& ctx, http::request& request, const 
     }
     body.reject_unread_fields();
     return run_bot_mutation(
-        ctx, request, who, name, [a, by = who.as_actor(request)](db::transaction& tx, const bot& b) {
-            return nlohmann::json{{"skipped", skip_gifts(tx, by, b, a)}};
+        ctx, request, who, name, [a, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
+            return nlohmann::json{{"skipped", skip_gifts(tx, by, app, a)}};
         });
 }
 
@@ -195,8 +195,8 @@ api_response save_rule_route(const context& ctx, http::request& request, const v
     if (!who.user_id.is_nil())
         r.author_id = who.user_id;
     return run_bot_mutation(
-        ctx, request, who, name, [r, by = who.as_actor(request)](db::transaction& tx, const bot& b) {
-            return rule_json(save_rule(tx, by, b, validate_rule(r, b)));
+        ctx, request, who, name, [r, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
+            return rule_json(save_rule(tx, by, app, validate_rule(r, app)));
         });
 }
 
@@ -217,9 +217,9 @@ api_response backtest_rule_route(const context& ctx, http::request& request, con
     const auto name = body.optional_text("bot");
     const auto r = parse_rule_body(body);
     body.reject_unread_fields();
-    return run_bot_mutation(ctx, request, who, name, [&ctx, r](db::transaction& tx, const bot& b) {
-        const auto s = load_planner_input(tx, b, ctx.gift_stars_a_day);
-        const auto past = backtest_rule(tx, b, s, validate_rule(r, b));
+    return run_bot_mutation(ctx, request, who, name, [&ctx, r](db::transaction& tx, const bot& app) {
+        const auto s = load_planner_input(tx, app, ctx.gift_stars_a_day);
+        const auto past = backtest_rule(tx, app, s, validate_rule(r, app));
         nlohmann::json out{{"occasions", past.occasions}, {"gifts", past.gifts}, {"stars", past.stars},
             {"balance", site::json_of(s.snapshot.balance)}, {"not_sent_gifts", nlohmann::json::array()}};
         for (const auto& [why, occasions] : past.not_sent_gifts)
@@ -235,11 +235,11 @@ api_response watch_new_gifts_route(const context& ctx, http::request& request, c
     const auto name = body.optional_text("bot");
     const bool is_enabled = body.flag("is_enabled");
     body.reject_unread_fields();
-    return run_bot_mutation(ctx, request, who, name, [&who, is_enabled](db::transaction& tx, const bot& b) {
+    return run_bot_mutation(ctx, request, who, name, [&who, is_enabled](db::transaction& tx, const bot& app) {
         if (who.user_id.is_nil())
             throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
                 "Only a personal API key can subscribe to notifications.");
-        set_catalog_watcher(tx, b, who.user_id, is_enabled);
+        set_catalog_watcher(tx, app, who.user_id, is_enabled);
         return nlohmann::json{{"is_enabled", is_enabled}};
     });
 }

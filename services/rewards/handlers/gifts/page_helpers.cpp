@@ -19,9 +19,9 @@ http::response render_admin_page(
     return site::to_response(part, data.value("fault", "").empty() ? 200 : 422);
 }
 
-std::string admin_page_path(const bot& b)
+std::string admin_page_path(const bot& app)
 {
-    return "/admin/gifts?bot=" + base::percent_encode(b.name);
+    return "/admin/gifts?bot=" + base::percent_encode(app.name);
 }
 
 std::string admin_page_path(const rule& r)

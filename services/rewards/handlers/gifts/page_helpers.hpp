@@ -20,8 +20,8 @@ using page_response = async::task<http::response>;
 http::response render_admin_page(
     const context& ctx, const visitor& who, std::string_view page, nlohmann::json data);
 
-std::string admin_page_path(const bot& b);  // the bot's page; ends in a query
-std::string admin_page_path(const rule& r); // the rule's page
+std::string admin_page_path(const bot& app); // the bot's page; ends in a query
+std::string admin_page_path(const rule& r);  // the rule's page
 
 // "💝 15 ⭐"
 std::string format_gift_label(const texts::localizer& tr, const gift& g);

@@ -49,7 +49,7 @@ std::optional<std::int64_t> parse_optional_number(const std::string& text, const
     return text.empty() ? std::nullopt : std::optional(site::validate_number(text, field, 1, max_stars));
 }
 
-rule parse_rule_form(const rule_form_values& t, const bot& b)
+rule parse_rule_form(const rule_form_values& t, const bot& app)
 {
     rule r{.occasion = t.occasion, .text = t.text};
     if (!t.course_id.empty())
@@ -71,13 +71,13 @@ rule parse_rule_form(const rule_form_values& t, const bot& b)
     r.max_stars_per_day = parse_optional_number(t.max_stars_per_day, "max_stars_per_day");
     r.max_gifts_per_person = parse_optional_number(t.max_gifts_per_person, "max_gifts_per_person");
     r.max_total_stars = parse_optional_number(t.max_total_stars, "max_total_stars");
-    return validate_rule(std::move(r), b);
+    return validate_rule(std::move(r), app);
 }
 
 // The cheapest gift, for ten students a day and a hundred in all.
-rule suggested_rule(const site::page_translator& tr, const bot& b, const bot_snapshot& w)
+rule suggested_rule(const site::page_translator& tr, const bot& app, const bot_snapshot& w)
 {
-    rule r{.bot = b.name,
+    rule r{.bot = app.name,
         .text = tr.text(say("Congratulations on completing the course!")),
         .max_gifts_per_person = 1};
     if (const auto g = cheapest_matching_gift({}, w.catalog)) {

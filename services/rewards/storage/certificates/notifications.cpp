@@ -24,15 +24,15 @@ struct certificate_notification
 void notify_certificate_holder(db::transaction& tx, const certificate_template& d, const certificate& c,
     bool is_unasked, const certificate_notification& content)
 {
-    events::notification_requested n(events::sender::course_if(is_unasked, d.courses.front()), c.user_id,
-        "certificate/" + base::to_string(c.certificate_id) + "/" + content.deduplication_key, content.heading,
-        content.text, {{"title", c.newest ? c.newest->title : d.title}});
-    n.topic = "certificates";
+    events::notification_requested notification(events::sender::course_if(is_unasked, d.courses.front()),
+        c.user_id, "certificate/" + base::to_string(c.certificate_id) + "/" + content.deduplication_key,
+        content.heading, content.text, {{"title", c.newest ? c.newest->title : d.title}});
+    notification.topic = "certificates";
     if (c.revocation_reason)
-        n.values["reason"] = *c.revocation_reason;
-    n.set_link(content.link, content.button);
-    n.course_id = d.courses.front();
-    outbox::add(tx, "rewards", n);
+        notification.values["reason"] = *c.revocation_reason;
+    notification.set_link(content.link, content.button);
+    notification.course_id = d.courses.front();
+    outbox::add(tx, "rewards", notification);
 }
 
 certificate_notification missing_step_notification(const certificate_template& d, const std::string& first)

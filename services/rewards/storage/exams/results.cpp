@@ -125,13 +125,13 @@ int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::
         throw site::limit_reached("user",
             error_message(say("A student can be granted up to {max} attempts."), max_granted_attempts));
     const auto id = base::to_string(e.exam_id);
-    events::notification_requested n(events::sender::course(e.course_id), user_id,
+    events::notification_requested notification(events::sender::course(e.course_id), user_id,
         "exam/" + id + "/try/" + std::to_string(*given), say("You have an extra exam attempt"),
         say("The author has given you one more attempt at the exam “{exam}”."), {{"exam", e.title}});
-    n.topic = "certificates";
-    n.set_link("/exams/" + id, say("Go to exam"));
-    n.course_id = e.course_id;
-    outbox::add(tx, "rewards", n, site::cause_of(by));
+    notification.topic = "certificates";
+    notification.set_link("/exams/" + id, say("Go to exam"));
+    notification.course_id = e.course_id;
+    outbox::add(tx, "rewards", notification, site::cause_of(by));
     audit_exam(tx, by, "exam.grant_attempt", e, nullptr, {{"user_id", base::to_string(user_id)}});
     return db::get<int>(tx.exec(select_attempts_after_grant, e.exam_id, user_id)[0], "attempt_count");
 }

@@ -30,13 +30,13 @@ constexpr db::statement select_bot_locked{
 
 } // namespace
 
-bool may_spend_stars(const site::staff_rights& rights, const bot& b)
+bool may_spend_stars(const site::staff_rights& rights, const bot& app)
 {
     const auto is_own = [&rights](std::int64_t course_id) { return rights.can_edit(course_id); };
-    return rights.changes_all || (!b.courses.empty() && std::ranges::all_of(b.courses, is_own));
+    return rights.changes_all || (!app.courses.empty() && std::ranges::all_of(app.courses, is_own));
 }
 
-bool may_spend_stars(db::transaction& tx, const base::uuid& user_id, const bot& b)
+bool may_spend_stars(db::transaction& tx, const base::uuid& user_id, const bot& app)
 {
     std::set<std::string> roles;
     std::set<std::int64_t> authors_of;
@@ -45,7 +45,7 @@ bool may_spend_stars(db::transaction& tx, const base::uuid& user_id, const bot& 
         if (role == site::role::author)
             authors_of.insert(db::get<std::int64_t>(row, "course_id"));
     }
-    return may_spend_stars(site::rights_of(roles, authors_of), b);
+    return may_spend_stars(site::rights_of(roles, authors_of), app);
 }
 
 std::vector<bot> list_bots(db::transaction& tx)
@@ -56,7 +56,7 @@ std::vector<bot> list_bots(db::transaction& tx)
 std::vector<bot> list_own_bots(db::transaction& tx, const site::staff_rights& rights)
 {
     auto out = list_bots(tx);
-    std::erase_if(out, [&rights](const bot& b) { return !may_spend_stars(rights, b); });
+    std::erase_if(out, [&rights](const bot& app) { return !may_spend_stars(rights, app); });
     return out;
 }
 
@@ -69,17 +69,18 @@ bot load_own_bot(
     throw site::not_found("Bot not found, or you do not have permission to spend its Stars.", "bot");
 }
 
-void lock_bot(db::transaction& tx, const bot& b)
+void lock_bot(db::transaction& tx, const bot& app)
 {
-    if (!tx.exec(select_bot_locked, b.name).empty())
+    if (!tx.exec(select_bot_locked, app.name).empty())
         return;
-    tx.exec(insert_bot, b.name);
-    tx.exec(select_bot_locked, b.name);
+    tx.exec(insert_bot, app.name);
+    tx.exec(select_bot_locked, app.name);
 }
 
-std::string bot_audit_target(const bot& b)
+std::string bot_audit_target(const bot& app)
 {
-    return (b.courses.size() == 1 ? "course/" + std::to_string(b.courses[0]) + "/" : "") + "gifts/" + b.name;
+    return (app.courses.size() == 1 ? "course/" + std::to_string(app.courses[0]) + "/" : "") + "gifts/" +
+           app.name;
 }
 
 } // namespace coursegate::rewards::gifts

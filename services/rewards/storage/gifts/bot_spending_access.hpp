@@ -19,9 +19,9 @@ struct bot
 };
 
 // Stars can't be separated by seller. So they belong to the staff who may change every course of the bot.
-bool may_spend_stars(const site::staff_rights& rights, const bot& b);
+bool may_spend_stars(const site::staff_rights& rights, const bot& app);
 // The same by an account's roles, for rules and notifications.
-bool may_spend_stars(db::transaction& tx, const base::uuid& user_id, const bot& b);
+bool may_spend_stars(db::transaction& tx, const base::uuid& user_id, const bot& app);
 
 // Bots of particular courses come before the school's bot.
 std::vector<bot> list_bots(db::transaction& tx);
@@ -31,9 +31,9 @@ bot load_own_bot(
     db::transaction& tx, const site::staff_rights& rights, const std::optional<std::string>& name);
 
 // Until COMMIT nobody else spends this bot's Stars or changes its rules.
-void lock_bot(db::transaction& tx, const bot& b);
+void lock_bot(db::transaction& tx, const bot& app);
 
 // "course/5/gifts/dev": a bot's rows in the audit log.
-std::string bot_audit_target(const bot& b);
+std::string bot_audit_target(const bot& app);
 
 } // namespace coursegate::rewards::gifts

@@ -56,20 +56,20 @@ constexpr db::statement delete_watcher{
 
 } // namespace
 
-std::vector<gift> load_catalog(db::transaction& tx, const bot& b)
+std::vector<gift> load_catalog(db::transaction& tx, const bot& app)
 {
-    return db::read_all<gift>(tx.exec(select_catalog, b.name));
+    return db::read_all<gift>(tx.exec(select_catalog, app.name));
 }
 
-std::vector<gift> record_catalog_changes(db::transaction& tx, const bot& b)
+std::vector<gift> record_catalog_changes(db::transaction& tx, const bot& app)
 {
-    return db::read_all<gift>(tx.exec(insert_catalog_changes, b.name));
+    return db::read_all<gift>(tx.exec(insert_catalog_changes, app.name));
 }
 
 std::vector<catalog_change> list_catalog_changes(
-    db::transaction& tx, const bot& b, std::optional<std::int64_t> before, std::optional<int> limit)
+    db::transaction& tx, const bot& app, std::optional<std::int64_t> before, std::optional<int> limit)
 {
-    return db::read_all<catalog_change>(tx.exec(select_catalog_changes, b.name, before, limit));
+    return db::read_all<catalog_change>(tx.exec(select_catalog_changes, app.name, before, limit));
 }
 
 void purge_old_catalog_changes(db::transaction& tx)
@@ -96,15 +96,15 @@ sticker load_sticker(db::transaction& tx, const std::string& sha256)
     return {db::get<std::string>(found[0], "content_type"), db::get_bytes(found[0], "content")};
 }
 
-std::vector<base::uuid> list_catalog_watchers(db::transaction& tx, const bot& b)
+std::vector<base::uuid> list_catalog_watchers(db::transaction& tx, const bot& app)
 {
-    return db::column<base::uuid>(tx.exec(select_watchers, b.name), "user_id");
+    return db::column<base::uuid>(tx.exec(select_watchers, app.name), "user_id");
 }
 
-void set_catalog_watcher(db::transaction& tx, const bot& b, const base::uuid& user_id, bool is_enabled)
+void set_catalog_watcher(db::transaction& tx, const bot& app, const base::uuid& user_id, bool is_enabled)
 {
-    lock_bot(tx, b);
-    tx.exec(is_enabled ? insert_watcher : delete_watcher, b.name, user_id);
+    lock_bot(tx, app);
+    tx.exec(is_enabled ? insert_watcher : delete_watcher, app.name, user_id);
 }
 
 } // namespace coursegate::rewards::gifts

@@ -12,15 +12,15 @@
 namespace coursegate::rewards::gifts {
 
 // In Telegram's order; empty if the bot has no fresh reading.
-std::vector<gift> load_catalog(db::transaction& tx, const bot& b);
+std::vector<gift> load_catalog(db::transaction& tx, const bot& app);
 
 // Records each difference between the bot's current catalog and the last recorded one, and returns the new gifts. The
 // caller has locked the bot.
-std::vector<gift> record_catalog_changes(db::transaction& tx, const bot& b);
+std::vector<gift> record_catalog_changes(db::transaction& tx, const bot& app);
 
 // The newest first. `before` is a change_id.
 std::vector<catalog_change> list_catalog_changes(
-    db::transaction& tx, const bot& b, std::optional<std::int64_t> before, std::optional<int> limit);
+    db::transaction& tx, const bot& app, std::optional<std::int64_t> before, std::optional<int> limit);
 
 // Deletes catalog changes older than 90 days. Each gift keeps its newest such row, so it is never new again.
 void purge_old_catalog_changes(db::transaction& tx);
@@ -38,7 +38,7 @@ struct sticker
 // Throws request_error (not_found).
 sticker load_sticker(db::transaction& tx, const std::string& sha256);
 
-std::vector<base::uuid> list_catalog_watchers(db::transaction& tx, const bot& b);
-void set_catalog_watcher(db::transaction& tx, const bot& b, const base::uuid& user_id, bool is_enabled);
+std::vector<base::uuid> list_catalog_watchers(db::transaction& tx, const bot& app);
+void set_catalog_watcher(db::transaction& tx, const bot& app, const base::uuid& user_id, bool is_enabled);
 
 } // namespace coursegate::rewards::gifts

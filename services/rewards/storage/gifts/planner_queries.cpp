@@ -80,22 +80,22 @@ constexpr db::statement select_occasions{"gifts.select_occasions", R"(
 
 } // namespace
 
-planner_input load_planner_input(db::transaction& tx, const bot& b, std::int64_t max_stars_per_day)
+planner_input load_planner_input(db::transaction& tx, const bot& app, std::int64_t max_stars_per_day)
 {
     planner_input out;
-    out.snapshot = db::read<bot_snapshot>(tx.exec(select_bot_snapshot, b.name, b.courses)[0]);
-    out.snapshot.catalog = load_catalog(tx, b);
+    out.snapshot = db::read<bot_snapshot>(tx.exec(select_bot_snapshot, app.name, app.courses)[0]);
+    out.snapshot.catalog = load_catalog(tx, app);
     out.snapshot.max_stars_per_day = max_stars_per_day;
-    for (const auto& row : tx.exec(select_expenses, b.name))
+    for (const auto& row : tx.exec(select_expenses, app.name))
         out.spent.add_expense(db::read<expense>(row));
-    out.rules = list_rules(tx, b);
-    out.occasions = db::read_all<occasion>(tx.exec(select_occasions, b.name, b.courses));
+    out.rules = list_rules(tx, app);
+    out.occasions = db::read_all<occasion>(tx.exec(select_occasions, app.name, app.courses));
     return out;
 }
 
-backtest backtest_rule(db::transaction& tx, const bot& b, const planner_input& s, const rule& r)
+backtest backtest_rule(db::transaction& tx, const bot& app, const planner_input& s, const rule& r)
 {
-    auto history = list_catalog_changes(tx, b, std::nullopt, std::nullopt);
+    auto history = list_catalog_changes(tx, app, std::nullopt, std::nullopt);
     std::ranges::reverse(history);
     return run_backtest(r, s.occasions, history, s.snapshot.max_stars_per_day, s.snapshot.now);
 }

@@ -10,9 +10,9 @@
 namespace coursegate::rewards::gifts {
 
 // `max_stars_per_day` is the operator's limit. A caller that buys based on the result locks the bot first.
-planner_input load_planner_input(db::transaction& tx, const bot& b, std::int64_t max_stars_per_day);
+planner_input load_planner_input(db::transaction& tx, const bot& app, std::int64_t max_stars_per_day);
 
 // What the rule would have bought in the 30 days before the snapshot.
-backtest backtest_rule(db::transaction& tx, const bot& b, const planner_input& s, const rule& r);
+backtest backtest_rule(db::transaction& tx, const bot& app, const planner_input& s, const rule& r);
 
 } // namespace coursegate::rewards::gifts

@@ -57,27 +57,27 @@ constexpr db::statement update_undelivered{"gifts.update_undelivered", R"(
         and not exists (select from telegram.v_gift_calls c where c.purchase_id = p.purchase_id)
     returning rule_id, state, reason, true as was_asked)"};
 
-std::optional<base::uuid> add_purchase(
-    db::transaction& tx, const bot& b, const rule& r, const occasion& o, const gift& g, purchase_state state)
+std::optional<base::uuid> add_purchase(db::transaction& tx, const bot& app, const rule& r, const occasion& o,
+    const gift& g, purchase_state state)
 {
     const auto rule_id = r.rule_id.is_nil() ? std::nullopt : std::optional(r.rule_id);
     const auto new_gift_id = o.user_id ? std::nullopt : std::optional(o.id);
     return db::get_first<base::uuid>(
-        tx.exec(insert_purchase, base::new_uuid(), b.name, rule_id, o.user_id, o.courses, new_gift_id, o.at,
+        tx.exec(insert_purchase, base::new_uuid(), app.name, rule_id, o.user_id, o.courses, new_gift_id, o.at,
             r.channel, g.gift_id, g.emoji, g.stars, state),
         "purchase_id");
 }
 
 // Locks the bot, and returns its planner input with only the approval's rule and the selected occasions.
 planner_input load_input_for_approval(
-    db::transaction& tx, const bot& b, std::int64_t max_stars_per_day, const approval& a)
+    db::transaction& tx, const bot& app, std::int64_t max_stars_per_day, const approval& a)
 {
     if (a.selections.empty() || a.selections.size() > max_selections)
         throw site::invalid(
             "gifts", input::error_message{std::string(texts::say("Select 1 to {max} recipients.")),
                          {{"max", std::to_string(max_selections)}}});
-    lock_bot(tx, b);
-    auto s = load_planner_input(tx, b, max_stars_per_day);
+    lock_bot(tx, app);
+    auto s = load_planner_input(tx, app, max_stars_per_day);
     std::erase_if(s.rules, [&a](const rule& r) { return r.rule_id != a.rule_id; });
     if (!a.rule_id) {
         s.rules.push_back(manual_gift_rule(s.snapshot));
@@ -109,63 +109,63 @@ site::request_error skip_reason_to_error(const reason& why)
 
 } // namespace
 
-std::vector<purchase> list_purchases(db::transaction& tx, const site::staff_rights& rights, const bot& b,
+std::vector<purchase> list_purchases(db::transaction& tx, const site::staff_rights& rights, const bot& app,
     const std::optional<base::uuid>& before, int limit)
 {
     return db::read_all<purchase>(
-        tx.exec(select_purchases, b.name, rights.changes_all, b.courses, before, limit));
+        tx.exec(select_purchases, app.name, rights.changes_all, app.courses, before, limit));
 }
 
 std::optional<base::uuid> request_gift_purchase(
-    db::transaction& tx, const bot& b, const rule& r, const occasion& o, const gift& g)
+    db::transaction& tx, const bot& app, const rule& r, const occasion& o, const gift& g)
 {
-    const auto purchase_id = add_purchase(tx, b, r, o, g, purchase_state::requested);
+    const auto purchase_id = add_purchase(tx, app, r, o, g, purchase_state::requested);
     if (!purchase_id)
         return std::nullopt;
-    const events::gift_requested e{*purchase_id, b.name, r.channel ? std::nullopt : o.user_id, r.channel,
+    const events::gift_requested e{*purchase_id, app.name, r.channel ? std::nullopt : o.user_id, r.channel,
         g.gift_id, g.stars, r.text.empty() ? std::nullopt : std::optional(r.text)};
     outbox::add(tx, "rewards", e);
     return purchase_id;
 }
 
-std::vector<base::uuid> send_gifts(db::transaction& tx, const site::actor& by, const bot& b,
+std::vector<base::uuid> send_gifts(db::transaction& tx, const site::actor& by, const bot& app,
     std::int64_t max_stars_per_day, const approval& a)
 {
-    const auto s = load_input_for_approval(tx, b, max_stars_per_day, a);
+    const auto s = load_input_for_approval(tx, app, max_stars_per_day, a);
     std::vector<base::uuid> out;
     std::int64_t stars = 0;
     for (const auto& d : plan_gifts(s.snapshot, s.spent, s.rules, s.occasions).decisions) {
         if (d.skip_reason)
             throw skip_reason_to_error(*d.skip_reason);
         if (const auto purchase_id =
-                request_gift_purchase(tx, b, s.rules[0], s.occasions[d.occasion], d.chosen_gift.value()))
+                request_gift_purchase(tx, app, s.rules[0], s.occasions[d.occasion], d.chosen_gift.value()))
         {
             out.push_back(*purchase_id);
             stars += d.chosen_gift->stars;
         }
     }
     if (!out.empty())
-        site::write_audit(tx, "rewards", by, "gift.send", bot_audit_target(b), nullptr,
+        site::write_audit(tx, "rewards", by, "gift.send", bot_audit_target(app), nullptr,
             {{"purchases", site::json_of(out)}, {"stars", stars}, {"rule_id", site::json_of(a.rule_id)}});
     return out;
 }
 
-std::int64_t skip_gifts(db::transaction& tx, const site::actor& by, const bot& b, const approval& a)
+std::int64_t skip_gifts(db::transaction& tx, const site::actor& by, const bot& app, const approval& a)
 {
-    const auto s = load_input_for_approval(tx, b, 0, a);
+    const auto s = load_input_for_approval(tx, app, 0, a);
     std::int64_t n = 0;
     for (const auto& d : plan_gifts(s.snapshot, s.spent, s.rules, s.occasions).decisions)
-        if (add_purchase(tx, b, s.rules[0], s.occasions[d.occasion], {}, purchase_state::skipped))
+        if (add_purchase(tx, app, s.rules[0], s.occasions[d.occasion], {}, purchase_state::skipped))
             ++n;
     if (n > 0)
-        site::write_audit(tx, "rewards", by, "gift.skip", bot_audit_target(b), nullptr, {{"occasions", n}});
+        site::write_audit(tx, "rewards", by, "gift.skip", bot_audit_target(app), nullptr, {{"occasions", n}});
     return n;
 }
 
-std::vector<purchase_outcome> record_purchase_outcomes(db::transaction& tx, const bot& b)
+std::vector<purchase_outcome> record_purchase_outcomes(db::transaction& tx, const bot& app)
 {
-    auto out = db::read_all<purchase_outcome>(tx.exec(update_outcomes, b.name));
-    for (const auto& row : tx.exec(update_undelivered, b.name))
+    auto out = db::read_all<purchase_outcome>(tx.exec(update_outcomes, app.name));
+    for (const auto& row : tx.exec(update_undelivered, app.name))
         out.push_back(db::read<purchase_outcome>(row));
     return out;
 }

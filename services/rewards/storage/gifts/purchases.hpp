@@ -54,13 +54,13 @@ BOOST_DESCRIBE_STRUCT(purchase, (),
         requested_at))
 
 // The newest first. Purchases for courses that the bot no longer serves are excluded, unless `permissions` covers all.
-std::vector<purchase> list_purchases(db::transaction& tx, const site::staff_rights& rights, const bot& b,
+std::vector<purchase> list_purchases(db::transaction& tx, const site::staff_rights& rights, const bot& app,
     const std::optional<base::uuid>& before, int limit);
 
 // Asks telegram-bot for a gift that plan_gifts() has decided on. Returns nullopt if another bot has just served the
 // occasion.
 std::optional<base::uuid> request_gift_purchase(
-    db::transaction& tx, const bot& b, const rule& r, const occasion& o, const gift& g);
+    db::transaction& tx, const bot& app, const rule& r, const occasion& o, const gift& g);
 
 // What an author agrees to: for this occasion this gift, at the price that the author saw.
 struct gift_selection
@@ -81,12 +81,12 @@ struct approval
 // Buys all selected gifts, or none. Occasions that are closed already are excluded, so a second press gives nothing
 // more. Returns the purchases' ids. Throws request_error naming "gifts": outdated with the reason's sentence, or
 // invalid_value; not_found naming "rule_id".
-std::vector<base::uuid> send_gifts(db::transaction& tx, const site::actor& by, const bot& b,
+std::vector<base::uuid> send_gifts(db::transaction& tx, const site::actor& by, const bot& app,
     std::int64_t max_stars_per_day, const approval& a);
 
 // Closes the selected occasions without a gift. Returns how many were open. Throws as send_gifts() does, but no
 // conflict.
-std::int64_t skip_gifts(db::transaction& tx, const site::actor& by, const bot& b, const approval& a);
+std::int64_t skip_gifts(db::transaction& tx, const site::actor& by, const bot& app, const approval& a);
 
 // A purchase whose state has changed.
 struct purchase_outcome
@@ -98,6 +98,6 @@ struct purchase_outcome
 };
 
 // Takes the outcomes from telegram.v_gift_calls. The caller has locked the bot.
-std::vector<purchase_outcome> record_purchase_outcomes(db::transaction& tx, const bot& b);
+std::vector<purchase_outcome> record_purchase_outcomes(db::transaction& tx, const bot& app);
 
 } // namespace coursegate::rewards::gifts

@@ -47,30 +47,30 @@ constexpr db::statement update_waiting{"gifts.update_waiting", R"(
     update rewards.gift_bots set courses = $2, pending_certificate_gift_prices = $3, pending_new_gift_prices = $4, approval_pending_since = $5
     where bot = $1 and (courses, pending_certificate_gift_prices, pending_new_gift_prices, approval_pending_since) is distinct from ($2, $3, $4, $5))"};
 
-void notify_bot_manager(db::transaction& tx, const bot& b, const base::uuid& user_id,
+void notify_bot_manager(db::transaction& tx, const bot& app, const base::uuid& user_id,
     const std::string& deduplication_key, std::string_view heading, texts::phrase text,
     const std::string& path, bool is_urgent = false)
 {
-    text.values["bot"] = b.username;
-    events::notification_requested n(events::sender::school(), user_id,
-        "gifts/" + b.name + "/" + deduplication_key, heading, text.text, text.values);
-    n.set_link(path, say("View gifts"));
-    n.urgent = is_urgent;
-    outbox::add(tx, "rewards", n);
+    text.values["bot"] = app.username;
+    events::notification_requested notification(events::sender::school(), user_id,
+        "gifts/" + app.name + "/" + deduplication_key, heading, text.text, text.values);
+    notification.set_link(path, say("View gifts"));
+    notification.urgent = is_urgent;
+    outbox::add(tx, "rewards", notification);
 }
 
-void stop_rule(db::transaction& tx, const bot& b, const base::uuid& rule_id, const std::string& code)
+void stop_rule(db::transaction& tx, const bot& app, const base::uuid& rule_id, const std::string& code)
 {
     for (const auto& row : tx.exec(update_stopped, rule_id, code))
         if (const auto author_id = db::get_optional<base::uuid>(row, "author_id"))
-            notify_bot_manager(tx, b, *author_id, "stopped/" + base::to_string(base::new_uuid()),
+            notify_bot_manager(tx, app, *author_id, "stopped/" + base::to_string(base::new_uuid()),
                 say("A gift rule for @{bot} has stopped"), describe_skip_reason({code}),
                 "/admin/gifts/rules/" + base::to_string(rule_id), true);
 }
 
-void stop_failing_rules(db::transaction& tx, const bot& b)
+void stop_failing_rules(db::transaction& tx, const bot& app)
 {
-    for (const auto& o : record_purchase_outcomes(tx, b)) {
+    for (const auto& o : record_purchase_outcomes(tx, app)) {
         if (!o.rule_id || !o.was_asked || o.state == purchase_state::done)
             continue;
         const auto code =
@@ -78,26 +78,26 @@ void stop_failing_rules(db::transaction& tx, const bot& b)
                 ? "unknown"
                 : db::get_first<std::string>(tx.exec(select_third_refusal, *o.rule_id), "reason");
         if (code)
-            stop_rule(tx, b, *o.rule_id, *code);
+            stop_rule(tx, app, *o.rule_id, *code);
     }
-    for (const auto& r : list_rules(tx, b))
-        if (!r.requires_approval && !r.stop_reason && !may_spend_stars(tx, r.author_id.value(), b))
-            stop_rule(tx, b, r.rule_id, "not_your_stars");
+    for (const auto& r : list_rules(tx, app))
+        if (!r.requires_approval && !r.stop_reason && !may_spend_stars(tx, r.author_id.value(), app))
+            stop_rule(tx, app, r.rule_id, "not_your_stars");
 }
 
-void notify_new_gifts(db::transaction& tx, const bot& b)
+void notify_new_gifts(db::transaction& tx, const bot& app)
 {
-    for (const auto& g : record_catalog_changes(tx, b))
-        for (const auto& user_id : list_catalog_watchers(tx, b))
-            if (may_spend_stars(tx, user_id, b))
-                notify_bot_manager(tx, b, user_id, "new/" + g.gift_id, say("New Telegram gift available"),
+    for (const auto& g : record_catalog_changes(tx, app))
+        for (const auto& user_id : list_catalog_watchers(tx, app))
+            if (may_spend_stars(tx, user_id, app))
+                notify_bot_manager(tx, app, user_id, "new/" + g.gift_id, say("New Telegram gift available"),
                     {say("The bot @{bot} can now send {gift} for {stars} ⭐."),
                         {{"gift", g.emoji}, {"stars", std::to_string(g.stars)}}},
-                    "/admin/gifts?bot=" + b.name);
+                    "/admin/gifts?bot=" + app.name);
 }
 
 // Once for each time that the Stars fall below the mark.
-void notify_low_balance(db::transaction& tx, const bot& b, const planner_input& s)
+void notify_low_balance(db::transaction& tx, const bot& app, const planner_input& s)
 {
     for (const auto& r : s.rules) {
         const auto left = spendable_stars(s.snapshot, s.spent, r);
@@ -107,40 +107,41 @@ void notify_low_balance(db::transaction& tx, const bot& b, const planner_input& 
         // Open purchases may be counted twice for a moment, so they neither begin nor end the warning.
         const bool is_low = *left < low_balance_gift_count * cheapest->stars;
         if (s.spent.pending_stars() > 0 || tx.exec(update_low_balance, r.rule_id, is_low).empty() ||
-            !is_low || !may_spend_stars(tx, *r.author_id, b))
+            !is_low || !may_spend_stars(tx, *r.author_id, app))
             continue;
-        notify_bot_manager(tx, b, *r.author_id, "low/" + base::to_iso8601(s.snapshot.now),
+        notify_bot_manager(tx, app, *r.author_id, "low/" + base::to_iso8601(s.snapshot.now),
             say("@{bot} is running low on Stars"),
             {say("Your gift rule has {allowed} ⭐ left to spend, and a gift costs {needed} ⭐."),
                 {{"allowed", std::to_string(*left)}, {"needed", std::to_string(cheapest->stars)}}},
-            "/admin/gifts?bot=" + b.name);
+            "/admin/gifts?bot=" + app.name);
     }
 }
 
 // Asks students, once per bot, to start the bot so that it can send their gift.
 void invite_students_to_bot(
-    db::transaction& tx, const bot& b, const std::map<base::uuid, std::int64_t>& course_of_student)
+    db::transaction& tx, const bot& app, const std::map<base::uuid, std::int64_t>& course_of_student)
 {
     std::vector<base::uuid> students;
     for (const auto& [user_id, course_id] : course_of_student)
         students.push_back(user_id);
     if (students.empty())
         return;
-    for (const auto& user_id : db::column<base::uuid>(tx.exec(insert_invited, b.name, students), "user_id")) {
-        events::notification_requested n(events::sender::course(course_of_student.at(user_id)), user_id,
-            "gifts/" + b.name + "/open", say("The school would like to send you a gift"),
+    for (const auto& user_id : db::column<base::uuid>(tx.exec(insert_invited, app.name, students), "user_id"))
+    {
+        events::notification_requested notification(events::sender::course(course_of_student.at(user_id)),
+            user_id, "gifts/" + app.name + "/open", say("The school would like to send you a gift"),
             say("You have earned a Telegram gift for completing the course. Link Telegram in your "
                 "profile, then open @{bot} and tap “Start”."),
-            {{"bot", b.username}});
-        n.set_link("/profile", say("Go to profile"));
-        n.course_id = course_of_student.at(user_id);
-        outbox::add(tx, "rewards", n);
+            {{"bot", app.username}});
+        notification.set_link("/profile", say("Go to profile"));
+        notification.course_id = course_of_student.at(user_id);
+        outbox::add(tx, "rewards", notification);
     }
 }
 
-void execute_gift_plan(db::transaction& tx, const bot& b, const planner_input& s)
+void execute_gift_plan(db::transaction& tx, const bot& app, const planner_input& s)
 {
-    const auto in_progress = db::column<base::uuid>(tx.exec(select_busy_rules, b.name), "rule_id");
+    const auto in_progress = db::column<base::uuid>(tx.exec(select_busy_rules, app.name), "rule_id");
     std::set<base::uuid> busy(in_progress.begin(), in_progress.end());
     std::map<base::uuid, std::int64_t> strangers;
     std::vector<std::int64_t> pending_certificate_gift_prices, pending_new_gift_prices;
@@ -159,10 +160,10 @@ void execute_gift_plan(db::transaction& tx, const bot& b, const planner_input& s
             approval_pending_since = std::min(o.at, approval_pending_since.value_or(o.at));
         }
         else if (busy.insert(r.rule_id).second)
-            request_gift_purchase(tx, b, r, o, d.chosen_gift.value());
+            request_gift_purchase(tx, app, r, o, d.chosen_gift.value());
     }
-    invite_students_to_bot(tx, b, strangers);
-    tx.exec(update_waiting, b.name, b.courses, pending_certificate_gift_prices, pending_new_gift_prices,
+    invite_students_to_bot(tx, app, strangers);
+    tx.exec(update_waiting, app.name, app.courses, pending_certificate_gift_prices, pending_new_gift_prices,
         approval_pending_since);
 }
 
@@ -173,15 +174,15 @@ void wake_worker(db::transaction& tx)
     tx.wake_after_commit(std::string(worker_topic));
 }
 
-void process_bot_gifts(db::transaction& tx, const bot& b, std::int64_t max_stars_per_day)
+void process_bot_gifts(db::transaction& tx, const bot& app, std::int64_t max_stars_per_day)
 {
-    lock_bot(tx, b);
-    notify_new_gifts(tx, b);
+    lock_bot(tx, app);
+    notify_new_gifts(tx, app);
     // Outcomes come before the balance: a call that ends between the two reads counts twice, never not at all.
-    stop_failing_rules(tx, b);
-    const auto s = load_planner_input(tx, b, max_stars_per_day);
-    execute_gift_plan(tx, b, s);
-    notify_low_balance(tx, b, s);
+    stop_failing_rules(tx, app);
+    const auto s = load_planner_input(tx, app, max_stars_per_day);
+    execute_gift_plan(tx, app, s);
+    notify_low_balance(tx, app, s);
 }
 
 } // namespace coursegate::rewards::gifts

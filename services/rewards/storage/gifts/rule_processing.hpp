@@ -16,6 +16,6 @@ void wake_worker(db::transaction& tx);
 // Locks the bot, records its catalog and its purchases' outcomes, stops rules that fail, lets automatic rules buy,
 // notifies people, and saves pending gifts for Today. An automatic rule has one purchase in progress at a time, so
 // that it can be stopped after any. A crash before COMMIT leaves all of this to the next pass.
-void process_bot_gifts(db::transaction& tx, const bot& b, std::int64_t max_stars_per_day);
+void process_bot_gifts(db::transaction& tx, const bot& app, std::int64_t max_stars_per_day);
 
 } // namespace coursegate::rewards::gifts

@@ -75,9 +75,9 @@ std::string normalize_channel_name(std::string text)
 
 } // namespace
 
-std::vector<rule> list_rules(db::transaction& tx, const bot& b)
+std::vector<rule> list_rules(db::transaction& tx, const bot& app)
 {
-    return db::read_all<rule>(tx.exec(select_rules, b.name));
+    return db::read_all<rule>(tx.exec(select_rules, app.name));
 }
 
 std::pair<bot, rule> load_own_rule(
@@ -90,11 +90,11 @@ std::pair<bot, rule> load_own_rule(
     throw site::not_found("Rule not found.", "id");
 }
 
-rule validate_rule(rule r, const bot& b)
+rule validate_rule(rule r, const bot& app)
 {
-    r.bot = b.name;
+    r.bot = app.name;
     site::validate_one_of(r.occasion, "occasion", {on_certificate, on_new_gift});
-    if (r.course_id && std::ranges::count(b.courses, *r.course_id) == 0)
+    if (r.course_id && std::ranges::count(app.courses, *r.course_id) == 0)
         throw invalid_field_error("course_id", say("This bot is not connected to that course."));
     if (r.gift_id)
         r.gift_id = site::validate_key(*r.gift_id, "gift_id", 32);
@@ -120,31 +120,31 @@ rule validate_rule(rule r, const bot& b)
     return r;
 }
 
-rule save_rule(db::transaction& tx, const site::actor& by, const bot& b, const rule& r)
+rule save_rule(db::transaction& tx, const site::actor& by, const bot& app, const rule& r)
 {
     if (r.rule_id.is_nil())
         throw site::invalid("id", "The ID must not be all zeros.");
-    lock_bot(tx, b);
+    lock_bot(tx, app);
     const auto before = find_rule(tx, r.rule_id);
-    if (!before && std::ssize(list_rules(tx, b)) >= max_rules)
+    if (!before && std::ssize(list_rules(tx, app)) >= max_rules)
         throw site::limit_reached(
             "bot", {std::string(say("A bot can have up to {max} rules. Delete one first.")),
                        {{"max", std::to_string(max_rules)}}});
-    const auto saved = db::read_first<rule>(tx.exec(upsert_rule, r.rule_id, b.name, r.occasion, r.course_id,
+    const auto saved = db::read_first<rule>(tx.exec(upsert_rule, r.rule_id, app.name, r.occasion, r.course_id,
         r.gift_id, r.min_price_stars, r.max_price_stars, r.min_supply, r.max_supply, r.channel, r.text,
         r.max_stars_per_day, r.max_gifts_per_person, r.max_total_stars, r.author_id));
     if (!saved)
         throw site::not_found("Rule not found.", "id");
-    site::write_audit(tx, "rewards", by, "gift.rule_save", bot_audit_target(b), site::json_of(before),
+    site::write_audit(tx, "rewards", by, "gift.rule_save", bot_audit_target(app), site::json_of(before),
         site::json_of(*saved));
     wake_worker(tx);
     return *saved;
 }
 
 void set_requires_approval(
-    db::transaction& tx, const site::actor& by, const bot& b, const rule& seen, bool requires_approval)
+    db::transaction& tx, const site::actor& by, const bot& app, const rule& seen, bool requires_approval)
 {
-    lock_bot(tx, b);
+    lock_bot(tx, app);
     const auto before = find_rule(tx, seen.rule_id);
     if (!before || before->version != seen.version)
         throw invalid_field_error(
@@ -155,16 +155,17 @@ void set_requires_approval(
     const auto changed =
         db::read<rule>(tx.exec(update_asking, seen.rule_id, requires_approval, seen.author_id)[0]);
     site::write_audit(tx, "rewards", by,
-        requires_approval ? "gift.rule_require_approval" : "gift.rule_automatic", bot_audit_target(b),
+        requires_approval ? "gift.rule_require_approval" : "gift.rule_automatic", bot_audit_target(app),
         site::json_of(before), site::json_of(changed));
     wake_worker(tx);
 }
 
-void delete_rule(db::transaction& tx, const site::actor& by, const bot& b, const rule& r)
+void delete_rule(db::transaction& tx, const site::actor& by, const bot& app, const rule& r)
 {
-    lock_bot(tx, b);
+    lock_bot(tx, app);
     tx.exec(remove_rule, r.rule_id);
-    site::write_audit(tx, "rewards", by, "gift.rule_delete", bot_audit_target(b), site::json_of(r), nullptr);
+    site::write_audit(
+        tx, "rewards", by, "gift.rule_delete", bot_audit_target(app), site::json_of(r), nullptr);
     wake_worker(tx);
 }
 

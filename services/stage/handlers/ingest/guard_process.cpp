@@ -57,8 +57,8 @@ async::task<void> exit_on_failure(async::task<void> work, const char* settings)
 try {
     co_await std::move(work);
 }
-catch (const std::exception& e) {
-    log::error("the RTMP guard cannot start", {{"settings", settings}, {"error", e.what()}});
+catch (const std::exception& error) {
+    log::error("the RTMP guard cannot start", {{"settings", settings}, {"error", error.what()}});
     exit_guard(EXIT_FAILURE);
 }
 

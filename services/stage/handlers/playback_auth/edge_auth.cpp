@@ -99,10 +99,10 @@ private:
         try {
             co_await batches_.add(q);
         }
-        catch (const std::exception& e) {
+        catch (const std::exception& error) {
             if (!is_failing_ && !daemon_.background().is_closing())
                 log::warning("playback authorization is unavailable; edge servers are using cached results",
-                    {{"error", e.what()}});
+                    {{"error", error.what()}});
             is_failing_ = is_late_ = true;
         }
         --pending_;

@@ -66,14 +66,14 @@ bool notify_audience_batch(db::transaction& tx)
         if (g.is_there)
             continue;
         const auto id = base::to_string(g.show_id);
-        events::notification_requested n(events::sender::course_update(g.course_id, !g.is_unasked), g.user_id,
-            "stream_began/" + id + "/" + base::to_iso8601(g.started_at), say("We are live: “{title}”"),
-            say("The stream has started. Join now."), {{"title", g.title}});
-        n.topic = "streams";
-        n.set_link("/live/" + id, say("Watch"));
-        n.course_id = g.course_id;
-        n.until = base::now() + std::chrono::minutes(30);
-        outbox::add(tx, "stage", n);
+        events::notification_requested notification(events::sender::course_update(g.course_id, !g.is_unasked),
+            g.user_id, "stream_began/" + id + "/" + base::to_iso8601(g.started_at),
+            say("We are live: “{title}”"), say("The stream has started. Join now."), {{"title", g.title}});
+        notification.topic = "streams";
+        notification.set_link("/live/" + id, say("Watch"));
+        notification.course_id = g.course_id;
+        notification.until = base::now() + std::chrono::minutes(30);
+        outbox::add(tx, "stage", notification);
     }
     return !guests.empty();
 }

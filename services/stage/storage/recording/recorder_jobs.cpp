@@ -106,12 +106,12 @@ void notify_recording_staff(db::transaction& tx, const stream& s, const std::str
     for (const auto& user_id :
         db::column<base::uuid>(tx.exec(select_recording_staff, s.course_id), "user_id"))
     {
-        events::notification_requested n(
+        events::notification_requested notification(
             events::sender::school(), user_id, deduplication_key, heading, text, {{"title", s.title}});
-        n.times = times;
-        n.course_id = s.course_id;
-        n.set_link(s.studio_path() + "/recording", say("Go to recording"));
-        outbox::add(tx, "stage", n);
+        notification.times = times;
+        notification.course_id = s.course_id;
+        notification.set_link(s.studio_path() + "/recording", say("Go to recording"));
+        outbox::add(tx, "stage", notification);
     }
 }
 
@@ -178,15 +178,15 @@ bool notify_recording_ready(db::transaction& tx)
         if (!s)
             break;
         last = db::get<base::uuid>(row, "user_id");
-        events::notification_requested n(
+        events::notification_requested notification(
             events::sender::course_update(s->course_id, !db::get<bool>(row, "is_unasked")), *last,
             deduplication_key, heading, say("You can watch it until {ends}."), {{"title", s->title}});
-        n.until = n.times["ends"] = db::get<base::time_point>(row, "until");
-        n.topic = "streams";
-        n.time_zone = s->time_zone;
-        n.course_id = s->course_id;
-        n.set_link(s->viewer_page_path(), say("Watch recording"));
-        outbox::add(tx, "stage", n);
+        notification.until = notification.times["ends"] = db::get<base::time_point>(row, "until");
+        notification.topic = "streams";
+        notification.time_zone = s->time_zone;
+        notification.course_id = s->course_id;
+        notification.set_link(s->viewer_page_path(), say("Watch recording"));
+        outbox::add(tx, "stage", notification);
     }
     if (s && s->is_over() && !last)
         notify_recording_staff(tx, *s, deduplication_key + "/staff", heading,

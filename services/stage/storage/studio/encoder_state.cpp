@@ -73,18 +73,19 @@ void notify_signal_loss(db::transaction& tx)
     for (const auto& row : tx.exec(mark_signal_loss_notified)) {
         const auto show_id = db::get<std::string>(row, "show_id");
         const auto since = db::get<base::time_point>(row, "state_since");
-        events::notification_requested n(events::sender::school(), db::get<base::uuid>(row, "user_id"),
+        events::notification_requested notification(events::sender::school(),
+            db::get<base::uuid>(row, "user_id"),
             "stream-interrupted/" + show_id + "/" + base::to_iso8601(since),
             say("Video signal lost: {title}"),
             say("“{title}” lost its video signal {when}, and viewers are waiting. Start streaming again, "
                 "or end the stream in the studio."),
             {{"title", db::get<std::string>(row, "title")}});
-        n.times = {{"when", since}};
-        n.set_link("/admin/events/" + show_id + "/live", say("Go to studio"));
-        n.course_id = db::get<std::int64_t>(row, "course_id");
-        n.urgent = true;
-        n.until = since + std::chrono::minutes(30);
-        outbox::add(tx, "stage", n);
+        notification.times = {{"when", since}};
+        notification.set_link("/admin/events/" + show_id + "/live", say("Go to studio"));
+        notification.course_id = db::get<std::int64_t>(row, "course_id");
+        notification.urgent = true;
+        notification.until = since + std::chrono::minutes(30);
+        outbox::add(tx, "stage", notification);
     }
 }
 

@@ -22,10 +22,11 @@ struct audience_options
     int without_account = 0;
 };
 
-async::task<response> show_audience_picker(bot_context& ctx, const update_context& t, std::int64_t course_id)
+async::task<response> show_audience_picker(
+    bot_context& ctx, const update_context& update, std::int64_t course_id)
 {
-    if (!can_message_students(t, course_id))
-        co_return permission_denied_reply(t);
+    if (!can_message_students(update, course_id))
+        co_return permission_denied_reply(update);
     const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         audience_options out;
         out.course_title =
@@ -39,7 +40,7 @@ async::task<response> show_audience_picker(bot_context& ctx, const update_contex
         out.without_account = count_students_without_account(tx, {course_id});
         return out;
     });
-    const auto& v = t.tr;
+    const auto& v = update.tr;
     const auto course = std::to_string(course_id);
     message m;
     m.html = "<b>" + escape_truncated(found.course_title, 120) + "</b>\n" +
@@ -52,48 +53,49 @@ async::task<response> show_audience_picker(bot_context& ctx, const update_contex
         {callback_button(v.text(say("Have not passed a lesson…")), "cast_unpassed_" + course + "_0")});
     append_without_account(m, ctx, v, found.without_account, {course_id});
     m.rows.push_back({callback_button(v.text(say("Cancel")), "staff_never")});
-    co_return response::edit_or_send(t, std::move(m));
+    co_return response::edit_or_send(update, std::move(m));
 }
 
 } // namespace
 
-bool can_message_students(const update_context& t, std::int64_t course_id)
+bool can_message_students(const update_context& update, std::int64_t course_id)
 {
-    return staff_permissions(t).can_edit(course_id) && t.bot.serves_course(course_id);
+    return staff_permissions(update).can_edit(course_id) && update.bot.serves_course(course_id);
 }
 
-response permission_denied_reply(const update_context& t)
+response permission_denied_reply(const update_context& update)
 {
-    return response::edit_or_send(t, gateway_error_message(t.tr, "forbidden"));
+    return response::edit_or_send(update, gateway_error_message(update.tr, "forbidden"));
 }
 
-std::string audience_title(const texts::localizer& v, const audience& a, const std::string& lesson)
+std::string audience_title(const texts::localizer& localizer, const audience& a, const std::string& lesson)
 {
     if (a.who == audience::kind::one)
-        return v.text(say("One student"));
+        return localizer.text(say("One student"));
     auto named = audience_in_courses(a, {});
     if (!lesson.empty())
         named.parts.front().title = truncate_text(lesson, 80);
-    return site::describe_audience(v, named);
+    return site::describe_audience(localizer, named);
 }
 
-std::string audience_title(const texts::localizer& v, const broadcast& b)
+std::string audience_title(const texts::localizer& localizer, const broadcast& b)
 {
-    return b.filter ? site::describe_audience(v, *b.filter) : audience_title(v, b.to);
+    return b.filter ? site::describe_audience(localizer, *b.filter) : audience_title(localizer, b.to);
 }
 
 async::task<response> show_course_picker(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
     if (const auto chosen = pressed.number_at(2); chosen != 0)
-        co_return co_await show_audience_picker(ctx, t, chosen);
-    const auto rights = staff_permissions(t);
+        co_return co_await show_audience_picker(ctx, update, chosen);
+    const auto rights = staff_permissions(update);
     auto all = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return site::course_titles(tx, rights.editable_courses()); });
-    std::erase_if(all, [&](const site::course_title& c) { return !can_message_students(t, c.course_id); });
+    std::erase_if(
+        all, [&](const site::course_title& c) { return !can_message_students(update, c.course_id); });
     if (all.size() == 1)
-        co_return co_await show_audience_picker(ctx, t, all.front().course_id);
-    const auto& v = t.tr;
+        co_return co_await show_audience_picker(ctx, update, all.front().course_id);
+    const auto& v = update.tr;
     message m;
     m.html = all.empty() ? v.text(say("You do not have permission to message students in any course."))
                          : v.text(say("Select the course whose students you want to message."));
@@ -106,21 +108,21 @@ async::task<response> show_course_picker(
         !pages.empty())
         m.rows.push_back(std::move(pages));
     m.rows.push_back({callback_button(v.text(say("Cancel")), "staff_never")});
-    co_return response::edit_or_send(t, std::move(m));
+    co_return response::edit_or_send(update, std::move(m));
 }
 
 async::task<response> show_lesson_picker(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
     const auto which = pressed.string_at(1);
     const auto course_id = pressed.number_at(2);
-    if (!can_message_students(t, course_id))
-        co_return permission_denied_reply(t);
+    if (!can_message_students(update, course_id))
+        co_return permission_denied_reply(update);
     auto lessons = co_await ctx.db.transact(
         [&](db::transaction& tx) { return courses::load_course_lessons(tx, course_id); });
     std::erase_if(lessons, [](const courses::lesson& l) { return l.is_removed || l.gradable_steps == 0; });
 
-    const auto& v = t.tr;
+    const auto& v = update.tr;
     const auto course = std::to_string(course_id);
     const auto here = paginate(lessons.size(), pressed.number_at(3) + 1);
     message m;
@@ -129,7 +131,7 @@ async::task<response> show_lesson_picker(
         m.rows.push_back({callback_button(truncate_text(lessons[i].name(), 60),
             "cast_to_" + course + "_" + which + "_" + std::to_string(lessons[i].id))});
     m.rows.push_back(pagination_row(v, here, "cast_" + which + "_" + course + "_", "cast_new_" + course));
-    co_return response::edit_or_send(t, std::move(m));
+    co_return response::edit_or_send(update, std::move(m));
 }
 
 } // namespace coursegate::telegram_bot

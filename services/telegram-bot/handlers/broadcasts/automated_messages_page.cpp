@@ -27,9 +27,9 @@ struct rejected_form
 };
 
 nlohmann::json automated_message_section(db::transaction& tx, const bot_context& ctx,
-    const texts::localizer& v, automated_message a, const rejected_form& sent)
+    const texts::localizer& localizer, automated_message a, const rejected_form& sent)
 {
-    const auto b = as_broadcast(ctx, a, v.language());
+    const auto b = as_broadcast(ctx, a, localizer.language());
     const bool was_sent = sent.values.occasion == base::name_of(a.who);
     auto out = site::json_of(was_sent ? sent.values
                                       : automated_message_input{std::string(base::name_of(a.who)), b.subject,
@@ -37,12 +37,12 @@ nlohmann::json automated_message_section(db::transaction& tx, const bot_context&
     if (was_sent)
         out["wrong"][sent.error.field] = sent.error.sentence;
     const auto found = preview_broadcast(tx, b, available_transports(ctx));
-    out["audience"] = audience_title(v, b.to);
+    out["audience"] = audience_title(localizer, b.to);
     out["is_enabled"] = a.is_enabled;
     out["reach"] = found.reach.reachable() + found.reach.limited > 0
-                       ? format_recipient_counts(v, b.to, found.reach)
+                       ? format_recipient_counts(localizer, b.to, found.reach)
                        : "";
-    out["would_go"] = v.plural(texts::say("If enabled, this would be sent to {n} student now."),
+    out["would_go"] = localizer.plural(texts::say("If enabled, this would be sent to {n} student now."),
         texts::say("If enabled, this would be sent to {n} students now."), found.reach.reachable());
     out["reply_to"] = found.example.reply_to;
     return out;

@@ -220,8 +220,8 @@ struct broadcaster::impl
         catch (const base::dependency_down&) {
             throw;
         }
-        catch (const std::exception& e) {
-            log::error("could not process broadcast", {{"broadcast_id", id}, {"error", e.what()}});
+        catch (const std::exception& error) {
+            log::error("could not process broadcast", {{"broadcast_id", id}, {"error", error.what()}});
         }
         co_return step{};
     }

@@ -28,68 +28,70 @@ std::string lesson_title(const std::vector<courses::lesson>& all, std::int64_t i
     return found == all.end() ? std::to_string(id) : found->name();
 }
 
-response text_prompt(const update_context& t, std::int64_t course_id, const audience& to)
+response text_prompt(const update_context& update, std::int64_t course_id, const audience& to)
 {
     message m;
-    m.html =
-        t.tr.text(say("Enter your message. You can use Markdown. You will see a preview before it is sent."));
+    m.html = update.tr.text(
+        say("Enter your message. You can use Markdown. You will see a preview before it is sent."));
     if (is_automation_trigger(to.who))
-        m.rows.push_back({callback_button("📝 " + t.tr.text(say("Use message template")),
+        m.rows.push_back({callback_button("📝 " + update.tr.text(say("Use message template")),
             "cast_ready_" + std::to_string(course_id) + "_" + to_string(to))});
-    m.rows.push_back({callback_button(t.tr.text(say("Cancel")), "staff_never")});
-    auto out = response::edit_or_send(t, std::move(m));
+    m.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
+    auto out = response::edit_or_send(update, std::move(m));
     nlohmann::json known;
     known["course"] = course_id;
     known["to"] = to_string(to);
-    await_input(out, t, "cast.text", known.dump());
+    await_input(out, update, "cast.text", known.dump());
     return out;
 }
 
 // "cast_to_<course>_<audience>"
-async::task<response> prompt_for_text(bot_context&, const update_context& t, const callback_args& pressed)
+async::task<response> prompt_for_text(
+    bot_context&, const update_context& update, const callback_args& pressed)
 {
     const auto course_id = pressed.number_at(2);
     const auto number = pressed.string_at(4);
     const auto to = parse_audience(pressed.string_at(3) + (number.empty() ? "" : "_" + number));
-    if (!to || to->who == audience::kind::one || !can_message_students(t, course_id))
-        co_return permission_denied_reply(t);
-    co_return text_prompt(t, course_id, *to);
+    if (!to || to->who == audience::kind::one || !can_message_students(update, course_id))
+        co_return permission_denied_reply(update);
+    co_return text_prompt(update, course_id, *to);
 }
 
 async::task<std::optional<broadcast>> load_selected_broadcast(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
     const auto id = pressed.uuid_at(2);
     if (!id)
         co_return std::nullopt;
     auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return staff_permissions(t).sees_all || has_rights_for_broadcast(tx, t.account->user_id, *id)
+        return staff_permissions(update).sees_all ||
+                       has_rights_for_broadcast(tx, update.account->user_id, *id)
                    ? find_broadcast(tx, *id)
                    : std::nullopt;
     });
     if (found &&
-        !std::ranges::all_of(found->courses, [&](auto c) { return staff_permissions(t).can_view(c); }))
+        !std::ranges::all_of(found->courses, [&](auto c) { return staff_permissions(update).can_view(c); }))
         found.reset();
     co_return found;
 }
 
 // The broadcast was drafted by this person in this bot; it may have been sent since.
-bool is_own_draft(const update_context& t, const std::optional<broadcast>& b)
+bool is_own_draft(const update_context& update, const std::optional<broadcast>& b)
 {
-    return b && b->bot == t.bot.name && b->written_by == t.account->user_id &&
-           can_message_students(t, b->courses.front());
+    return b && b->bot == update.bot.name && b->written_by == update.account->user_id &&
+           can_message_students(update, b->courses.front());
 }
 
-site::actor audit_actor(const update_context& t)
+site::actor audit_actor(const update_context& update)
 {
     site::actor out;
-    out.who = "user/" + base::to_string(t.account->user_id);
+    out.who = "user/" + base::to_string(update.account->user_id);
     out.through = "telegram-bot";
     return out;
 }
 
 broadcast new_draft(
-    const update_context& t, std::int64_t course_id, const audience& to, message_content content)
+    const update_context& update, std::int64_t course_id, const audience& to, message_content content)
 {
     broadcast out;
     out.id = base::new_uuid();
@@ -97,14 +99,14 @@ broadcast new_draft(
     out.to = to;
     out.subject = std::move(content.subject);
     out.text = std::move(content.text);
-    out.written_by = t.account->user_id;
-    out.bot = t.bot.name;
-    out.chat_id = t.update.chat_id;
+    out.written_by = update.account->user_id;
+    out.bot = update.bot.name;
+    out.chat_id = update.update.chat_id;
     return out;
 }
 
 // Stores the draft, and answers with two messages: the message as a recipient gets it, and the count with the buttons.
-async::task<response> save_and_preview_draft(bot_context& ctx, const update_context& t, broadcast b)
+async::task<response> save_and_preview_draft(bot_context& ctx, const update_context& update, broadcast b)
 {
     std::string lesson;
     auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
@@ -112,7 +114,7 @@ async::task<response> save_and_preview_draft(bot_context& ctx, const update_cont
             lesson = lesson_title(courses::load_course_lessons(tx, b.courses.front()), b.to.number);
         return preview_broadcast(tx, b, available_transports(ctx, b.bot));
     });
-    const auto& v = t.tr;
+    const auto& v = update.tr;
     found.example.locale = v.language();
     message ask;
     ask.html = v.text(say("This is a preview of your message.")) + "\n" +
@@ -140,95 +142,101 @@ async::task<response> save_and_preview_draft(bot_context& ctx, const update_cont
     response out(to_telegram_message(ctx, b, found.example));
     out.replies.push_back({std::move(ask)});
     out.writes.push_back([b](db::transaction& tx) { save_broadcast_draft(tx, b); });
-    clear_prompt(out, t);
+    clear_prompt(out, update);
     co_return out;
 }
 
 // "cast_ready_<course>_<audience>"
 async::task<response> use_default_message(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
     const auto to = parse_audience(pressed.string_at(3));
-    if (!to || !is_automation_trigger(to->who) || !can_message_students(t, pressed.number_at(2)))
-        co_return permission_denied_reply(t);
-    auto b = new_draft(t, pressed.number_at(2), *to, default_message(ctx.texts, to->who, t.tr.language()));
-    co_return co_await save_and_preview_draft(ctx, t, std::move(b));
+    if (!to || !is_automation_trigger(to->who) || !can_message_students(update, pressed.number_at(2)))
+        co_return permission_denied_reply(update);
+    auto b = new_draft(
+        update, pressed.number_at(2), *to, default_message(ctx.texts, to->who, update.tr.language()));
+    co_return co_await save_and_preview_draft(ctx, update, std::move(b));
 }
 
 // "cast_offer_<broadcast>": the count changes in place.
 async::task<response> toggle_marketing_flag(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    auto b = co_await load_selected_broadcast(ctx, t, pressed);
-    if (!is_own_draft(t, b))
-        co_return permission_denied_reply(t);
+    auto b = co_await load_selected_broadcast(ctx, update, pressed);
+    if (!is_own_draft(update, b))
+        co_return permission_denied_reply(update);
     if (b->state != broadcast_state::draft)
-        co_return response::edit_or_send(t, progress_message(t.tr, *b));
+        co_return response::edit_or_send(update, progress_message(update.tr, *b));
     b->is_offer = !b->is_offer;
-    auto out = co_await save_and_preview_draft(ctx, t, *b);
+    auto out = co_await save_and_preview_draft(ctx, update, *b);
     out.replies.erase(out.replies.begin());
-    out.replies.front().edits = t.update.message_id;
+    out.replies.front().edits = update.update.message_id;
     co_return out;
 }
 
 // "cast_edit_<broadcast>": the old draft is abandoned unchanged.
 async::task<response> prompt_for_rewrite(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto b = co_await load_selected_broadcast(ctx, t, pressed);
-    if (!is_own_draft(t, b))
-        co_return permission_denied_reply(t);
-    co_return text_prompt(t, b->courses.front(), b->to);
+    const auto b = co_await load_selected_broadcast(ctx, update, pressed);
+    if (!is_own_draft(update, b))
+        co_return permission_denied_reply(update);
+    co_return text_prompt(update, b->courses.front(), b->to);
 }
 
 // "cast_send_<broadcast>". A second press finds the broadcast in progress and shows its progress.
 async::task<response> confirm_and_send(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    auto b = co_await load_selected_broadcast(ctx, t, pressed);
-    if (!is_own_draft(t, b))
-        co_return permission_denied_reply(t);
+    auto b = co_await load_selected_broadcast(ctx, update, pressed);
+    if (!is_own_draft(update, b))
+        co_return permission_denied_reply(update);
     if (b->state != broadcast_state::draft)
-        co_return response::edit_or_send(t, progress_message(t.tr, *b));
+        co_return response::edit_or_send(update, progress_message(update.tr, *b));
     b->state = broadcast_state::accepted;
-    b->message_id = t.update.message_id;
-    auto out = response::edit_or_send(t, progress_message(t.tr, *b));
-    out.writes.push_back([b = *b, by = audit_actor(t)](db::transaction& tx) { start_broadcast(tx, by, b); });
+    b->message_id = update.update.message_id;
+    auto out = response::edit_or_send(update, progress_message(update.tr, *b));
+    out.writes.push_back(
+        [b = *b, by = audit_actor(update)](db::transaction& tx) { start_broadcast(tx, by, b); });
     co_return out;
 }
 
 // "cast_stop_<broadcast>"
-async::task<response> stop_sending(bot_context& ctx, const update_context& t, const callback_args& pressed)
+async::task<response> stop_sending(
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    auto b = co_await load_selected_broadcast(ctx, t, pressed);
-    if (!b || !can_stop_broadcast(staff_permissions(t), *b)) // allowed in any bot: stopping is urgent
-        co_return permission_denied_reply(t);
+    auto b = co_await load_selected_broadcast(ctx, update, pressed);
+    if (!b || !can_stop_broadcast(staff_permissions(update), *b)) // allowed in any bot: stopping is urgent
+        co_return permission_denied_reply(update);
     if (b->is_in_progress())
         b->state = broadcast_state::stopping;
-    auto out = response::edit_or_send(t, progress_message(t.tr, *b));
-    out.writes.push_back([b = *b, by = audit_actor(t)](db::transaction& tx) { stop_broadcast(tx, by, b); });
+    auto out = response::edit_or_send(update, progress_message(update.tr, *b));
+    out.writes.push_back(
+        [b = *b, by = audit_actor(update)](db::transaction& tx) { stop_broadcast(tx, by, b); });
     co_return out;
 }
 
-async::task<response> show_broadcast(bot_context& ctx, const update_context& t, const callback_args& pressed)
+async::task<response> show_broadcast(
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto b = co_await load_selected_broadcast(ctx, t, pressed);
+    const auto b = co_await load_selected_broadcast(ctx, update, pressed);
     if (!b)
-        co_return response::edit_or_send(t, gateway_error_message(t.tr, "not_found"));
-    auto out = progress_message(t.tr, *b);
-    if (b->is_in_progress() && !can_stop_broadcast(staff_permissions(t), *b))
-        out.rows = {{callback_button(t.tr.text(say("Back")), "cast_list")}}; // instead of "stop"
-    co_return response::edit_or_send(t, std::move(out));
+        co_return response::edit_or_send(update, gateway_error_message(update.tr, "not_found"));
+    auto out = progress_message(update.tr, *b);
+    if (b->is_in_progress() && !can_stop_broadcast(staff_permissions(update), *b))
+        out.rows = {{callback_button(update.tr.text(say("Back")), "cast_list")}}; // instead of "stop"
+    co_return response::edit_or_send(update, std::move(out));
 }
 
-async::task<response> show_recent_broadcasts(bot_context& ctx, const update_context& t, const callback_args&)
+async::task<response> show_recent_broadcasts(
+    bot_context& ctx, const update_context& update, const callback_args&)
 {
-    const auto rights = staff_permissions(t);
+    const auto rights = staff_permissions(update);
     const auto all = co_await ctx.db.read_once([&](db::transaction& tx) {
         return list_recent_broadcasts(
-            tx, rights.viewable_courses(), t.account->user_id, recent_broadcast_count);
+            tx, rights.viewable_courses(), update.account->user_id, recent_broadcast_count);
     });
-    const auto& v = t.tr;
+    const auto& v = update.tr;
     message m;
     m.html = "<b>" + v.text(say("Recent broadcasts")) + "</b>";
     if (all.empty())
@@ -245,7 +253,7 @@ async::task<response> show_recent_broadcasts(bot_context& ctx, const update_cont
                 {callback_button("📤 " + truncate_text(b.text, 40), "cast_show_" + encode_short_uuid(b.id))});
     }
     m.rows.push_back({callback_button(v.text(say("Back")), std::string(back_to_admin))});
-    co_return response::edit_or_send(t, std::move(m));
+    co_return response::edit_or_send(update, std::move(m));
 }
 
 // Keyed by the word after "cast_".
@@ -265,32 +273,33 @@ constexpr std::array<std::pair<std::string_view, staff_screen>, 11> steps{{
 
 } // namespace
 
-async::task<response> handle_broadcast_button(bot_context& ctx, const update_context& t)
+async::task<response> handle_broadcast_button(bot_context& ctx, const update_context& update)
 {
-    if (auto no = check_staff_access(ctx, t, site::right::students))
-        co_return response::edit_or_send(t, std::move(*no));
-    const callback_args pressed(t.update.kind == update_kind::button_pressed ? t.update.data : "cast_new");
+    if (auto no = check_staff_access(ctx, update, site::right::students))
+        co_return response::edit_or_send(update, std::move(*no));
+    const callback_args pressed(
+        update.update.kind == update_kind::button_pressed ? update.update.data : "cast_new");
     const auto word = pressed.string_at(1);
     staff_screen step = show_today_summary;
     for (const auto& [name, known] : steps)
         if (name == word)
             step = known;
-    co_return co_await step(ctx, t, pressed);
+    co_return co_await step(ctx, update, pressed);
 }
 
-async::task<response> handle_broadcast_text(bot_context& ctx, const update_context& t)
+async::task<response> handle_broadcast_text(bot_context& ctx, const update_context& update)
 {
-    if (auto no = check_staff_access(ctx, t, site::right::students))
+    if (auto no = check_staff_access(ctx, update, site::right::students))
         co_return response(std::move(*no));
-    const auto known = nlohmann::json::parse(t.prompt->data);
+    const auto known = nlohmann::json::parse(update.prompt->data);
     const auto course_id = known.at("course").get<std::int64_t>();
     const auto to = parse_audience(known.at("to").get<std::string>()).value_or(audience{});
-    const auto& v = t.tr;
+    const auto& v = update.tr;
     auto no = gateway_error_message(v, "forbidden");
     std::optional<message_content> content;
     try {
-        if (can_message_students(t, course_id))
-            content = validate_content({"", t.update.text});
+        if (can_message_students(update, course_id))
+            content = validate_content({"", update.update.text});
     }
     catch (const site::request_error& wrong) {
         no.html = v.text(wrong.user_message().text);
@@ -299,9 +308,9 @@ async::task<response> handle_broadcast_text(bot_context& ctx, const update_conte
             callback_button(v.text(say("Cancel")), "staff_never")}};
     }
     if (content)
-        co_return co_await save_and_preview_draft(ctx, t, new_draft(t, course_id, to, *content));
+        co_return co_await save_and_preview_draft(ctx, update, new_draft(update, course_id, to, *content));
     response out(std::move(no));
-    clear_prompt(out, t); // or the rest of a split text would be taken for the message
+    clear_prompt(out, update); // or the rest of a split text would be taken for the message
     co_return out;
 }
 

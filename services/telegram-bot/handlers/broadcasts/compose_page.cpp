@@ -55,7 +55,7 @@ std::string content_digest(const broadcast& b)
 }
 
 nlohmann::json audience_chips(
-    const texts::localizer& v, const compose_form& submitted, const audience& chosen)
+    const texts::localizer& localizer, const compose_form& submitted, const audience& chosen)
 {
     std::vector<audience> all{{}, {audience::kind::filtered, 0, "contacts"}};
     for (const auto who : automation_triggers)
@@ -64,16 +64,16 @@ nlohmann::json audience_chips(
     if (std::ranges::find(all, chosen) == all.end())
         return out; // the author comes from a list, which has chosen
     for (const auto& a : all)
-        out.push_back({{"chip", audience_title(v, a)}, {"chosen", a == chosen},
+        out.push_back({{"chip", audience_title(localizer, a)}, {"chosen", a == chosen},
             {"path", "/admin/new-message?audience=" + to_string(a) +
                          "&course=" + base::percent_encode(submitted.course)}});
     return out;
 }
 
 nlohmann::json preview_json(
-    const bot_context& ctx, const texts::localizer& v, const broadcast& b, recipient example)
+    const bot_context& ctx, const texts::localizer& localizer, const broadcast& b, recipient example)
 {
-    example.locale = v.language();
+    example.locale = localizer.language();
     const auto personalized = personalize_broadcast(ctx, b, example);
     return {{"heading", personalized.heading}, {"body", personalized.body.html},
         {"button", personalized.button}, {"answer", personalized.reply_hint}, {"digest", content_digest(b)},

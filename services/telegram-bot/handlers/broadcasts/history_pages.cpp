@@ -14,17 +14,17 @@ namespace {
 
 constexpr int history_rows = 50;
 
-nlohmann::json history_row(const texts::localizer& v, const broadcast& b)
+nlohmann::json history_row(const texts::localizer& localizer, const broadcast& b)
 {
     return {{"path", "/admin/messages/" + base::to_string(b.id)},
         {"subject", !b.subject.empty() ? b.subject
                     : !b.text.empty()
                         ? truncate_text(render_broadcast_text(b.text, {"", "…", b.course_title}).plain, 60)
-                        : v.text(texts::say("Message"))},
-        {"when", v.format_time(b.send_at.value_or(b.created_at))}, {"course_title", b.course_title},
-        {"audience", audience_title(v, b)},
-        {"writer", b.is_automatic ? v.text(texts::say("sent automatically")) : b.author},
-        {"result", format_delivery_summary(v, b)}};
+                        : localizer.text(texts::say("Message"))},
+        {"when", localizer.format_time(b.send_at.value_or(b.created_at))}, {"course_title", b.course_title},
+        {"audience", audience_title(localizer, b)},
+        {"writer", b.is_automatic ? localizer.text(texts::say("sent automatically")) : b.author},
+        {"result", format_delivery_summary(localizer, b)}};
 }
 
 async::task<http::response> broadcast_list_page(

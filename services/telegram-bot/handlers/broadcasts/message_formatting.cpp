@@ -13,19 +13,20 @@ using texts::say;
 
 namespace {
 
-void append_nonzero_count(std::string& to, const texts::localizer& v, std::string_view msgid, int count)
+void append_nonzero_count(
+    std::string& to, const texts::localizer& localizer, std::string_view msgid, int count)
 {
     if (count > 0)
-        to += (to.empty() ? "" : ", ") + v.text(msgid, {{"count", v.number(count)}});
+        to += (to.empty() ? "" : ", ") + localizer.text(msgid, {{"count", localizer.number(count)}});
 }
 
-std::string format_counts(const texts::localizer& v, const recipient_counts& n)
+std::string format_counts(const texts::localizer& localizer, const recipient_counts& n)
 {
     std::string out;
-    append_nonzero_count(out, v, say("{count} via Telegram"), n.by_telegram);
-    append_nonzero_count(out, v, say("{count} by email"), n.by_email);
-    append_nonzero_count(out, v, say("{count} unreachable"), n.unreachable);
-    append_nonzero_count(out, v, say("{count} over the daily limit"), n.limited);
+    append_nonzero_count(out, localizer, say("{count} via Telegram"), n.by_telegram);
+    append_nonzero_count(out, localizer, say("{count} by email"), n.by_email);
+    append_nonzero_count(out, localizer, say("{count} unreachable"), n.unreachable);
+    append_nonzero_count(out, localizer, say("{count} over the daily limit"), n.limited);
     return out;
 }
 
@@ -117,14 +118,15 @@ message_content to_email(const bot_context& ctx, const broadcast& b, const recip
     return out;
 }
 
-std::string format_recipient_counts(const texts::localizer& v, const audience& to, const recipient_counts& n)
+std::string format_recipient_counts(
+    const texts::localizer& localizer, const audience& to, const recipient_counts& n)
 {
     if (n.total() == 0)
-        return v.text(say("There are no recipients right now."));
+        return localizer.text(say("There are no recipients right now."));
     const auto total = to.who == audience::kind::filtered
-                           ? v.plural(say("{n} recipient"), say("{n} recipients"), n.total())
-                           : v.plural(say("{n} student"), say("{n} students"), n.total());
-    return total + ": " + format_counts(v, n);
+                           ? localizer.plural(say("{n} recipient"), say("{n} recipients"), n.total())
+                           : localizer.plural(say("{n} student"), say("{n} students"), n.total());
+    return total + ": " + format_counts(localizer, n);
 }
 
 nlohmann::json without_account_json(
@@ -152,38 +154,39 @@ recipient_counts delivery_counts(const broadcast& b)
         b.bot_blocked_count + b.opted_out_count, b.over_daily_limit_count};
 }
 
-std::string format_delivery_summary(const texts::localizer& v, const broadcast& b)
+std::string format_delivery_summary(const texts::localizer& localizer, const broadcast& b)
 {
     if (b.state == broadcast_state::scheduled)
-        return v.text(say("Scheduled for {time}. Recipients are chosen at that time."),
-            {{"time", v.format_event_time(*b.send_at)}});
+        return localizer.text(say("Scheduled for {time}. Recipients are chosen at that time."),
+            {{"time", localizer.format_event_time(*b.send_at)}});
     if (b.has_lost_permissions && b.recipient_count == 0)
-        return v.text(say("Not sent: its author no longer has permission to message these people."));
+        return localizer.text(say("Not sent: its author no longer has permission to message these people."));
     if (b.state == broadcast_state::stopped && b.send_at && b.recipient_count == 0)
-        return v.text(say("Cancelled before sending."));
+        return localizer.text(say("Cancelled before sending."));
     if (b.state == broadcast_state::accepted)
-        return v.text(say("Your broadcast is being sent. You can track its progress here."));
-    auto counts = format_counts(v, delivery_counts(b));
-    append_nonzero_count(counts, v, say("{count} failed or unconfirmed"), b.failed_count);
+        return localizer.text(say("Your broadcast is being sent. You can track its progress here."));
+    auto counts = format_counts(localizer, delivery_counts(b));
+    append_nonzero_count(counts, localizer, say("{count} failed or unconfirmed"), b.failed_count);
     if (b.state == broadcast_state::sending)
-        append_nonzero_count(counts, v, say("{count} pending"), b.recipient_count - b.processed_count());
-    return v.text(progress_label_of(b.state).text) + (counts.empty() ? "" : ": ") + counts + "." +
+        append_nonzero_count(
+            counts, localizer, say("{count} pending"), b.recipient_count - b.processed_count());
+    return localizer.text(progress_label_of(b.state).text) + (counts.empty() ? "" : ": ") + counts + "." +
            (b.has_lost_permissions
-                   ? " " + v.text(say("Its author no longer has permission to message these people."))
+                   ? " " + localizer.text(say("Its author no longer has permission to message these people."))
                    : "");
 }
 
-message progress_message(const texts::localizer& v, const broadcast& b)
+message progress_message(const texts::localizer& localizer, const broadcast& b)
 {
     const bool goes_on = b.state == broadcast_state::accepted || b.state == broadcast_state::sending;
     message out;
-    out.html = progress_label_of(b.state).icon + format_delivery_summary(v, b) + "\n" +
+    out.html = progress_label_of(b.state).icon + format_delivery_summary(localizer, b) + "\n" +
                escape_truncated(b.course_title, 80) + ": " + escape_truncated(b.text, 100);
     if (goes_on)
         out.rows.push_back(
-            {callback_button("🛑 " + v.text(say("Stop")), "cast_stop_" + encode_short_uuid(b.id))});
+            {callback_button("🛑 " + localizer.text(say("Stop")), "cast_stop_" + encode_short_uuid(b.id))});
     else if (!b.is_in_progress())
-        out.rows.push_back({callback_button(v.text(say("Back")), std::string(back_to_admin))});
+        out.rows.push_back({callback_button(localizer.text(say("Back")), std::string(back_to_admin))});
     return out;
 }
 

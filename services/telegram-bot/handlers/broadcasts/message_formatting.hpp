@@ -27,7 +27,8 @@ message to_telegram_message(const bot_context& ctx, const broadcast& b, const re
 message_content to_email(const bot_context& ctx, const broadcast& b, const recipient& r);
 
 // "22 students: 9 via Telegram, 12 by email, 1 unreachable"
-std::string format_recipient_counts(const texts::localizer& v, const audience& to, const recipient_counts& n);
+std::string format_recipient_counts(
+    const texts::localizer& localizer, const audience& to, const recipient_counts& n);
 // Say that `people` students of these courses have no account, and lead to the invitation in Contacts. The JSON is the data
 // of the partial `without_account`, and is null for nobody.
 nlohmann::json without_account_json(
@@ -36,8 +37,8 @@ void append_without_account(message& to, const bot_context& ctx, const texts::lo
     const std::vector<std::int64_t>& courses);
 // The outcomes of a broadcast so far, as counts and as text in the same format.
 recipient_counts delivery_counts(const broadcast& b);
-std::string format_delivery_summary(const texts::localizer& v, const broadcast& b);
+std::string format_delivery_summary(const texts::localizer& localizer, const broadcast& b);
 // The broadcast's progress, with the buttons that apply.
-message progress_message(const texts::localizer& v, const broadcast& b);
+message progress_message(const texts::localizer& localizer, const broadcast& b);
 
 } // namespace coursegate::telegram_bot

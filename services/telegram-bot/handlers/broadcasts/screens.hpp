@@ -6,7 +6,8 @@
 namespace coursegate::telegram_bot {
 
 async::task<response> handle_broadcast_button(
-    bot_context& ctx, const update_context& t); // /broadcast, buttons "cast_…"
-async::task<response> handle_broadcast_text(bot_context& ctx, const update_context& t); // prompts "cast.…"
+    bot_context& ctx, const update_context& update); // /broadcast, buttons "cast_…"
+async::task<response> handle_broadcast_text(
+    bot_context& ctx, const update_context& update); // prompts "cast.…"
 
 } // namespace coursegate::telegram_bot

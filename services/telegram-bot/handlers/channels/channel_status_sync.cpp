@@ -31,38 +31,38 @@ std::string_view channel_change_text(channel_change_kind change)
 }
 
 message channel_status_message(
-    const bot_context& ctx, const texts::localizer& v, const update& u, const channel_change& news)
+    const bot_context& ctx, const texts::localizer& localizer, const update& u, const channel_change& news)
 {
     const texts::values names{{"channel", truncate_text(u.chat.title, max_title_length)},
         {"course", truncate_text(news.course_title, max_title_length)}};
-    message out{translate_html(v, channel_change_text(news.what), names)};
+    message out{translate_html(localizer, channel_change_text(news.what), names)};
     if (news.what == channel_change_kind::other_bot)
         return out;
     if (!u.member.can_post || (u.chat.username.empty() && !(u.member.can_invite && u.member.can_restrict)))
         out.html +=
             "\n\n" +
-            translate_html(
-                v, texts::say(
-                       "I am missing some permissions there. See the channel page for the ones to enable."));
+            translate_html(localizer,
+                texts::say(
+                    "I am missing some permissions there. See the channel page for the ones to enable."));
     if (!ctx.site.empty())
         out.rows.push_back({site_page_button(ctx, "/admin/channels/" + base::to_string(news.channel_id),
-            v.text(texts::say("Set up channel")))});
+            localizer.text(texts::say("Set up channel")))});
     return out;
 }
 
-void save_bot_status(db::transaction& tx, const bot_context& ctx, const bot& b, const update& u)
+void save_bot_status(db::transaction& tx, const bot_context& ctx, const bot& app, const update& u)
 {
     std::vector<std::string> names;
     for (const auto& one : ctx.bots)
         names.push_back(one.name);
-    const auto news = record_bot_membership(tx, b, names, u);
+    const auto news = record_bot_membership(tx, app, names, u);
     if (!news)
         return;
     const auto reach = bots_reaching_user(tx, names, u.from.id);
     new_message m;
-    m.bot = reach.empty() || std::ranges::count(reach, b.name) > 0 ? b.name : reach.front();
+    m.bot = reach.empty() || std::ranges::count(reach, app.name) > 0 ? app.name : reach.front();
     m.chat_id = u.from.id;
-    m.key = "channel/" + b.name + "/" + std::to_string(u.id);
+    m.key = "channel/" + app.name + "/" + std::to_string(u.id);
     m.content = channel_status_message(
         ctx, texts::localizer(ctx.texts, load_subscriber(tx, news->user_id).locale), u, *news);
     telegram_bot::enqueue_messages(tx, {m});
@@ -70,10 +70,10 @@ void save_bot_status(db::transaction& tx, const bot_context& ctx, const bot& b, 
 
 } // namespace
 
-async::task<response> handle_bot_status_update(bot_context& ctx, const update_context& t)
+async::task<response> handle_bot_status_update(bot_context& ctx, const update_context& update)
 {
     response out;
-    out.writes.emplace_back([&ctx, &b = t.bot, u = t.update](db::transaction& tx) {
+    out.writes.emplace_back([&ctx, &b = update.bot, u = update.update](db::transaction& tx) {
         if (u.kind == update_kind::chat_updated)
             update_channel_info(tx, u.chat_id, u.chat);
         else

@@ -9,7 +9,7 @@ namespace coursegate::telegram_bot {
 
 // Handles update_kind::blocked, unblocked and chat_updated of a channel or group. The row and the message to the
 // person who added the bot commit with the update.
-async::task<response> handle_bot_status_update(bot_context& ctx, const update_context& t);
+async::task<response> handle_bot_status_update(bot_context& ctx, const update_context& update);
 
 // Asks Telegram about a claimed channel, and stores the response. Returns false if Telegram gave none. A crash loses
 // only the check, which is repeated an hour later.

@@ -35,10 +35,10 @@ bot bot_of_channel(const channel_context& ctx, const channel_view& c)
 }
 
 // The visitor's courses that the bot serves.
-std::vector<site::course_title> courses_for_bot(db::transaction& tx, const site::visitor& who, const bot& b)
+std::vector<site::course_title> courses_for_bot(db::transaction& tx, const site::visitor& who, const bot& app)
 {
     auto out = site::active_course_titles(tx, rights_of(who).editable_courses());
-    std::erase_if(out, [&](const site::course_title& c) { return !b.serves_course(c.course_id); });
+    std::erase_if(out, [&](const site::course_title& c) { return !app.serves_course(c.course_id); });
     return out;
 }
 

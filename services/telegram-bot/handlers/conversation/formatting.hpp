@@ -17,11 +17,11 @@ namespace coursegate::telegram_bot {
 inline constexpr std::size_t max_title_length = 100;
 
 inline std::string translate_html(
-    const texts::localizer& v, std::string_view msgid, texts::values values = {})
+    const texts::localizer& localizer, std::string_view msgid, texts::values values = {})
 {
     for (auto& [placeholder, value] : values)
         value = prevent_autolinks(value);
-    return escape_keeping_links(v.text(msgid, values));
+    return escape_keeping_links(localizer.text(msgid, values));
 }
 
 // Escapes text from people or the database, cut to at most `limit` characters.

@@ -11,11 +11,11 @@ namespace {
 using texts::say;
 
 bool is_included_in_order(
-    const courses::student_course& c, const courses::visible_lesson& l, const std::string& order_id)
+    const courses::student_course& c, const courses::visible_lesson& lesson, const std::string& order_id)
 {
     return std::ranges::any_of(c.entitlements, [&](const courses::entitlement& e) {
-        return e.source == order_id && (e.lesson_id == 0 || e.lesson_id == l.t.lesson.id) &&
-               (!e.follows_unlock_rules || l.seen != courses::display_state::locked);
+        return e.source == order_id && (e.lesson_id == 0 || e.lesson_id == lesson.trail.lesson.id) &&
+               (!e.follows_unlock_rules || lesson.seen != courses::display_state::locked);
     });
 }
 
@@ -53,11 +53,11 @@ std::optional<button> first_play_button(db::transaction& tx, const bot_context& 
     const auto view = courses::read_student_snapshot(tx, user_id);
     courses::next_action first, next;
     for (const auto& c : view.courses) {
-        const auto action = courses::choose_next_action(view, c, [&](const courses::visible_lesson& l) {
-            if (!is_included_in_order(c, l, order_id) || l.t.media.empty())
+        const auto action = courses::choose_next_action(view, c, [&](const courses::visible_lesson& lesson) {
+            if (!is_included_in_order(c, lesson, order_id) || lesson.trail.media.empty())
                 return false;
             if (first.lesson_id == 0)
-                first = {.course_id = c.course.id, .lesson_id = l.t.lesson.id};
+                first = {.course_id = c.course.id, .lesson_id = lesson.trail.lesson.id};
             return true;
         });
         if (action.lesson_id != 0)

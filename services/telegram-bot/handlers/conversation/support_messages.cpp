@@ -10,9 +10,9 @@ namespace coursegate::telegram_bot {
 
 using texts::say;
 
-button contact_support_button(const texts::localizer& v, std::int64_t course_id)
+button contact_support_button(const texts::localizer& localizer, std::int64_t course_id)
 {
-    return callback_button("✉️ " + v.text(say("Contact support")),
+    return callback_button("✉️ " + localizer.text(say("Contact support")),
         course_id == 0 ? "ask" : make_callback_data("ask", {course_id}));
 }
 
@@ -44,16 +44,16 @@ std::string faq_answer_html(std::string_view markdown)
     return site::render_message(lines).html;
 }
 
-message support_error_message(const texts::localizer& v, const gateway_response& no)
+message support_error_message(const texts::localizer& localizer, const gateway_response& no)
 {
     if (no.error_code() == "limit_reached")
-        return {translate_html(
-            v, say("Not sent: you have reached the message limit. Please start a new question tomorrow."))};
+        return {translate_html(localizer,
+            say("Not sent: you have reached the message limit. Please start a new question tomorrow."))};
     if (no.error_code() == "invalid_value")
         return {translate_html(
-            v, say("Not sent: messages are limited to 2000 characters. Please shorten yours."))};
-    return {
-        translate_html(v, say("This question no longer exists, or you do not have permission to reply."))};
+            localizer, say("Not sent: messages are limited to 2000 characters. Please shorten yours."))};
+    return {translate_html(
+        localizer, say("This question no longer exists, or you do not have permission to reply."))};
 }
 
 } // namespace coursegate::telegram_bot

@@ -10,7 +10,7 @@
 namespace coursegate::telegram_bot {
 
 // "Contact support", about this course; 0: the bot finds the course out.
-button contact_support_button(const texts::localizer& v, std::int64_t course_id = 0);
+button contact_support_button(const texts::localizer& localizer, std::int64_t course_id = 0);
 
 // Escapes what staff wrote. Links stay tappable, except those that input::is_safe_link rejects.
 std::string support_reply_html(std::string_view text);
@@ -18,6 +18,6 @@ std::string support_reply_html(std::string_view text);
 std::string faq_answer_html(std::string_view markdown);
 
 // Why the gateway rejected a message, and what to do.
-message support_error_message(const texts::localizer& v, const gateway_response& no);
+message support_error_message(const texts::localizer& localizer, const gateway_response& no);
 
 } // namespace coursegate::telegram_bot

@@ -91,11 +91,11 @@ struct response
     response() = default;
     explicit response(telegram_bot::message m) { replies.push_back({std::move(m)}); }
     // Edits the message whose button was pressed, or sends a new message if no button was pressed.
-    static response edit_or_send(const update_context& t, telegram_bot::message m)
+    static response edit_or_send(const update_context& update, telegram_bot::message m)
     {
         response out;
         out.replies.push_back(
-            {std::move(m), t.update.kind == update_kind::button_pressed ? t.update.message_id : 0});
+            {std::move(m), update.update.kind == update_kind::button_pressed ? update.update.message_id : 0});
         return out;
     }
 };

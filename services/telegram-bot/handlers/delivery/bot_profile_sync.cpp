@@ -43,8 +43,8 @@ async::task<void> bot_profile::start()
         save_bot_courses(tx, ctx_.bots);
         return list_known_bots(tx);
     });
-    ctx_.localize_menu_button = [this](const update_context& t, const std::string& l) {
-        localize_menu_button(t, l);
+    ctx_.localize_menu_button = [this](const update_context& update, const std::string& l) {
+        localize_menu_button(update, l);
     };
     for (auto& b : ctx_.bots) {
         const auto as_before = std::ranges::find(known, b.name, &known_bot::name);
@@ -74,31 +74,32 @@ async::health bot_profile::check() const
     return out;
 }
 
-async::task<void> bot_profile::run_sync_loop(bot& b)
+async::task<void> bot_profile::run_sync_loop(bot& app)
 {
     while (true) {
         std::string error;
         try {
-            co_await fetch_identity(b);
-            co_await upload_profile(b);
-            co_await check_webhook(b);
+            co_await fetch_identity(app);
+            co_await upload_profile(app);
+            co_await check_webhook(app);
         }
-        catch (const std::exception& e) {
-            if (async::is_cancellation(e))
+        catch (const std::exception& failure) {
+            if (async::is_cancellation(failure))
                 throw;
-            error = e.what();
+            error = failure.what();
         }
-        if (!error.empty() && error != errors_[b.name])
-            log::warning("bot health check failed", {{"bot", b.name}, {"error", error}});
-        errors_[b.name] = error;
+        if (!error.empty() && error != errors_[app.name])
+            log::warning("bot health check failed", {{"bot", app.name}, {"error", error}});
+        errors_[app.name] = error;
         co_await async::sleep_for(error.empty() ? settings_.check_interval : settings_.retry_interval);
     }
 }
 
 // On failure throws a message that is worded to follow the bot's name.
-async::task<telegram_response> bot_profile::call_or_throw(const bot& b, std::string method, std::string body)
+async::task<telegram_response> bot_profile::call_or_throw(
+    const bot& app, std::string method, std::string body)
 {
-    auto api_response = co_await telegram_.call(b.name, method, std::move(body));
+    auto api_response = co_await telegram_.call(app.name, method, std::move(body));
     if (!api_response)
         throw std::runtime_error("could not be checked: " + api_response.error().detail);
     if (api_response->is_token_rejected())
@@ -108,22 +109,22 @@ async::task<telegram_response> bot_profile::call_or_throw(const bot& b, std::str
     co_return std::move(*api_response);
 }
 
-async::task<void> bot_profile::fetch_identity(bot& b)
+async::task<void> bot_profile::fetch_identity(bot& app)
 {
-    const auto api_response = co_await call_or_throw(b, "getMe", "{}");
+    const auto api_response = co_await call_or_throw(app, "getMe", "{}");
     const auto me = json::parse(api_response.body)["result"];
-    known_bot now{b.name, me.value("id", std::int64_t{0}), me.value("username", ""), profiles_[b.name]};
-    if (now.id != b.id || now.username != b.username) {
-        if (now.id != b.id)
-            profiles_[b.name] = now.profile_digest = "";
+    known_bot now{app.name, me.value("id", std::int64_t{0}), me.value("username", ""), profiles_[app.name]};
+    if (now.id != app.id || now.username != app.username) {
+        if (now.id != app.id)
+            profiles_[app.name] = now.profile_digest = "";
         co_await ctx_.db.transact([&](db::transaction& tx) {
             save_bot(tx, now);
             save_bot_courses(tx, ctx_.bots);
         });
-        log::info("bot registered", {{"bot", b.name}, {"username", now.username}});
+        log::info("bot registered", {{"bot", app.name}, {"username", now.username}});
     }
-    b.id = now.id;
-    b.username = now.username;
+    app.id = now.id;
+    app.username = now.username;
 }
 
 std::string bot_profile::menu_button_json(std::string_view language, std::int64_t chat_id) const
@@ -138,12 +139,13 @@ std::string bot_profile::menu_button_json(std::string_view language, std::int64_
     return out.dump();
 }
 
-void bot_profile::localize_menu_button(const update_context& t, const std::string& language)
+void bot_profile::localize_menu_button(const update_context& update, const std::string& language)
 {
-    if (!ctx_.has_mini_app || t.update.is_group ||
+    if (!ctx_.has_mini_app || update.update.is_group ||
         loops_.running() >= ctx_.bots.size() + max_menu_button_calls)
         return;
-    auto body = [this, bot = t.bot.name, parameters = menu_button_json(language, t.update.chat_id)] {
+    auto body = [this, bot = update.bot.name,
+                    parameters = menu_button_json(language, update.update.chat_id)] {
         return set_menu_button(bot, parameters);
     };
     loops_.spawn("menu button", std::move(body));
@@ -157,7 +159,7 @@ async::task<void> bot_profile::set_menu_button(std::string bot, std::string para
             {{"bot", bot}, {"error", done ? done->description : done.error().detail}});
 }
 
-async::task<void> bot_profile::upload_profile(const bot& b)
+async::task<void> bot_profile::upload_profile(const bot& app)
 {
     std::vector<std::pair<std::string, std::string>> calls; // method, parameters
     const auto commands_in = [this](std::string_view language) {
@@ -176,32 +178,32 @@ async::task<void> bot_profile::upload_profile(const bot& b)
     const auto school_language =
         co_await ctx_.db.read_once([](db::transaction& tx) { return find_school_language(tx); });
     calls.emplace_back("setChatMenuButton", menu_button_json(school_language));
-    const auto hook = settings_.webhooks.find(b.name);
+    const auto hook = settings_.webhooks.find(app.name);
     if (hook != settings_.webhooks.end() && !hook->second.url.empty())
         calls.emplace_back("setWebhook", webhook_parameters(hook->second).dump());
 
     std::string all;
     for (const auto& [method, parameters] : calls)
         all += method + parameters;
-    known_bot now{b.name, b.id, b.username, base::to_hex(base::sha256(all))};
-    if (now.profile_digest == profiles_[b.name])
+    known_bot now{app.name, app.id, app.username, base::to_hex(base::sha256(all))};
+    if (now.profile_digest == profiles_[app.name])
         co_return;
     for (const auto& [method, parameters] : calls)
-        co_await call_or_throw(b, method, parameters);
+        co_await call_or_throw(app, method, parameters);
     co_await ctx_.db.transact([&now](db::transaction& tx) { save_bot(tx, now); });
-    profiles_[b.name] = now.profile_digest;
+    profiles_[app.name] = now.profile_digest;
 }
 
 // Another program may have changed or deleted the webhook. Telegram also reports here why it can't reach us.
-async::task<void> bot_profile::check_webhook(const bot& b)
+async::task<void> bot_profile::check_webhook(const bot& app)
 {
-    const auto hook = settings_.webhooks.find(b.name);
+    const auto hook = settings_.webhooks.find(app.name);
     if (hook == settings_.webhooks.end() || hook->second.url.empty())
         co_return;
-    const auto api_response = co_await call_or_throw(b, "getWebhookInfo", "{}");
+    const auto api_response = co_await call_or_throw(app, "getWebhookInfo", "{}");
     const auto info = json::parse(api_response.body)["result"];
     if (info.value("url", "") != hook->second.url)
-        co_await call_or_throw(b, "setWebhook", webhook_parameters(hook->second).dump());
+        co_await call_or_throw(app, "setWebhook", webhook_parameters(hook->second).dump());
     // Telegram keeps the last error forever. Ignore an error that is old or predates our start.
     const auto error = info.value("last_error_message", "");
     const base::time_point at{std::chrono::seconds(info.value("last_error_date", std::int64_t{0}))};

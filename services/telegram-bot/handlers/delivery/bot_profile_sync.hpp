@@ -47,13 +47,13 @@ public:
     async::health check() const override;
 
 private:
-    async::task<void> run_sync_loop(bot& b);
-    async::task<void> fetch_identity(bot& b);
-    async::task<void> upload_profile(const bot& b);
-    async::task<void> check_webhook(const bot& b);
-    async::task<telegram_response> call_or_throw(const bot& b, std::string method, std::string body);
+    async::task<void> run_sync_loop(bot& app);
+    async::task<void> fetch_identity(bot& app);
+    async::task<void> upload_profile(const bot& app);
+    async::task<void> check_webhook(const bot& app);
+    async::task<telegram_response> call_or_throw(const bot& app, std::string method, std::string body);
     std::string menu_button_json(std::string_view language, std::int64_t chat_id = 0) const; // 0: the default
-    void localize_menu_button(const update_context& t, const std::string& language);
+    void localize_menu_button(const update_context& update, const std::string& language);
     async::task<void> set_menu_button(std::string bot, std::string parameters);
 
     bot_context& ctx_;

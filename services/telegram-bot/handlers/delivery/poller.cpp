@@ -116,8 +116,8 @@ async::task<void> poller::run_leader_election(bot_state& s)
             if (now && (!s.lease || s.lease->term != now->term))
                 offset = co_await db_.transact(read_offset);
         }
-        catch (const std::exception& e) {
-            if (async::is_cancellation(e))
+        catch (const std::exception& error) {
+            if (async::is_cancellation(error))
                 throw;
             is_known = false;
         }
@@ -156,10 +156,10 @@ async::task<void> poller::run_poll_loop(bot_state& s)
         try {
             rest = co_await poll_once(s);
         }
-        catch (const std::exception& e) { // Telegram keeps the updates that we could not store
-            if (async::is_cancellation(e))
+        catch (const std::exception& failure) { // Telegram keeps the updates that we could not store
+            if (async::is_cancellation(failure))
                 throw;
-            error = e.what();
+            error = failure.what();
         }
         if (!error.empty()) {
             s.last_error = error;

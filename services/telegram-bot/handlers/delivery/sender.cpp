@@ -184,11 +184,11 @@ async::task<void> sender::run_send_loop(bot_state& s)
             }
             away.reset();
         }
-        catch (const std::exception& e) {
-            if (async::is_cancellation(e))
+        catch (const std::exception& error) {
+            if (async::is_cancellation(error))
                 throw;
             if (away.failures() == 0)
-                log::warning("sending paused by database error", {{"bot", s.bot}, {"error", e.what()}});
+                log::warning("sending paused by database error", {{"bot", s.bot}, {"error", error.what()}});
             is_away = s.is_in_doubt = true;
             s.ended.insert(s.ended.begin(), ended.begin(), ended.end());
         }

@@ -207,8 +207,8 @@ async::task<bool> dispatcher::handle_update(claimed_update& one)
         why = e.what();
         is_waiting_for_others = true;
     }
-    catch (const std::exception& e) {
-        why = e.what();
+    catch (const std::exception& error) {
+        why = error.what();
     }
     co_return co_await handle_failure(one, why, is_waiting_for_others);
 }
@@ -253,16 +253,16 @@ async::task<update_result> dispatcher::run_handler(claimed_update& one)
     identity_lookup about{{name, u.from, chat, u.is_group && !goes_on}, {}};
     co_await people_.add(&about);
     const auto tr = localizer_for(u, about.found); // before about.found is moved from
-    update_context t{*b, u, std::move(about.found.account), std::move(about.found.prompt), tr, {}};
+    update_context update{*b, u, std::move(about.found.account), std::move(about.found.prompt), tr, {}};
     // A button or a command ends the active prompt. The handler may start a new one.
-    if (t.prompt && goes_on)
+    if (update.prompt && goes_on)
         out.writes.emplace_back([=](db::transaction& tx) { clear_prompt(tx, name, chat); });
     if (u.kind == update_kind::message && goes_on)
-        t.prompt.reset();
-    const auto handler = find_(ctx_, t);
+        update.prompt.reset();
+    const auto handler = find_(ctx_, update);
     if (handler == nullptr)
         co_return out;
-    auto done = co_await handler(ctx_, t);
+    auto done = co_await handler(ctx_, update);
     for (auto& s : done.replies) {
         new_message m;
         m.bot = name;
@@ -281,11 +281,11 @@ async::task<update_result> dispatcher::run_handler(claimed_update& one)
 
 // Adds the writes of the update's handler. Nobody is identified, and a reply would go to a whole channel, so
 // there is none.
-async::task<update_result> dispatcher::run_without_reply(const bot& b, const update& u, update_result out)
+async::task<update_result> dispatcher::run_without_reply(const bot& app, const update& u, update_result out)
 {
-    update_context t{b, u, {}, {}, localizer_for(u, {}), {}};
-    if (const auto handler = find_(ctx_, t)) {
-        auto done = co_await handler(ctx_, t);
+    update_context update{app, u, {}, {}, localizer_for(u, {}), {}};
+    if (const auto handler = find_(ctx_, update)) {
+        auto done = co_await handler(ctx_, update);
         for (auto& write : done.writes)
             out.writes.push_back(std::move(write));
     }

@@ -72,7 +72,7 @@ private:
     async::task<void> handle_chat_updates(std::vector<claimed_update> all);
     async::task<bool> handle_update(claimed_update& one);
     async::task<update_result> run_handler(claimed_update& one);
-    async::task<update_result> run_without_reply(const bot& b, const update& u, update_result out);
+    async::task<update_result> run_without_reply(const bot& app, const update& u, update_result out);
     async::task<bool> handle_failure(
         const claimed_update& one, const std::string& why, bool is_waiting_for_others);
     async::task<void> commit_update_result(update_result done);

@@ -12,16 +12,16 @@ namespace {
 constexpr std::size_t calls_per_transaction = 100;
 constexpr std::size_t max_update_bytes = 256 * 1024; // two texts of 4096 characters with all their markup
 
-bool has_valid_secret(const http::request& r, const std::string& secret)
+bool has_valid_secret(const http::request& request, const std::string& secret)
 {
     return base::equal_in_constant_time(
-        r.headers.get("X-Telegram-Bot-Api-Secret-Token").value_or(""), secret);
+        request.headers.get("X-Telegram-Bot-Api-Secret-Token").value_or(""), secret);
 }
 
-async::task<http::admission> authenticate_telegram(const http::request& r, const std::string& secret)
+async::task<http::admission> authenticate_telegram(const http::request& request, const std::string& secret)
 {
     http::admission out;
-    if (!has_valid_secret(r, secret))
+    if (!has_valid_secret(request, secret))
         out.refusal = http::body_too_large(http::unchecked_body);
     co_return out;
 }
@@ -45,21 +45,23 @@ std::vector<http::route> webhooks::routes()
     std::vector<http::route> out;
     for (const auto& [bot, secret] : secrets_) {
         out.push_back({"POST", "/telegram/" + bot,
-            [this, &name = bot](http::request& r) { return handle_request(name, r); }, max_update_bytes});
-        out.back().admit = [&wanted = secret](
-                               http::request& r, std::size_t) { return authenticate_telegram(r, wanted); };
+            [this, &name = bot](http::request& request) { return handle_request(name, request); },
+            max_update_bytes});
+        out.back().admit = [&wanted = secret](http::request& request, std::size_t) {
+            return authenticate_telegram(request, wanted);
+        };
     }
     return out;
 }
 
-async::task<http::response> webhooks::handle_request(const std::string& bot, const http::request& r)
+async::task<http::response> webhooks::handle_request(const std::string& bot, const http::request& request)
 {
-    if (!has_valid_secret(r, secrets_.at(bot)))
+    if (!has_valid_secret(request, secrets_.at(bot)))
         co_return http::response::error(
             401, "not_authenticated", "This endpoint accepts requests from Telegram only.");
     std::vector<received_update> all;
     try {
-        all.push_back({parse_update(r.body), r.body});
+        all.push_back({parse_update(request.body), request.body});
     }
     catch (const std::invalid_argument& e) {
         // Answer 200 anyway: otherwise Telegram repeats the update for a day and holds back the chat's other

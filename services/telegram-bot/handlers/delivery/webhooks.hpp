@@ -35,7 +35,7 @@ private:
         std::vector<new_update> updates;
     };
 
-    async::task<http::response> handle_request(const std::string& bot, const http::request& r);
+    async::task<http::response> handle_request(const std::string& bot, const http::request& request);
     async::task<void> store_update_batch(std::vector<call> all);
 
     db::pool& db_;

@@ -13,13 +13,13 @@
 namespace coursegate::telegram_bot {
 
 // Empty if they are valid.
-std::string attachments_error(const bot_context& ctx, const events::notification_requested& n);
+std::string attachments_error(const bot_context& ctx, const events::notification_requested& notification);
 
 // Both leave out what was encrypted with a key that has left SECRET_KEY since.
 void attach_to_email(
-    const bot_context& ctx, const events::notification_requested& n, mail::email_message& email);
+    const bot_context& ctx, const events::notification_requested& notification, mail::email_message& email);
 // A purchase is one message, so `to` becomes the caption of its first code. Otherwise returns the images to send below.
-std::vector<message> attach_to_message(
-    const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& n, message& to);
+std::vector<message> attach_to_message(const bot_context& ctx, const texts::localizer& tr,
+    const events::notification_requested& notification, message& to);
 
 } // namespace coursegate::telegram_bot

@@ -49,16 +49,16 @@ events::notification_requested member_notification(
     const member_step& s, const member_details& news, const std::optional<student>& who)
 {
     using texts::say;
-    events::notification_requested n;
-    n.deduplication_key = std::string(removal_key_prefix) + base::to_string(base::new_uuid());
-    n.values = {{"channel", news.title}};
+    events::notification_requested notification;
+    notification.deduplication_key = std::string(removal_key_prefix) + base::to_string(base::new_uuid());
+    notification.values = {{"channel", news.title}};
     if (s.step == "tell_loss") {
-        n.heading = say("You were removed from “{channel}”");
-        n.text = removal_reason_text(news.access_loss_cause);
+        notification.heading = say("You were removed from “{channel}”");
+        notification.text = removal_reason_text(news.access_loss_cause);
     }
     else {
-        n.heading = say("Your request to join “{channel}” is pending");
-        n.text =
+        notification.heading = say("Your request to join “{channel}” is pending");
+        notification.text =
             who ? say("Your account does not have access to this channel. I will approve your request as soon as "
                       "it does.")
                 : say("This Telegram account is not linked yet. If you already have access, link your account "
@@ -66,16 +66,16 @@ events::notification_requested member_notification(
     }
     const auto shop = slices::find_page_by_role(slices::page_role::shop).path;
     if (s.step == "tell_loss" && (news.access_loss_cause.empty() || news.access_loss_cause == "unlinked"))
-        n.set_link("/channels", say("My channels"));
+        notification.set_link("/channels", say("My channels"));
     else if (news.show_path)
-        n.set_link(*news.show_path, say("View event"));
+        notification.set_link(*news.show_path, say("View event"));
     else if (shop.empty())
-        n.set_link("/help", say("Contact support"));
+        notification.set_link("/help", say("Contact support"));
     else if (news.product_id)
-        n.set_link(shop + "/" + base::to_string(*news.product_id), say("Buy access"));
+        notification.set_link(shop + "/" + base::to_string(*news.product_id), say("Buy access"));
     else
-        n.set_link(shop + "?course=" + std::to_string(news.course_id), say("Browse products"));
-    return n;
+        notification.set_link(shop + "?course=" + std::to_string(news.course_id), say("Browse products"));
+    return notification;
 }
 
 } // namespace
@@ -132,11 +132,12 @@ void add_join_buttons(db::transaction& tx, const texts::localizer& tr, const bas
 }
 
 void add_join_instructions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,
-    const events::notification_requested& n, bool is_main_action, std::string& email)
+    const events::notification_requested& notification, bool is_main_action, std::string& email)
 {
     std::string text;
-    for (const auto& c : list_own_channels(tx, n.user_id))
-        if (c.status == own_channel_status::not_member && n.course_id.value_or(c.course_id) == c.course_id)
+    for (const auto& c : list_own_channels(tx, notification.user_id))
+        if (c.status == own_channel_status::not_member &&
+            notification.course_id.value_or(c.course_id) == c.course_id)
             text += tr.text(texts::say("Your Telegram channel: “{channel}”."),
                         {{"channel", prevent_autolinks(c.title)}}) +
                     "\n";

@@ -23,6 +23,6 @@ void add_join_buttons(db::transaction& tx, const texts::localizer& tr, const bas
 
 // The same for the text of an email, whose reader may not have linked Telegram yet.
 void add_join_instructions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,
-    const events::notification_requested& n, bool is_main_action, std::string& email);
+    const events::notification_requested& notification, bool is_main_action, std::string& email);
 
 } // namespace coursegate::telegram_bot

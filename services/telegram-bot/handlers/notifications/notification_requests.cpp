@@ -84,11 +84,12 @@ std::optional<std::string> choose_channel(
 
 // A purchase is one message: its videos get no notification of their own (is_unlocked_by_purchase).
 void add_order_actions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,
-    const events::notification_requested& n, message& by_telegram, email_text& by_mail)
+    const events::notification_requested& notification, message& by_telegram, email_text& by_mail)
 {
-    const auto play = first_play_button(tx, ctx, tr, n.user_id, base::to_string(*n.order_id));
-    add_join_buttons(tx, tr, n.user_id, n.course_id, by_telegram);
-    add_join_instructions(tx, ctx, tr, n, !play && n.attachments.empty(), by_mail.text);
+    const auto play =
+        first_play_button(tx, ctx, tr, notification.user_id, base::to_string(*notification.order_id));
+    add_join_buttons(tx, tr, notification.user_id, notification.course_id, by_telegram);
+    add_join_instructions(tx, ctx, tr, notification, !play && notification.attachments.empty(), by_mail.text);
     if (play)
         by_telegram.rows.insert(by_telegram.rows.begin(), std::vector<button>{*play});
 }

@@ -105,10 +105,10 @@ struct notification_sender::impl
         catch (const base::dependency_down&) {
             throw;
         }
-        catch (const std::exception& e) {
+        catch (const std::exception& failure) {
             if (!user_id)
                 throw;
-            error = e.what();
+            error = failure.what();
         }
         if (error.empty())
             co_return std::min<microseconds>(next.value_or(db::fallback_interval), db::fallback_interval);

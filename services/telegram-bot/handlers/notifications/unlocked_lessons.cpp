@@ -39,65 +39,67 @@ struct course_snapshot
 
 using course_snapshots = std::map<std::int64_t, course_snapshot>;
 
-lesson_unlock::lesson_status lesson_status_of(const courses::visible_lesson& l)
+lesson_unlock::lesson_status lesson_status_of(const courses::visible_lesson& lesson)
 {
-    if (l.seen == courses::display_state::open)
+    if (lesson.seen == courses::display_state::open)
         return lesson_unlock::lesson_status::unlocked;
-    return l.t.current_verdict.action == courses::access_action::revoke
+    return lesson.trail.current_verdict.action == courses::access_action::revoke
                ? lesson_unlock::lesson_status::locked
                : lesson_unlock::lesson_status::pending;
 }
 
 // The lesson's date has come within the last day, and the student has not passed the lesson since.
-bool is_unlocked_by_date(const courses::access_trail& t)
+bool is_unlocked_by_date(const courses::access_trail& trail)
 {
-    const auto date = t.lesson.not_before();
-    return date && *date <= t.now && t.now - *date < std::chrono::days(1) &&
-           !(t.progress && t.progress->seen_at > date);
+    const auto date = trail.lesson.not_before();
+    return date && *date <= trail.now && trail.now - *date < std::chrono::days(1) &&
+           !(trail.progress && trail.progress->seen_at > date);
 }
 
-std::string_view suppression_reason(const courses::student_snapshot& v, const courses::student_course& c)
+std::string_view suppression_reason(
+    const courses::student_snapshot& snapshot, const courses::student_course& c)
 {
     if (c.closure)
         return "the course is closed for the student";
-    if (courses::access_expired_at(c, v.now))
+    if (courses::access_expired_at(c, snapshot.now))
         return "access has ended";
     return c.enrollment && c.enrollment->left_at && c.entitlements.empty() ? "the student has left the course"
                                                                            : "";
 }
 
-course_snapshots snapshot_courses(const courses::student_snapshot& v)
+course_snapshots snapshot_courses(const courses::student_snapshot& snapshot)
 {
     course_snapshots out;
-    for (const auto& c : v.courses) {
+    for (const auto& c : snapshot.courses) {
         auto& course = out[c.course.id];
         course.title = c.course.name();
         course.is_on_site = c.last_check.has_value();
-        course.suppressed_because = suppression_reason(v, c);
+        course.suppressed_because = suppression_reason(snapshot, c);
         base::time_point last_pass{};
         bool is_finished = true;
-        courses::next_action_chooser chooser(c, v.now);
-        courses::for_each_lesson(v, c, [&](const courses::visible_lesson& l) {
-            chooser.add(l);
-            course.open += l.seen == courses::display_state::open ? 1 : 0;
-            course.has_pending = course.has_pending || l.seen == courses::display_state::unlocking;
-            const auto id = l.t.lesson.id;
-            const bool is_passed = l.t.progress && l.t.progress->passed;
-            is_finished = is_finished && (is_passed || l.t.lesson.gradable_steps == 0);
-            if (is_passed && l.t.progress->latest_passed_at.value_or(last_pass) >= last_pass) {
-                last_pass = l.t.progress->latest_passed_at.value_or(last_pass);
+        courses::next_action_chooser chooser(c, snapshot.now);
+        courses::for_each_lesson(snapshot, c, [&](const courses::visible_lesson& lesson) {
+            chooser.add(lesson);
+            course.open += lesson.seen == courses::display_state::open ? 1 : 0;
+            course.has_pending = course.has_pending || lesson.seen == courses::display_state::unlocking;
+            const auto id = lesson.trail.lesson.id;
+            const bool is_passed = lesson.trail.progress && lesson.trail.progress->passed;
+            is_finished = is_finished && (is_passed || lesson.trail.lesson.gradable_steps == 0);
+            if (is_passed && lesson.trail.progress->latest_passed_at.value_or(last_pass) >= last_pass) {
+                last_pass = lesson.trail.progress->latest_passed_at.value_or(last_pass);
                 course.finished_by = id;
             }
-            const auto in_courses =
-                std::count_if(v.courses.begin(), v.courses.end(), [&](const courses::student_course& other) {
+            const auto in_courses = std::count_if(
+                snapshot.courses.begin(), snapshot.courses.end(), [&](const courses::student_course& other) {
                     return other.syllabus->index_by_lesson.contains(id);
                 });
             lesson_snapshot now;
-            now.at = lesson_status_of(l);
-            now.is_pending = l.seen == courses::display_state::unlocking;
-            now.is_unlocked_by_date = is_unlocked_by_date(l.t);
+            now.at = lesson_status_of(lesson);
+            now.is_pending = lesson.seen == courses::display_state::unlocking;
+            now.is_unlocked_by_date = is_unlocked_by_date(lesson.trail);
             now.position = course.lessons.size();
-            now.video = {c.course.id, id, l.t.lesson.name(), "/lessons/" + std::to_string(id), course.title};
+            now.video = {
+                c.course.id, id, lesson.trail.lesson.name(), "/lessons/" + std::to_string(id), course.title};
             if (in_courses > 1) // the link must name the course
                 now.video.path += "?course=" + std::to_string(c.course.id);
             course.lessons.emplace(id, std::move(now));

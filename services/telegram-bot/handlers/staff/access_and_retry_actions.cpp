@@ -27,17 +27,18 @@ std::string to_single_line(std::string_view text)
 }
 
 async::task<response> prompt_access_reason(
-    bot_context& ctx, const update_context& t, const callback_args& pressed, bool open)
+    bot_context& ctx, const update_context& update, const callback_args& pressed, bool open)
 {
     const auto id = pressed.uuid_at(2);
     const auto course_id = pressed.number_at(3);
     const auto lesson_id = pressed.number_at(4);
-    if (!id || !staff_permissions(t).can_edit(course_id))
-        co_return response::edit_or_send(t, gateway_error_message(t.tr, id ? "forbidden" : "not_found"));
-    staff_api gateway(ctx.gateway, t.account->user_id);
-    const auto why = co_await gateway.explain_access(*id, course_id, lesson_id, t.tr.language());
+    if (!id || !staff_permissions(update).can_edit(course_id))
+        co_return response::edit_or_send(
+            update, gateway_error_message(update.tr, id ? "forbidden" : "not_found"));
+    staff_api gateway(ctx.gateway, update.account->user_id);
+    const auto why = co_await gateway.explain_access(*id, course_id, lesson_id, update.tr.language());
     if (!why)
-        co_return response::edit_or_send(t, gateway_error_message(t.tr, why.error_code));
+        co_return response::edit_or_send(update, gateway_error_message(update.tr, why.error_code));
     nlohmann::json known;
     known["do"] = open ? "open" : "close";
     known["user"] = base::to_string(*id);
@@ -46,53 +47,56 @@ async::task<response> prompt_access_reason(
     const texts::values names{
         {"lesson", escape_truncated(why->lesson_title, 120)}, {"who", escape_truncated(why->student, 260)}};
     const auto what =
-        open ? t.tr.text(say("“{lesson}” will be unlocked for {who}, regardless of the access rules."), names)
-             : t.tr.text(say("“{lesson}” will be locked for {who} until it is unlocked manually."), names);
-    co_return prompt_for_reason(t, what, known);
+        open ? update.tr.text(
+                   say("“{lesson}” will be unlocked for {who}, regardless of the access rules."), names)
+             : update.tr.text(
+                   say("“{lesson}” will be locked for {who} until it is unlocked manually."), names);
+    co_return prompt_for_reason(update, what, known);
 }
 
 // A sentence that says when a requested lesson will open: the request waits until nothing is missing. Empty
 // if nothing is missing.
-async::task<std::string> describe_unlock_condition(staff_api& gateway, const texts::localizer& v,
+async::task<std::string> describe_unlock_condition(staff_api& gateway, const texts::localizer& localizer,
     base::uuid user, std::int64_t course_id, std::int64_t lesson_id)
 {
-    const auto why = co_await gateway.explain_access(user, course_id, lesson_id, v.language());
+    const auto why = co_await gateway.explain_access(user, course_id, lesson_id, localizer.language());
     if (why && why->is_closed)
-        co_return v.text(say("The video will unlock once you reopen the course for this student."));
+        co_return localizer.text(say("The video will unlock once you reopen the course for this student."));
     if (why && why->has_ended)
-        co_return v.text(say("The video will unlock once you extend the student’s access."));
+        co_return localizer.text(say("The video will unlock once you extend the student’s access."));
     if (why && why->is_paused)
-        co_return v.text(say("The video will unlock when the course is resumed."));
+        co_return localizer.text(say("The video will unlock when the course is resumed."));
     if (why && !why->has_video)
-        co_return v.text(say("The video will unlock once it is added to the lesson."));
+        co_return localizer.text(say("The video will unlock once it is added to the lesson."));
     if (why && !why->has_subscription)
-        co_return v.text(say("The video will unlock once it has a Boomstream subscription."));
+        co_return localizer.text(say("The video will unlock once it has a Boomstream subscription."));
     const auto student = co_await gateway.fetch_student(user);
     if (student && !student->has_code)
-        co_return v.text(say("The video will unlock once the student has a Boomstream code."));
+        co_return localizer.text(say("The video will unlock once the student has a Boomstream code."));
     co_return std::string();
 }
 
-button check_status_button(const texts::localizer& v, const base::uuid& request)
+button check_status_button(const texts::localizer& localizer, const base::uuid& request)
 {
-    return callback_button("🔎 " + v.text(say("Check status")), "staff_order_" + encode_short_uuid(request));
+    return callback_button(
+        "🔎 " + localizer.text(say("Check status")), "staff_order_" + encode_short_uuid(request));
 }
 
 // The reason is for colleagues; the text for the student is a separate prompt.
-response prompt_student_message(const update_context& t, nlohmann::json known, std::string reason)
+response prompt_student_message(const update_context& update, nlohmann::json known, std::string reason)
 {
     known["reason"] = std::move(reason);
     message m;
-    m.html = t.tr.text(say("Enter a short message for the student, or use the default message."));
-    m.rows.push_back({callback_button(t.tr.text(say("Use default message")), "staff_neutral")});
-    m.rows.push_back({callback_button(t.tr.text(say("Cancel")), "staff_never")});
+    m.html = update.tr.text(say("Enter a short message for the student, or use the default message."));
+    m.rows.push_back({callback_button(update.tr.text(say("Use default message")), "staff_neutral")});
+    m.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
     response out(std::move(m));
-    await_input(out, t, "staff.reason", known.dump());
+    await_input(out, update, "staff.reason", known.dump());
     return out;
 }
 
-async::task<message> request_access_change(
-    staff_api& gateway, const update_context& t, const nlohmann::json& known, std::string message_to_student)
+async::task<message> request_access_change(staff_api& gateway, const update_context& update,
+    const nlohmann::json& known, std::string message_to_student)
 {
     const auto user = base::parse_uuid(known.at("user").get<std::string>());
     const auto open = known.at("do") == "open";
@@ -100,126 +104,126 @@ async::task<message> request_access_change(
     const auto lesson_id = known.at("lesson").get<std::int64_t>();
     auto reason = known.at("reason").get<std::string>();
     const auto request_id = co_await gateway.request_lock_or_unlock(open, *user, course_id, lesson_id,
-        std::move(reason), std::move(message_to_student), t.idempotency_key());
+        std::move(reason), std::move(message_to_student), update.idempotency_key());
     if (!request_id)
-        co_return gateway_error_message(t.tr, request_id.error_code);
+        co_return gateway_error_message(update.tr, request_id.error_code);
     std::string when;
     if (open)
-        when = co_await describe_unlock_condition(gateway, t.tr, *user, course_id, lesson_id);
+        when = co_await describe_unlock_condition(gateway, update.tr, *user, course_id, lesson_id);
     message m;
     if (!open)
-        m.html = "👌 " + t.tr.text(say("Request submitted. Locking the lesson."));
+        m.html = "👌 " + update.tr.text(say("Request submitted. Locking the lesson."));
     else if (when.empty())
-        m.html = "👌 " + t.tr.text(say("Request submitted. The video will unlock in a few seconds."));
+        m.html = "👌 " + update.tr.text(say("Request submitted. The video will unlock in a few seconds."));
     else
-        m.html = "👌 " + t.tr.text(say("Request submitted.")) + " " + when;
-    m.rows.push_back({check_status_button(t.tr, *request_id),
-        callback_button(t.tr.text(say("Back")), "staff_lesson_" + encode_short_uuid(*user) + "_" +
-                                                    std::to_string(course_id) + "_" +
-                                                    std::to_string(lesson_id))});
+        m.html = "👌 " + update.tr.text(say("Request submitted.")) + " " + when;
+    m.rows.push_back({check_status_button(update.tr, *request_id),
+        callback_button(update.tr.text(say("Back")), "staff_lesson_" + encode_short_uuid(*user) + "_" +
+                                                         std::to_string(course_id) + "_" +
+                                                         std::to_string(lesson_id))});
     co_return m;
 }
 
 async::task<message> retry_failed_grants(
-    staff_api& gateway, const update_context& t, const nlohmann::json& known, std::string reason)
+    staff_api& gateway, const update_context& update, const nlohmann::json& known, std::string reason)
 {
     failure_group what;
     what.course_id = known.at("course").get<std::int64_t>();
     what.reason = known.at("provider_reason").get<std::string>();
     what.needs_manual_action = known.at("needs_manual_action").get<bool>();
     const auto retried =
-        co_await gateway.retry_failures(std::move(what), std::move(reason), t.idempotency_key());
+        co_await gateway.retry_failures(std::move(what), std::move(reason), update.idempotency_key());
     if (!retried)
-        co_return gateway_error_message(t.tr, retried.error_code);
+        co_return gateway_error_message(update.tr, retried.error_code);
     message m;
-    m.html = "👌 " + t.tr.plural(say("Retrying {n} lesson."), say("Retrying {n} lessons."), *retried);
-    m.rows.push_back({callback_button(t.tr.text(say("Problems")), "staff_problems")});
+    m.html = "👌 " + update.tr.plural(say("Retrying {n} lesson."), say("Retrying {n} lessons."), *retried);
+    m.rows.push_back({callback_button(update.tr.text(say("Problems")), "staff_problems")});
     co_return m;
 }
 
 async::task<message> redrive_queue(
-    staff_api& gateway, const update_context& t, const nlohmann::json& known, std::string reason)
+    staff_api& gateway, const update_context& update, const nlohmann::json& known, std::string reason)
 {
     const auto done = co_await gateway.redrive_dead_letters(
-        known.at("queue").get<std::string>(), std::move(reason), t.idempotency_key());
+        known.at("queue").get<std::string>(), std::move(reason), update.idempotency_key());
     if (!done)
-        co_return gateway_error_message(t.tr, done.error_code);
+        co_return gateway_error_message(update.tr, done.error_code);
     message m;
-    m.html = "👌 " + t.tr.text(say("Messages requeued. Any that fail again will return to this list."));
-    m.rows.push_back({callback_button(t.tr.text(say("Problems")), "staff_problems")});
+    m.html = "👌 " + update.tr.text(say("Messages requeued. Any that fail again will return to this list."));
+    m.rows.push_back({callback_button(update.tr.text(say("Problems")), "staff_problems")});
     co_return m;
 }
 
 } // namespace
 
 async::task<response> prompt_unlock_reason(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    co_return co_await prompt_access_reason(ctx, t, pressed, true);
+    co_return co_await prompt_access_reason(ctx, update, pressed, true);
 }
 
 async::task<response> prompt_lock_reason(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    co_return co_await prompt_access_reason(ctx, t, pressed, false);
+    co_return co_await prompt_access_reason(ctx, update, pressed, false);
 }
 
 // A crash before the gateway was asked leaves the prompt open and the update unhandled: it is handled again. A crash
 // after it repeats the call with the same key, which requests nothing a second time.
-async::task<response> submit_staff_request(bot_context& ctx, const update_context& t)
+async::task<response> submit_staff_request(bot_context& ctx, const update_context& update)
 {
-    auto reason = to_single_line(t.update.text);
+    auto reason = to_single_line(update.update.text);
     if (reason.empty()) {
         message m;
-        m.html = t.tr.text(say("Please enter a one-line reason."));
-        m.rows.push_back({callback_button(t.tr.text(say("Cancel")), "staff_never")});
+        m.html = update.tr.text(say("Please enter a one-line reason."));
+        m.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
         co_return response(std::move(m));
     }
-    const auto known = nlohmann::json::parse(t.prompt->data);
+    const auto known = nlohmann::json::parse(update.prompt->data);
     const auto what = known.at("do").get<std::string>();
     if ((what == "open" || what == "close") && !known.contains("reason"))
-        co_return prompt_student_message(t, known, std::move(reason));
-    staff_api gateway(ctx.gateway, t.account->user_id);
+        co_return prompt_student_message(update, known, std::move(reason));
+    staff_api gateway(ctx.gateway, update.account->user_id);
     message m;
     if (what == "again")
-        m = co_await retry_failed_grants(gateway, t, known, std::move(reason));
+        m = co_await retry_failed_grants(gateway, update, known, std::move(reason));
     else if (what == "back")
-        m = co_await redrive_queue(gateway, t, known, std::move(reason));
+        m = co_await redrive_queue(gateway, update, known, std::move(reason));
     else
-        m = co_await request_access_change(gateway, t, known, std::move(reason));
+        m = co_await request_access_change(gateway, update, known, std::move(reason));
     response out(std::move(m));
-    clear_prompt(out, t);
+    clear_prompt(out, update);
     co_return out;
 }
 
 // Crashes as above. The button of a prompt that has ended leads to the first screen.
 async::task<response> use_default_student_text(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
     const auto known =
-        t.prompt ? nlohmann::json::parse(t.prompt->data, nullptr, false) : nlohmann::json::object();
+        update.prompt ? nlohmann::json::parse(update.prompt->data, nullptr, false) : nlohmann::json::object();
     if (!known.is_object() || !known.contains("reason"))
-        co_return co_await show_today_summary(ctx, t, pressed);
-    staff_api gateway(ctx.gateway, t.account->user_id);
+        co_return co_await show_today_summary(ctx, update, pressed);
+    staff_api gateway(ctx.gateway, update.account->user_id);
     std::string no_message;
-    auto m = co_await request_access_change(gateway, t, known, std::move(no_message));
-    auto out = response::edit_or_send(t, std::move(m));
-    clear_prompt(out, t);
+    auto m = co_await request_access_change(gateway, update, known, std::move(no_message));
+    auto out = response::edit_or_send(update, std::move(m));
+    clear_prompt(out, update);
     co_return out;
 }
 
 // "staff_order_<request>"
 async::task<response> show_request_status(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto& v = t.tr;
+    const auto& v = update.tr;
     const auto id = pressed.uuid_at(2);
     if (!id)
-        co_return response::edit_or_send(t, gateway_error_message(v, "not_found"));
-    staff_api gateway(ctx.gateway, t.account->user_id);
+        co_return response::edit_or_send(update, gateway_error_message(v, "not_found"));
+    staff_api gateway(ctx.gateway, update.account->user_id);
     const auto found = co_await gateway.fetch_request(*id);
     if (!found)
-        co_return response::edit_or_send(t, gateway_error_message(v, found.error_code));
+        co_return response::edit_or_send(update, gateway_error_message(v, found.error_code));
     const bool is_in_progress = !courses::is_finished(found->state);
     std::string when;
     if (is_in_progress && found->kind == "grant" && found->user_id)
@@ -252,7 +256,7 @@ async::task<response> show_request_status(
     else
         buttons.push_back(callback_button(v.text(say("Back")), std::string(back_to_admin)));
     m.rows.push_back(std::move(buttons));
-    co_return response::edit_or_send(t, std::move(m));
+    co_return response::edit_or_send(update, std::move(m));
 }
 
 } // namespace coursegate::telegram_bot

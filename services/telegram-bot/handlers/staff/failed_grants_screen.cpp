@@ -20,36 +20,36 @@ constexpr std::size_t max_causes = 8;
 constexpr std::size_t max_queues = 8;
 
 // The courses with the largest shortfall, as many as leave room for the problems.
-std::string format_readiness(const texts::localizer& v, std::vector<faults::course_readiness> courses)
+std::string format_readiness(const texts::localizer& localizer, std::vector<faults::course_readiness> courses)
 {
     constexpr std::size_t max_courses = 3;
     std::ranges::stable_sort(courses, {}, [](const auto& course) { return course.ready - course.earned; });
     courses.resize(std::min(courses.size(), max_courses));
     std::string out;
     for (const auto& course : courses)
-        out +=
-            "\n<b>" + escape_truncated(course.course_title, 80) + "</b>. " + translate(v, course.sentences());
+        out += "\n<b>" + escape_truncated(course.course_title, 80) + "</b>. " +
+               translate(localizer, course.sentences());
     return out;
 }
 
-std::string failure_reason(const texts::localizer& v, const failure_group& f)
+std::string failure_reason(const texts::localizer& localizer, const failure_group& f)
 {
-    return escape_truncated(translate(v, faults::describe_boomstream_error(f.reason)));
+    return escape_truncated(translate(localizer, faults::describe_boomstream_error(f.reason)));
 }
 
-std::string failure_text(const texts::localizer& v, const std::string& course, const failure_group& f)
+std::string failure_text(const texts::localizer& localizer, const std::string& course, const failure_group& f)
 {
-    auto out = "<b>" + escape_truncated(course, 80) + "</b>: " + failure_reason(v, f) + "\n" +
-               v.plural(say("{n} video"), say("{n} videos"), f.videos) + ", " +
-               v.plural(say("{n} person waiting"), say("{n} people waiting"), f.people);
+    auto out = "<b>" + escape_truncated(course, 80) + "</b>: " + failure_reason(localizer, f) + "\n" +
+               localizer.plural(say("{n} video"), say("{n} videos"), f.videos) + ", " +
+               localizer.plural(say("{n} person waiting"), say("{n} people waiting"), f.people);
     if (f.since)
-        out += ". " + v.text(say("Since {when}."), {{"when", v.format_time(*f.since)}});
+        out += ". " + localizer.text(say("Since {when}."), {{"when", localizer.format_time(*f.since)}});
     else
         out += ".";
     return out + " " +
            (f.needs_manual_action || faults::needs_author(f.reason)
-                   ? v.text(say("This needs manual review."))
-                   : v.text(say("It will be retried automatically.")));
+                   ? localizer.text(say("This needs manual review."))
+                   : localizer.text(say("It will be retried automatically.")));
 }
 
 template <class T>
@@ -62,20 +62,20 @@ std::optional<T> find_by_short_id(const gateway_result<std::vector<T>>& all, con
     return std::nullopt;
 }
 
-response already_resolved_reply(const update_context& t)
+response already_resolved_reply(const update_context& update)
 {
     message m;
-    m.html = t.tr.text(say("This problem has already been resolved."));
-    m.rows.push_back({callback_button(t.tr.text(say("Back")), "staff_problems")});
-    return response::edit_or_send(t, std::move(m));
+    m.html = update.tr.text(say("This problem has already been resolved."));
+    m.rows.push_back({callback_button(update.tr.text(say("Back")), "staff_problems")});
+    return response::edit_or_send(update, std::move(m));
 }
 
 } // namespace
 
-async::task<response> show_problems(bot_context& ctx, const update_context& t, const callback_args&)
+async::task<response> show_problems(bot_context& ctx, const update_context& update, const callback_args&)
 {
-    const auto rights = staff_permissions(t);
-    staff_api gateway(ctx.gateway, t.account->user_id);
+    const auto rights = staff_permissions(update);
+    staff_api gateway(ctx.gateway, update.account->user_id);
     const auto failures = co_await gateway.list_failures();
     gateway_result<std::vector<dead_letter_queue>> dead_letters;
     bool is_broker_away = false;
@@ -91,12 +91,13 @@ async::task<response> show_problems(bot_context& ctx, const update_context& t, c
     std::vector<faults::course_readiness> readiness;
     co_await ctx.db.snapshot([&](db::transaction& tx) {
         courses = site::course_titles(tx, rights.viewable_courses());
-        broken = format_problem_list(t.tr, faults::read_by_course(tx, faults::readers_for_rights(rights)));
+        broken =
+            format_problem_list(update.tr, faults::read_by_course(tx, faults::readers_for_rights(rights)));
         readiness = faults::load_readiness(tx, rights.viewable_courses());
     });
-    const auto& v = t.tr;
+    const auto& v = update.tr;
     if (!failures)
-        co_return response::edit_or_send(t, gateway_error_message(v, failures.error_code));
+        co_return response::edit_or_send(update, gateway_error_message(v, failures.error_code));
 
     message m;
     m.html = "<b>" + v.text(say("Problems")) + "</b>" + format_readiness(v, readiness);
@@ -131,43 +132,43 @@ async::task<response> show_problems(bot_context& ctx, const update_context& t, c
     }
     m.rows.push_back({callback_button(v.text(say("Back")), std::string(back_to_admin)),
         callback_button("🔄 " + v.text(say("Refresh")), "staff_problems")});
-    co_return response::edit_or_send(t, std::move(m));
+    co_return response::edit_or_send(update, std::move(m));
 }
 
 // Looks the cause up again by its short id: if it is gone, there is nothing to retry.
 async::task<response> prompt_retry_reason(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    staff_api gateway(ctx.gateway, t.account->user_id);
+    staff_api gateway(ctx.gateway, update.account->user_id);
     const auto all = co_await gateway.list_failures();
     const auto found = find_by_short_id(all, pressed.string_at(2));
     if (!found)
-        co_return already_resolved_reply(t);
+        co_return already_resolved_reply(update);
     nlohmann::json known;
     known["do"] = "again";
     known["course"] = found->course_id;
     known["provider_reason"] = found->reason;
     known["needs_manual_action"] = found->needs_manual_action;
-    co_return prompt_for_reason(t,
-        t.tr.plural(say("Unlocking will be retried for {n} video: {why}"),
+    co_return prompt_for_reason(update,
+        update.tr.plural(say("Unlocking will be retried for {n} video: {why}"),
             say("Unlocking will be retried for {n} videos: {why}"), found->videos,
-            {{"why", failure_reason(t.tr, *found)}}),
+            {{"why", failure_reason(update.tr, *found)}}),
         known);
 }
 
 async::task<response> prompt_redrive_reason(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    staff_api gateway(ctx.gateway, t.account->user_id);
+    staff_api gateway(ctx.gateway, update.account->user_id);
     const auto all = co_await gateway.list_dead_letters();
     const auto found = find_by_short_id(all, pressed.string_at(2));
     if (!found)
-        co_return already_resolved_reply(t);
+        co_return already_resolved_reply(update);
     nlohmann::json known;
     known["do"] = "back";
     known["queue"] = found->queue;
-    co_return prompt_for_reason(t,
-        t.tr.plural(say("{n} message will be requeued to {queue}."),
+    co_return prompt_for_reason(update,
+        update.tr.plural(say("{n} message will be requeued to {queue}."),
             say("{n} messages will be requeued to {queue}."), found->messages,
             {{"queue", escape_truncated(found->queue)}}),
         known);

@@ -66,40 +66,44 @@ void notify_by_email(db::transaction& tx, const bot_context& ctx, const incident
         auto headline = translate(tr, f.headline());
         if (headline.ends_with('.')) // it is the subject
             headline.pop_back();
-        events::notification_requested n(events::sender::school(), reader.user_id,
+        events::notification_requested notification(events::sender::school(), reader.user_id,
             "incident/" + std::to_string(i.incident_id), say("“{course}”: {problem}"), f.kind->advice,
             {{"course", title_of(f)}, {"problem", headline}});
         if (!facts.empty())
-            n.details = translate(tr, facts);
-        n.set_link(f.help_page_path(), f.kind->link);
-        n.course_id = f.course_id;
-        save_notification_request(tx, n);
+            notification.details = translate(tr, facts);
+        notification.set_link(f.help_page_path(), f.kind->link);
+        notification.course_id = f.course_id;
+        save_notification_request(tx, notification);
     }
 }
 
 message incident_message(
-    bot_context& ctx, const texts::localizer& v, const incident& i, const faults::fault& f)
+    bot_context& ctx, const texts::localizer& localizer, const incident& i, const faults::fault& f)
 {
     message out;
-    out.html = "🚨 <b>" + escape_truncated(title_of(f), 120) + "</b>\n" + translate(v, f.sentence()) + "\n" +
-               v.text(say("Since {when}."), {{"when", v.with_full_dates().format_event_time(i.started_at)}});
-    if (const auto extent = translate(v, f.impact()); !extent.empty())
+    out.html = "🚨 <b>" + escape_truncated(title_of(f), 120) + "</b>\n" + translate(localizer, f.sentence()) +
+               "\n" +
+               localizer.text(say("Since {when}."),
+                   {{"when", localizer.with_full_dates().format_event_time(i.started_at)}});
+    if (const auto extent = translate(localizer, f.impact()); !extent.empty())
         out.html += " " + extent;
-    if (const auto why = translate(v, f.explanation()); !why.empty())
+    if (const auto why = translate(localizer, f.explanation()); !why.empty())
         out.html += "\n\n<i>" + escape_truncated(why, 600) + "</i>";
-    out.html += "\n\n" + v.text(f.kind->advice);
-    out.rows.push_back({callback_button("⚠️ " + v.text(say("Problems")), "staff_incident")});
+    out.html += "\n\n" + localizer.text(f.kind->advice);
+    out.rows.push_back({callback_button("⚠️ " + localizer.text(say("Problems")), "staff_incident")});
     if (!ctx.site.empty())
-        out.rows.back().push_back(url_button(v.text(say("Admin area")), ctx.site + f.help_page_path()));
+        out.rows.back().push_back(
+            url_button(localizer.text(say("Admin area")), ctx.site + f.help_page_path()));
     return out;
 }
 
-message resolved_message(const texts::localizer& v, const incident& i, const std::string& title)
+message resolved_message(const texts::localizer& localizer, const incident& i, const std::string& title)
 {
     const std::chrono::duration<double> lasted = i.recovered_at - i.started_at;
     message out;
     out.html = "✅ <b>" + escape_truncated(title, 120) + "</b>\n" +
-               v.text(say("Resolved after {time}."), {{"time", format_short_duration(v, lasted.count())}});
+               localizer.text(say("Resolved after {time}."),
+                   {{"time", format_short_duration(localizer, lasted.count())}});
     return out;
 }
 
@@ -167,10 +171,10 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
         announce_incident(tx, ctx, i, now, all);
     for (const auto& i : claim_changed_incidents(tx)) {
         for (const auto& c : chats_of_incident(tx, i.incident_id)) {
-            const texts::localizer v(ctx.texts, c.locale);
+            const texts::localizer localizer(ctx.texts, c.locale);
             auto change =
                 message_for_chat(c, incident_message_key(i, c) + "/" + std::to_string(i.report_count),
-                    incident_message(ctx, v, i, find_incident_problem(i, now)));
+                    incident_message(ctx, localizer, i, find_incident_problem(i, now)));
             change.edited_message_key = incident_message_key(i, c);
             all.push_back(std::move(change));
         }
@@ -180,13 +184,13 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
     const auto resolved = claim_resolved_incidents(tx);
     for (const auto& i : resolved)
         for (const auto& c : chats_of_incident(tx, i.incident_id)) {
-            const texts::localizer v(ctx.texts, c.locale);
+            const texts::localizer localizer(ctx.texts, c.locale);
             const auto title =
                 i.course_id == 0
                     ? installation
                     : site::find_course_title(site::course_titles(tx, std::vector{i.course_id}), i.course_id);
-            all.push_back(
-                message_for_chat(c, incident_message_key(i, c) + "/end", resolved_message(v, i, title)));
+            all.push_back(message_for_chat(
+                c, incident_message_key(i, c) + "/end", resolved_message(localizer, i, title)));
             ended.emplace_back(c, i);
         }
     // A course that has kept the old key may have had no alert of its own.
@@ -202,7 +206,7 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
 
 } // namespace
 
-std::string format_problem_list(const texts::localizer& v, std::vector<faults::fault> all)
+std::string format_problem_list(const texts::localizer& localizer, std::vector<faults::fault> all)
 {
     all = faults::merge_by_key(std::move(all));
     std::erase_if(all, [](const auto& f) { return f.kind->name == "refused"; });
@@ -210,10 +214,12 @@ std::string format_problem_list(const texts::localizer& v, std::vector<faults::f
     all.resize(std::min(all.size(), max_lines));
     std::string out;
     for (const auto& f : all)
-        out += "🚨 <b>" + escape_truncated(title_of(f), 80) + "</b>: " + translate(v, f.sentence()) +
-               (f.since ? " " + v.text(say("Since {when}."), {{"when", v.format_time(*f.since)}}) : "") +
-               "\n";
-    return has_more ? out + v.text(say("See the site for the full list.")) + "\n" : out;
+        out +=
+            "🚨 <b>" + escape_truncated(title_of(f), 80) + "</b>: " + translate(localizer, f.sentence()) +
+            (f.since ? " " + localizer.text(say("Since {when}."), {{"when", localizer.format_time(*f.since)}})
+                     : "") +
+            "\n";
+    return has_more ? out + localizer.text(say("See the site for the full list.")) + "\n" : out;
 }
 
 async::task<void> watch_incidents(bot_context& ctx)

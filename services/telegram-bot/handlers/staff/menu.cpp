@@ -14,19 +14,20 @@ namespace {
 using site::right;
 using texts::say;
 
-async::task<response> cancel_prompt(bot_context& ctx, const update_context& t, const callback_args& pressed)
+async::task<response> cancel_prompt(
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    auto out = co_await show_today_summary(ctx, t, pressed);
-    clear_prompt(out, t);
+    auto out = co_await show_today_summary(ctx, update, pressed);
+    clear_prompt(out, update);
     co_return out;
 }
 
 // For the button below an incident's message. That message must stay, because it updates itself, so the response is a
 // new message.
 async::task<response> send_problems_message(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    auto out = co_await show_problems(ctx, t, pressed);
+    auto out = co_await show_problems(ctx, update, pressed);
     for (auto& one : out.replies)
         one.edits = 0;
     co_return out;
@@ -62,7 +63,7 @@ const menu_screen& find_screen(const bot_context& ctx, std::string_view word)
 }
 
 // The lines are numbered, because several buttons can have the same label.
-message today_message(const bot_context& ctx, const texts::localizer& v, const today_summary& today)
+message today_message(const bot_context& ctx, const texts::localizer& localizer, const today_summary& today)
 {
     message m;
     m.html = "<b>" + escape_html(today.headline) + "</b>\n";
@@ -78,62 +79,63 @@ message today_message(const bot_context& ctx, const texts::localizer& v, const t
         m.rows.back().push_back(url_button(number + line.label, ctx.site + line.page));
     }
     if (std::ranges::all_of(today.lines, &today_summary::line::is_news))
-        m.html += "\n✅ " + v.text(say("All caught up. Nothing needs your attention."));
+        m.html += "\n✅ " + localizer.text(say("All caught up. Nothing needs your attention."));
     return m;
 }
 
 } // namespace
 
-async::task<response> handle_staff_menu(bot_context& ctx, const update_context& t)
+async::task<response> handle_staff_menu(bot_context& ctx, const update_context& update)
 {
-    const callback_args pressed(t.update.kind == update_kind::button_pressed ? t.update.data : back_to_admin);
+    const callback_args pressed(
+        update.update.kind == update_kind::button_pressed ? update.update.data : back_to_admin);
     const auto screen = find_screen(ctx, pressed.string_at(1));
-    if (auto no = check_staff_access(ctx, t, screen.permission))
-        co_return response::edit_or_send(t, std::move(*no));
-    co_return co_await screen.show(ctx, t, pressed);
+    if (auto no = check_staff_access(ctx, update, screen.permission))
+        co_return response::edit_or_send(update, std::move(*no));
+    co_return co_await screen.show(ctx, update, pressed);
 }
 
-async::task<response> show_stats(bot_context& ctx, const update_context& t)
+async::task<response> show_stats(bot_context& ctx, const update_context& update)
 {
-    auto out = co_await handle_staff_menu(ctx, t);
-    if (!check_staff_access(ctx, t, right::students) && !ctx.site.empty()) {
+    auto out = co_await handle_staff_menu(ctx, update);
+    if (!check_staff_access(ctx, update, right::students) && !ctx.site.empty()) {
         auto& rows = out.replies.front().content.rows;
-        rows.insert(rows.begin(), std::vector<button>{url_button(
-                                      "📊 " + t.tr.text(say("Analytics")), ctx.site + "/admin/analytics")});
+        rows.insert(rows.begin(), std::vector<button>{url_button("📊 " + update.tr.text(say("Analytics")),
+                                      ctx.site + "/admin/analytics")});
     }
     co_return out;
 }
 
-async::task<response> handle_staff_input(bot_context& ctx, const update_context& t)
+async::task<response> handle_staff_input(bot_context& ctx, const update_context& update)
 {
     // A prompt needs the permission of the screen that asked it; the permission may have been revoked since.
-    const bool is_reason = t.prompt->step == "staff.reason";
+    const bool is_reason = update.prompt->step == "staff.reason";
     const auto requested_by =
-        is_reason ? nlohmann::json::parse(t.prompt->data).at("do").get<std::string>() : "find";
-    if (auto no = check_staff_access(ctx, t, find_screen(ctx, requested_by).permission)) {
+        is_reason ? nlohmann::json::parse(update.prompt->data).at("do").get<std::string>() : "find";
+    if (auto no = check_staff_access(ctx, update, find_screen(ctx, requested_by).permission)) {
         response out(std::move(*no));
-        if (t.account && !t.account->is_locked)
-            clear_prompt(out, t);
+        if (update.account && !update.account->is_locked)
+            clear_prompt(out, update);
         co_return out;
     }
     if (is_reason)
-        co_return co_await submit_staff_request(ctx, t);
-    co_return co_await show_found_students(ctx, t);
+        co_return co_await submit_staff_request(ctx, update);
+    co_return co_await show_found_students(ctx, update);
 }
 
-async::task<response> show_today_summary(bot_context& ctx, const update_context& t, const callback_args&)
+async::task<response> show_today_summary(bot_context& ctx, const update_context& update, const callback_args&)
 {
-    staff_api gateway(ctx.gateway, t.account->user_id);
-    const auto& v = t.tr;
-    const auto today = co_await gateway.fetch_today_summary(v.language(), t.account->locale.time_zone);
-    const auto rights = staff_permissions(t);
+    staff_api gateway(ctx.gateway, update.account->user_id);
+    const auto& v = update.tr;
+    const auto today = co_await gateway.fetch_today_summary(v.language(), update.account->locale.time_zone);
+    const auto rights = staff_permissions(update);
     message m;
     if (today)
         m = today_message(ctx, v, *today);
     else // the buttons below may still work
         m.html = "<b>" + v.text(say("Today")) + "</b>";
     for (const auto add_buttons : ctx.hooks.on_staff_menu)
-        co_await add_buttons(ctx, t, m);
+        co_await add_buttons(ctx, update, m);
     if (rights.is_staff())
         m.rows.push_back({callback_button("👤 " + v.text(say("Find a student")), "staff_find"),
             callback_button("⚠️ " + v.text(say("Problems")), "staff_problems")});
@@ -146,7 +148,7 @@ async::task<response> show_today_summary(bot_context& ctx, const update_context&
     if (!ctx.site.empty()) {
         m.rows.back().push_back(url_button(v.text(say("Admin area")), ctx.site + "/admin"));
     }
-    co_return response::edit_or_send(t, std::move(m));
+    co_return response::edit_or_send(update, std::move(m));
 }
 
 } // namespace coursegate::telegram_bot

@@ -8,47 +8,50 @@ namespace coursegate::telegram_bot {
 
 using texts::say;
 
-std::optional<message> check_staff_access(const bot_context& ctx, const update_context& t, site::right needed)
+std::optional<message> check_staff_access(
+    const bot_context& ctx, const update_context& update, site::right needed)
 {
     message out;
-    if (t.update.is_group)
-        out.html = t.tr.text(say("This information is private. Please send me a direct message."));
-    else if (t.account && t.account->is_locked) {
-        out.html =
-            "🔐 " + t.tr.text(say("Verify your identity on the site to enable these commands for 12 hours."));
+    if (update.update.is_group)
+        out.html = update.tr.text(say("This information is private. Please send me a direct message."));
+    else if (update.account && update.account->is_locked) {
+        out.html = "🔐 " + update.tr.text(say(
+                               "Verify your identity on the site to enable these commands for 12 hours."));
         if (!ctx.site.empty())
-            out.rows.push_back(
-                {url_button(t.tr.text(say("Verify on the site")), ctx.site + "/profile/second-factor/bot")});
+            out.rows.push_back({url_button(
+                update.tr.text(say("Verify on the site")), ctx.site + "/profile/second-factor/bot")});
     }
-    else if (!t.account || !staff_permissions(t, site::right::member).is_staff())
-        out.html = t.tr.text(
+    else if (!update.account || !staff_permissions(update, site::right::member).is_staff())
+        out.html = update.tr.text(
             say("This is for course staff only. If you are on the staff, ask an admin to assign your role "
                 "on the site."));
-    else if (!staff_permissions(t, needed).is_staff()) {
-        out.html = t.tr.text(say("You do not have permission to do this. Ask the course author for access."));
-        out.rows.push_back({callback_button(t.tr.text(say("Back")), std::string(back_to_admin))});
+    else if (!staff_permissions(update, needed).is_staff()) {
+        out.html =
+            update.tr.text(say("You do not have permission to do this. Ask the course author for access."));
+        out.rows.push_back({callback_button(update.tr.text(say("Back")), std::string(back_to_admin))});
     }
     else
         return std::nullopt;
     return out;
 }
 
-site::staff_rights staff_permissions(const update_context& t, site::right needed)
+site::staff_rights staff_permissions(const update_context& update, site::right needed)
 {
-    return t.account && !t.account->is_locked
-               ? site::rights_of(t.account->roles, t.account->authors_of, t.account->teams, needed)
+    return update.account && !update.account->is_locked
+               ? site::rights_of(
+                     update.account->roles, update.account->authors_of, update.account->teams, needed)
                : site::staff_rights{};
 }
 
-response prompt_for_reason(const update_context& t, const std::string& what, const nlohmann::json& known)
+response prompt_for_reason(const update_context& update, const std::string& what, const nlohmann::json& known)
 {
     message m;
-    m.html =
-        what + "\n\n" +
-        t.tr.text(say("Enter a short reason. It is saved in the audit log, where your team can see it."));
-    m.rows.push_back({callback_button(t.tr.text(say("Cancel")), "staff_never")});
-    auto out = response::edit_or_send(t, std::move(m));
-    await_input(out, t, "staff.reason", known.dump());
+    m.html = what + "\n\n" +
+             update.tr.text(
+                 say("Enter a short reason. It is saved in the audit log, where your team can see it."));
+    m.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
+    auto out = response::edit_or_send(update, std::move(m));
+    await_input(out, update, "staff.reason", known.dump());
     return out;
 }
 
@@ -79,12 +82,12 @@ std::string format_short_duration(const texts::localizer& tr, double seconds)
 }
 
 std::vector<button> pagination_row(
-    const texts::localizer& v, const page& here, const std::string& data, std::string back)
+    const texts::localizer& localizer, const page& here, const std::string& data, std::string back)
 {
     std::vector<button> out;
     if (here.current > 1)
         out.push_back(callback_button("◀️", data + std::to_string(here.current - 2)));
-    out.push_back(callback_button(v.text(say("Back")), std::move(back)));
+    out.push_back(callback_button(localizer.text(say("Back")), std::move(back)));
     if (here.current < here.total)
         out.push_back(callback_button("▶️", data + std::to_string(here.current)));
     return out;

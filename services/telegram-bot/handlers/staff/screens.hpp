@@ -19,45 +19,49 @@ namespace coursegate::telegram_bot {
 
 // menu.cpp: which button leads to which screen; the first is today
 async::task<response> handle_staff_menu(
-    bot_context& ctx, const update_context& t); // /admin, buttons "staff_…"
+    bot_context& ctx, const update_context& update); // /admin, buttons "staff_…"
 async::task<response> show_stats(
-    bot_context& ctx, const update_context& t); // /stats: today, and the way to Analytics
-async::task<response> handle_staff_input(bot_context& ctx, const update_context& t); // prompts "staff.…"
+    bot_context& ctx, const update_context& update); // /stats: today, and the way to Analytics
+async::task<response> handle_staff_input(bot_context& ctx, const update_context& update); // prompts "staff.…"
 async::task<response> show_today_summary(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 
 // failed_grants_screen.cpp: what is stuck, by cause, and dead letters
-async::task<response> show_problems(bot_context& ctx, const update_context& t, const callback_args& pressed);
+async::task<response> show_problems(
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 async::task<response> prompt_retry_reason(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 async::task<response> prompt_redrive_reason(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 
 // student_lookup.cpp: find a student, and see why a lesson is locked or unlocked
 async::task<response> prompt_student_search(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 async::task<response> show_found_students(
-    bot_context& ctx, const update_context& t); // handles the search text
-async::task<response> show_student(bot_context& ctx, const update_context& t, const callback_args& pressed);
-async::task<response> show_lessons(bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update); // handles the search text
+async::task<response> show_student(
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
+async::task<response> show_lessons(
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 async::task<response> show_access_details(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 
 // access_and_retry_actions.cpp: changes, each with a reason
 async::task<response> prompt_unlock_reason(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 async::task<response> prompt_lock_reason(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
-async::task<response> submit_staff_request(bot_context& ctx, const update_context& t); // handles the reason
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
+async::task<response> submit_staff_request(
+    bot_context& ctx, const update_context& update); // handles the reason
 async::task<response> use_default_student_text(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 async::task<response> show_request_status(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 
 // support_replies.cpp: the reply to a student's question
 async::task<response> begin_support_reply(
-    bot_context& ctx, const update_context& t); // button "reply_<question>"
-async::task<response> send_support_reply(bot_context& ctx, const update_context& t); // prompts "reply.…"
+    bot_context& ctx, const update_context& update); // button "reply_<question>"
+async::task<response> send_support_reply(bot_context& ctx, const update_context& update); // prompts "reply.…"
 
 // --- Helpers ---
 
@@ -65,12 +69,14 @@ async::task<response> send_support_reply(bot_context& ctx, const update_context&
 // enable the commands on the site, and for members of a team without the permission `needed`; nullopt if the caller
 // may enter.
 std::optional<message> check_staff_access(
-    const bot_context& ctx, const update_context& t, site::right needed);
+    const bot_context& ctx, const update_context& update, site::right needed);
 // The courses where a member holds `needed` count as own. The gateway authorises each call to it again.
-site::staff_rights staff_permissions(const update_context& t, site::right needed = site::right::students);
+site::staff_rights staff_permissions(
+    const update_context& update, site::right needed = site::right::students);
 
 // Prompts for a reason for the audit log; `known` describes the pending action.
-response prompt_for_reason(const update_context& t, const std::string& what, const nlohmann::json& known);
+response prompt_for_reason(
+    const update_context& update, const std::string& what, const nlohmann::json& known);
 
 // The gateway's rejection in the reader's language, with a "Back" button.
 message gateway_error_message(const texts::localizer& tr, std::string_view refusal);

@@ -36,95 +36,100 @@ std::string screen_callback_data(std::string_view screen, const base::uuid& id)
 }
 
 message student_card(
-    const texts::localizer& v, const found_student& s, const std::vector<student_course>& courses)
+    const texts::localizer& localizer, const found_student& s, const std::vector<student_course>& courses)
 {
     message m;
     m.html = "<b>" + escape_truncated(s.display_name(), 80) + "</b>\n" + escape_keeping_links(s.email);
     if (!s.telegram_username.empty())
         m.html += "\n@" + escape_truncated(s.telegram_username, 40);
-    m.html +=
-        "\n" + (s.stepik_user_id
-                       ? "Stepik: " + std::to_string(*s.stepik_user_id)
-                       : "⚠️ " + v.text(say("No Stepik account is linked, so progress is unavailable.")));
+    m.html += "\n" + (s.stepik_user_id
+                             ? "Stepik: " + std::to_string(*s.stepik_user_id)
+                             : "⚠️ " + localizer.text(
+                                          say("No Stepik account is linked, so progress is unavailable.")));
     if (!s.has_code)
-        m.html += "\n⚠️ " + v.text(say("No Boomstream code, so videos cannot be unlocked."));
+        m.html += "\n⚠️ " + localizer.text(say("No Boomstream code, so videos cannot be unlocked."));
     if (courses.empty())
-        m.html += "\n\n" + v.text(say("Not enrolled in any of your courses on Stepik."));
+        m.html += "\n\n" + localizer.text(say("Not enrolled in any of your courses on Stepik."));
     for (const auto& c : courses) {
         const auto open = std::count_if(c.lessons.begin(), c.lessons.end(),
             [](const student_lesson& l) { return l.state == courses::display_state::open; });
-        m.html +=
-            "\n\n" + escape_truncated(c.title, 80) + ": " +
-            v.text(say("{open} of {all} lessons unlocked"),
-                {{"open", v.number(open)}, {"all", v.number(static_cast<std::int64_t>(c.lessons.size()))}});
+        m.html += "\n\n" + escape_truncated(c.title, 80) + ": " +
+                  localizer.text(say("{open} of {all} lessons unlocked"),
+                      {{"open", localizer.number(open)},
+                          {"all", localizer.number(static_cast<std::int64_t>(c.lessons.size()))}});
         if (c.is_closed)
-            m.html += "\n🚫 " + v.text(say("The course is closed for this student."));
+            m.html += "\n🚫 " + localizer.text(say("The course is closed for this student."));
         if (m.rows.size() < max_search_results)
             m.rows.push_back({callback_button("📚 " + truncate_text(c.title, 40),
                 screen_callback_data("lessons", s.id) + "_" + std::to_string(c.id))});
     }
-    m.rows.push_back({callback_button(v.text(say("Back")), std::string(back_to_admin)),
-        callback_button("👤 " + v.text(say("Find a student")), "staff_find")});
+    m.rows.push_back({callback_button(localizer.text(say("Back")), std::string(back_to_admin)),
+        callback_button("👤 " + localizer.text(say("Find a student")), "staff_find")});
     return m;
 }
 
-async::task<message> load_student_card(bot_context& ctx, const update_context& t, base::uuid id)
+async::task<message> load_student_card(bot_context& ctx, const update_context& update, base::uuid id)
 {
-    staff_api gateway(ctx.gateway, t.account->user_id);
+    staff_api gateway(ctx.gateway, update.account->user_id);
     const auto found = co_await gateway.fetch_student(id);
     if (!found)
-        co_return gateway_error_message(t.tr, found.error_code);
-    const auto courses = co_await gateway.list_lessons(id, t.tr.language());
-    co_return student_card(t.tr, *found, courses ? *courses : std::vector<student_course>());
+        co_return gateway_error_message(update.tr, found.error_code);
+    const auto courses = co_await gateway.list_lessons(id, update.tr.language());
+    co_return student_card(update.tr, *found, courses ? *courses : std::vector<student_course>());
 }
 
 std::string access_change_text(
-    const texts::localizer& v, bool is_unlocked, const std::string& by, const std::string& why)
+    const texts::localizer& localizer, bool is_unlocked, const std::string& by, const std::string& why)
 {
     return (is_unlocked ? "🔓 " : "🔒 ") +
-           escape_truncated(courses::describe_access_change(v, is_unlocked, by, why), 300);
+           escape_truncated(courses::describe_access_change(localizer, is_unlocked, by, why), 300);
 }
 
-std::string grant_status_text(const texts::localizer& v, const lesson_grant& g)
+std::string grant_status_text(const texts::localizer& localizer, const lesson_grant& g)
 {
     const auto when = [&](const std::optional<base::time_point>& at) {
-        return at ? v.format_time(*at) : std::string("?");
+        return at ? localizer.format_time(*at) : std::string("?");
     };
     switch (g.state) {
     case courses::grant_state::confirmed:
-        return "✅ " + v.text(say("Unlocked in Boomstream {when}."), {{"when", when(g.confirmed_at)}});
+        return "✅ " +
+               localizer.text(say("Unlocked in Boomstream {when}."), {{"when", when(g.confirmed_at)}});
     case courses::grant_state::revoked:
-        return access_change_text(v, false, g.revoked_by, g.revoke_reason);
+        return access_change_text(localizer, false, g.revoked_by, g.revoke_reason);
     case courses::grant_state::failed:
-        return "⚠️ " + escape_truncated(translate(v, faults::describe_boomstream_error(g.provider_reason))) +
+        return "⚠️ " +
+               escape_truncated(translate(localizer, faults::describe_boomstream_error(g.provider_reason))) +
                " " +
-               (g.next_attempt_at ? v.text(say("Next retry: {when}."), {{"when", when(g.next_attempt_at)}})
-                                  : v.text(say("This needs manual review.")));
+               (g.next_attempt_at
+                       ? localizer.text(say("Next retry: {when}."), {{"when", when(g.next_attempt_at)}})
+                       : localizer.text(say("This needs manual review.")));
     case courses::grant_state::pending:
     case courses::grant_state::requested:
         break;
     }
-    return "⏳ " + v.text(say("Waiting for Boomstream."));
+    return "⏳ " + localizer.text(say("Waiting for Boomstream."));
 }
 
-std::string access_details_text(const texts::localizer& v, const lesson_trail& why)
+std::string access_details_text(const texts::localizer& localizer, const lesson_trail& why)
 {
     auto out = (why.open ? "✅ <b>" : "🔒 <b>") + escape_truncated(why.lesson_title, 120) + "</b>\n" +
                escape_truncated(why.course_title, 120) + "\n" + escape_truncated(why.student, 260) + "\n\n" +
                escape_truncated(why.sentence, 500);
     if (why.steps_total > 0)
-        out += "\n\n" + v.text(say("Tasks: {passed} of {all}"),
-                            {{"passed", v.number(why.steps_passed)}, {"all", v.number(why.steps_total)}});
+        out += "\n\n" + localizer.text(
+                            say("Tasks: {passed} of {all}"), {{"passed", localizer.number(why.steps_passed)},
+                                                                 {"all", localizer.number(why.steps_total)}});
     if (why.latest_passed_at)
-        out += "\n" +
-               v.text(say("Passed: {when} at the latest"), {{"when", v.format_time(*why.latest_passed_at)}});
+        out += "\n" + localizer.text(say("Passed: {when} at the latest"),
+                          {{"when", localizer.format_time(*why.latest_passed_at)}});
     if (why.last_read_at)
-        out += "\n" + v.text(say("Synced from Stepik: {when}"), {{"when", v.time_ago(*why.last_read_at)}});
+        out += "\n" + localizer.text(say("Synced from Stepik: {when}"),
+                          {{"when", localizer.time_ago(*why.last_read_at)}});
     if (!why.decided_by.empty())
-        out += "\n" + access_change_text(v, why.decided_open, why.decided_by, why.decided_because);
+        out += "\n" + access_change_text(localizer, why.decided_open, why.decided_by, why.decided_because);
     for (std::size_t i = 0; i < std::min(why.grants.size(), max_grants); ++i)
         if (why.decided_by.empty() || why.grants[i].state != courses::grant_state::revoked)
-            out += "\n" + grant_status_text(v, why.grants[i]);
+            out += "\n" + grant_status_text(localizer, why.grants[i]);
     for (std::size_t i = 0; i < std::min(why.problems.size(), max_grants); ++i)
         out += "\n⚠️ " + escape_truncated(why.problems[i], 300);
     return out;
@@ -132,34 +137,34 @@ std::string access_details_text(const texts::localizer& v, const lesson_trail& w
 
 } // namespace
 
-async::task<response> prompt_student_search(bot_context&, const update_context& t, const callback_args&)
+async::task<response> prompt_student_search(bot_context&, const update_context& update, const callback_args&)
 {
     message m;
-    m.html = t.tr.text(say("Enter a name, a Stepik ID, or all or part of an email address."));
-    m.rows.push_back({callback_button(t.tr.text(say("Cancel")), "staff_never")});
-    auto out = response::edit_or_send(t, std::move(m));
-    await_input(out, t, "staff.find");
+    m.html = update.tr.text(say("Enter a name, a Stepik ID, or all or part of an email address."));
+    m.rows.push_back({callback_button(update.tr.text(say("Cancel")), "staff_never")});
+    auto out = response::edit_or_send(update, std::move(m));
+    await_input(out, update, "staff.find");
     co_return out;
 }
 
 // If no student is found, the prompt stays open, so that another search can follow at once.
-async::task<response> show_found_students(bot_context& ctx, const update_context& t)
+async::task<response> show_found_students(bot_context& ctx, const update_context& update)
 {
-    const auto& v = t.tr;
-    staff_api gateway(ctx.gateway, t.account->user_id);
+    const auto& v = update.tr;
+    staff_api gateway(ctx.gateway, update.account->user_id);
     // A Telegram name is stored without its @.
-    const auto callback_suffix = t.update.text.substr(t.update.text.starts_with('@') ? 1 : 0);
+    const auto callback_suffix = update.update.text.substr(update.update.text.starts_with('@') ? 1 : 0);
     const auto found =
         co_await gateway.find_students(truncate_text(callback_suffix, 100), max_search_results);
     if (!found) {
         response out(gateway_error_message(v, found.error_code));
-        clear_prompt(out, t);
+        clear_prompt(out, update);
         co_return out;
     }
     message m;
     if (found->size() == 1) {
         const auto id = found->front().id;
-        m = co_await load_student_card(ctx, t, id);
+        m = co_await load_student_card(ctx, update, id);
     }
     else if (found->empty()) {
         m.html = v.text(say("No students found. Try a different name, email address or Stepik ID."));
@@ -177,35 +182,37 @@ async::task<response> show_found_students(bot_context& ctx, const update_context
         }
     }
     response out(std::move(m));
-    clear_prompt(out, t);
+    clear_prompt(out, update);
     co_return out;
 }
 
-async::task<response> show_student(bot_context& ctx, const update_context& t, const callback_args& pressed)
+async::task<response> show_student(
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
     const auto id = pressed.uuid_at(2);
     if (!id)
-        co_return response::edit_or_send(t, gateway_error_message(t.tr, "not_found"));
-    auto card = co_await load_student_card(ctx, t, *id);
-    co_return response::edit_or_send(t, std::move(card));
+        co_return response::edit_or_send(update, gateway_error_message(update.tr, "not_found"));
+    auto card = co_await load_student_card(ctx, update, *id);
+    co_return response::edit_or_send(update, std::move(card));
 }
 
 // "staff_lessons_<student>_<course>_<page>"
-async::task<response> show_lessons(bot_context& ctx, const update_context& t, const callback_args& pressed)
+async::task<response> show_lessons(
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto& v = t.tr;
+    const auto& v = update.tr;
     const auto id = pressed.uuid_at(2);
     const auto course_id = pressed.number_at(3);
     if (!id)
-        co_return response::edit_or_send(t, gateway_error_message(v, "not_found"));
-    staff_api gateway(ctx.gateway, t.account->user_id);
+        co_return response::edit_or_send(update, gateway_error_message(v, "not_found"));
+    staff_api gateway(ctx.gateway, update.account->user_id);
     const auto courses = co_await gateway.list_lessons(*id, v.language());
     if (!courses)
-        co_return response::edit_or_send(t, gateway_error_message(v, courses.error_code));
+        co_return response::edit_or_send(update, gateway_error_message(v, courses.error_code));
     const auto course = std::find_if(
         courses->begin(), courses->end(), [&](const student_course& c) { return c.id == course_id; });
     if (course == courses->end())
-        co_return response::edit_or_send(t, gateway_error_message(v, "not_found"));
+        co_return response::edit_or_send(update, gateway_error_message(v, "not_found"));
 
     const auto here = paginate(course->lessons.size(), pressed.number_at(4) + 1);
     message m;
@@ -219,36 +226,36 @@ async::task<response> show_lessons(bot_context& ctx, const update_context& t, co
     }
     const auto pages = screen_callback_data("lessons", *id) + "_" + std::to_string(course_id) + "_";
     m.rows.push_back(pagination_row(v, here, pages, screen_callback_data("student", *id)));
-    co_return response::edit_or_send(t, std::move(m));
+    co_return response::edit_or_send(update, std::move(m));
 }
 
 // "staff_lesson_<student>_<course>_<lesson>"
 async::task<response> show_access_details(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto& v = t.tr;
+    const auto& v = update.tr;
     const auto id = pressed.uuid_at(2);
     const auto course_id = pressed.number_at(3);
     const auto lesson_id = pressed.number_at(4);
     if (!id)
-        co_return response::edit_or_send(t, gateway_error_message(v, "not_found"));
-    staff_api gateway(ctx.gateway, t.account->user_id);
+        co_return response::edit_or_send(update, gateway_error_message(v, "not_found"));
+    staff_api gateway(ctx.gateway, update.account->user_id);
     const auto why = co_await gateway.explain_access(*id, course_id, lesson_id, v.language());
     if (!why)
-        co_return response::edit_or_send(t, gateway_error_message(v, why.error_code));
+        co_return response::edit_or_send(update, gateway_error_message(v, why.error_code));
 
     const auto callback_suffix =
         "_" + encode_short_uuid(*id) + "_" + std::to_string(course_id) + "_" + std::to_string(lesson_id);
     message m;
     m.html = access_details_text(v, *why);
-    if (staff_permissions(t).can_edit(course_id))
+    if (staff_permissions(update).can_edit(course_id))
         m.rows.push_back(
             {why->open ? callback_button("🔒 " + v.text(say("Lock")), "staff_close" + callback_suffix)
                        : callback_button("🔓 " + v.text(say("Unlock")), "staff_open" + callback_suffix)});
     m.rows.push_back({callback_button(v.text(say("Back")),
                           screen_callback_data("lessons", *id) + "_" + std::to_string(course_id)),
         callback_button("🔄 " + v.text(say("Refresh")), "staff_lesson" + callback_suffix)});
-    co_return response::edit_or_send(t, std::move(m));
+    co_return response::edit_or_send(update, std::move(m));
 }
 
 } // namespace coursegate::telegram_bot

@@ -12,16 +12,16 @@ namespace {
 using courses::display_state;
 using texts::say;
 
-outlined_lesson to_outlined_lesson(const courses::visible_lesson& l)
+outlined_lesson to_outlined_lesson(const courses::visible_lesson& lesson)
 {
     outlined_lesson out;
-    out.id = l.t.lesson.id;
-    out.title = l.t.lesson.name();
-    out.state = l.seen;
-    out.lacks_video = l.at == courses::stage::no_video;
-    out.is_passed = l.t.progress && l.t.progress->passed;
-    if (l.seen == display_state::open)
-        for (const auto& g : l.t.grants)
+    out.id = lesson.trail.lesson.id;
+    out.title = lesson.trail.lesson.name();
+    out.state = lesson.seen;
+    out.lacks_video = lesson.at == courses::stage::no_video;
+    out.is_passed = lesson.trail.progress && lesson.trail.progress->passed;
+    if (lesson.seen == display_state::open)
+        for (const auto& g : lesson.trail.grants)
             out.opened_at = std::max(out.opened_at, g.confirmed_at);
     return out;
 }
@@ -53,25 +53,26 @@ const outlined_module* outline::find_module(std::int64_t id) const
     return found == modules.end() ? nullptr : &*found;
 }
 
-lesson_card build_lesson_card(const texts::localizer& v, const courses::visible_lesson& l)
+lesson_card build_lesson_card(const texts::localizer& localizer, const courses::visible_lesson& lesson)
 {
     lesson_card out;
-    out.course_id = l.t.course.id;
-    out.course_title = l.t.course.name();
-    out.module_id = l.t.lesson.module_id;
-    out.module_title = module_title(l.t.lesson);
-    out.lesson = to_outlined_lesson(l);
-    out.parts = l.t.media;
+    out.course_id = lesson.trail.course.id;
+    out.course_title = lesson.trail.course.name();
+    out.module_id = lesson.trail.lesson.module_id;
+    out.module_title = module_title(lesson.trail.lesson);
+    out.lesson = to_outlined_lesson(lesson);
+    out.parts = lesson.trail.media;
     auto explanation = courses::explain_access(
-        v, l.t, l.at, [&](base::time_point day) { return v.format_day(day); }, courses::connect_stepik_path);
+        localizer, lesson.trail, lesson.at, [&](base::time_point day) { return localizer.format_day(day); },
+        courses::connect_stepik_path);
     out.sentence = std::move(explanation.sentence);
-    out.date_note = courses::unlock_date_note(v, l.t);
+    out.date_note = courses::unlock_date_note(localizer, lesson.trail);
     // Only a locked lesson has an action: an unlocked lesson has buttons, and a lesson being unlocked needs nothing.
-    if (l.seen == display_state::locked) {
+    if (lesson.seen == display_state::locked) {
         out.action = std::move(explanation.action);
         // Staff get no link here: they open lessons for themselves on a page of the site, reached from the
         // lesson's page.
-        if (l.at != courses::stage::teaches)
+        if (lesson.at != courses::stage::teaches)
             out.link = std::move(explanation.link).value_or("");
         out.to_author = explanation.to_author;
     }
@@ -79,31 +80,31 @@ lesson_card build_lesson_card(const texts::localizer& v, const courses::visible_
 }
 
 outline build_outline(
-    const texts::localizer& v, const courses::student_snapshot& all, const courses::student_course& c)
+    const texts::localizer& localizer, const courses::student_snapshot& all, const courses::student_course& c)
 {
     outline out;
     out.course_id = c.course.id;
     out.title = c.course.name();
-    out.end = courses::access_expiry_text(v, c);
-    out.stepik_benefit = courses::stepik_benefit_text(v, c);
-    out.certificate = courses::make_certificate_view(v, c.certificate);
-    courses::for_each_lesson(all, c, [&](const courses::visible_lesson& l) {
-        const auto& about = l.t.lesson;
+    out.end = courses::access_expiry_text(localizer, c);
+    out.stepik_benefit = courses::stepik_benefit_text(localizer, c);
+    out.certificate = courses::make_certificate_view(localizer, c.certificate);
+    courses::for_each_lesson(all, c, [&](const courses::visible_lesson& lesson) {
+        const auto& about = lesson.trail.lesson;
         if (out.modules.empty() || out.modules.back().id != about.module_id) {
             auto& m = out.modules.emplace_back();
             m.id = about.module_id;
             m.title = module_title(about);
         }
         auto& m = out.modules.back();
-        m.lessons.push_back(to_outlined_lesson(l));
-        m.progress.add(l);
-        out.progress.add(l);
+        m.lessons.push_back(to_outlined_lesson(lesson));
+        m.progress.add(lesson);
+        out.progress.add(lesson);
     });
     return out;
 }
 
-std::optional<lesson_card> build_lesson_card(const texts::localizer& v, const courses::student_snapshot& all,
-    const courses::student_course& c, std::int64_t lesson_id)
+std::optional<lesson_card> build_lesson_card(const texts::localizer& localizer,
+    const courses::student_snapshot& all, const courses::student_course& c, std::int64_t lesson_id)
 {
     std::optional<lesson_card> out;
     if (!c.syllabus->index_by_lesson.contains(lesson_id))
@@ -111,12 +112,12 @@ std::optional<lesson_card> build_lesson_card(const texts::localizer& v, const co
     const auto shown_id = courses::lesson_or_successor(*c.syllabus, lesson_id);
     std::int64_t module_id = 0;
     std::size_t position = 0;
-    courses::for_each_lesson(all, c, [&](const courses::visible_lesson& l) {
-        position = l.t.lesson.module_id == module_id ? position + 1 : 0;
-        module_id = l.t.lesson.module_id;
-        if (l.t.lesson.id != shown_id)
+    courses::for_each_lesson(all, c, [&](const courses::visible_lesson& lesson) {
+        position = lesson.trail.lesson.module_id == module_id ? position + 1 : 0;
+        module_id = lesson.trail.lesson.module_id;
+        if (lesson.trail.lesson.id != shown_id)
             return;
-        out = build_lesson_card(v, l);
+        out = build_lesson_card(localizer, lesson);
         out->position = position;
     });
     return out;

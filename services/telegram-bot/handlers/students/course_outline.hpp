@@ -70,14 +70,14 @@ struct outline
     const outlined_module* find_module(std::int64_t id) const;
 };
 
-outline build_outline(
-    const texts::localizer& v, const courses::student_snapshot& all, const courses::student_course& c);
+outline build_outline(const texts::localizer& localizer, const courses::student_snapshot& all,
+    const courses::student_course& c);
 
 // Returns nullopt if the course does not have the lesson (any more).
-std::optional<lesson_card> build_lesson_card(const texts::localizer& v, const courses::student_snapshot& all,
-    const courses::student_course& c, std::int64_t lesson_id);
+std::optional<lesson_card> build_lesson_card(const texts::localizer& localizer,
+    const courses::student_snapshot& all, const courses::student_course& c, std::int64_t lesson_id);
 
 // The same for a lesson that is already evaluated; the caller sets `position`.
-lesson_card build_lesson_card(const texts::localizer& v, const courses::visible_lesson& l);
+lesson_card build_lesson_card(const texts::localizer& localizer, const courses::visible_lesson& lesson);
 
 } // namespace coursegate::telegram_bot

@@ -21,9 +21,9 @@ class lesson_links
 {
 public:
     lesson_links(
-        const bot_context& ctx, const update_context& t, const visible_courses& s, const lesson_card& c)
-        : ctx_(ctx), t_(t), site_(s.is_own ? ctx.site : std::string()), v_(t.tr), c_(c), is_own_(s.is_own),
-          is_group_(t.update.is_group), in_app_(ctx.has_mini_app && !is_group_),
+        const bot_context& ctx, const update_context& update, const visible_courses& s, const lesson_card& c)
+        : ctx_(ctx), t_(update), site_(s.is_own ? ctx.site : std::string()), v_(update.tr), c_(c),
+          is_own_(s.is_own), is_group_(update.update.is_group), in_app_(ctx.has_mini_app && !is_group_),
           id_(std::to_string(c.lesson.id)),
           which_(s.is_in_several_courses(c.lesson.id) ? "?course=" + std::to_string(c.course_id) : "")
     {}
@@ -100,32 +100,32 @@ private:
 };
 
 // For a person who is not a student of the course: explains why no state is shown, and what to do.
-void add_no_progress_hint(message& to, const update_context& t, const courses::trail_student& student,
+void add_no_progress_hint(message& to, const update_context& update, const courses::trail_student& student,
     std::int64_t course_id, std::int64_t lesson_id)
 {
     if ((!student.stepik_user_id && !student.is_unchecked(course_id)) || student.must_connect_for(course_id))
     {
-        to.html += translate_html(
-            t.tr, t.account ? say("Connect Stepik once so we can see which lessons you have passed.")
-                            : say("Link your account to see your unlocked lessons."));
-        to.rows.push_back({connect_stepik_button(t, lesson_id)});
+        to.html += translate_html(update.tr,
+            update.account ? say("Connect Stepik once so we can see which lessons you have passed.")
+                           : say("Link your account to see your unlocked lessons."));
+        to.rows.push_back({connect_stepik_button(update, lesson_id)});
         return;
     }
-    to.rows.push_back({callback_button("🔄 " + t.tr.text(say("Refresh progress")), "check")});
+    to.rows.push_back({callback_button("🔄 " + update.tr.text(say("Refresh progress")), "check")});
     if (student.is_unchecked(course_id)) {
-        to.html += translate_html(t.tr, say("Checking your progress on Stepik…"));
+        to.html += translate_html(update.tr, say("Checking your progress on Stepik…"));
         return;
     }
-    to.html += translate_html(t.tr, say("You are not enrolled in this course on Stepik."));
+    to.html += translate_html(update.tr, say("You are not enrolled in this course on Stepik."));
     to.rows.push_back(
-        {url_button(t.tr.text(say("View course on Stepik")), courses::stepik_course_link(course_id))});
+        {url_button(update.tr.text(say("View course on Stepik")), courses::stepik_course_link(course_id))});
 }
 
-message lesson_removed_message(const update_context& t, button next_button)
+message lesson_removed_message(const update_context& update, button next_button)
 {
     message out;
     out.html = translate_html(
-        t.tr, say("This lesson is no longer in the course. The author may have moved or removed it."));
+        update.tr, say("This lesson is no longer in the course. The author may have moved or removed it."));
     out.rows.push_back({std::move(next_button)});
     return out;
 }
@@ -138,7 +138,7 @@ std::string next_action_text(const lesson_card& c)
 }
 
 message lesson_card_message(
-    const bot_context& ctx, const update_context& t, const visible_courses& s, const lesson_card& c)
+    const bot_context& ctx, const update_context& update, const visible_courses& s, const lesson_card& c)
 {
     message out;
     const auto sign = s.is_own ? std::string(lesson_icon(c.lesson)) : "📖";
@@ -150,50 +150,51 @@ message lesson_card_message(
             out.html += "\n👉 " + next_action_text(c);
     }
     else
-        add_no_progress_hint(out, t, s.student, c.course_id, c.lesson.id);
-    lesson_links(ctx, t, s, c).append_button_rows(out.rows);
+        add_no_progress_hint(out, update, s.student, c.course_id, c.lesson.id);
+    lesson_links(ctx, update, s, c).append_button_rows(out.rows);
     if (s.is_own && c.lesson.state == display_state::unlocking)
-        out.rows.push_back({callback_button(
-            "🔄 " + t.tr.text(say("Refresh")), make_callback_data("lesson", {c.course_id, c.lesson.id}))});
+        out.rows.push_back({callback_button("🔄 " + update.tr.text(say("Refresh")),
+            make_callback_data("lesson", {c.course_id, c.lesson.id}))});
     if (s.can_refresh_progress() && c.lesson.state == display_state::locked)
-        out.rows.push_back({callback_button("🔄 " + t.tr.text(say("Refresh progress")),
+        out.rows.push_back({callback_button("🔄 " + update.tr.text(say("Refresh progress")),
             make_callback_data("check", {c.course_id, c.lesson.id}))});
     out.rows.push_back({callback_button("← " + c.module_title,
         make_callback_data("sec", {c.course_id, c.module_id, page_containing(c.position)}))});
     return out;
 }
 
-async::task<response> show_lesson(bot_context& ctx, const update_context& t)
+async::task<response> show_lesson(bot_context& ctx, const update_context& update)
 {
-    const callback_args pressed(t.update.data);
+    const callback_args pressed(update.update.data);
     const auto course_id = pressed.number_at(1);
-    const auto s = co_await find_visible_courses(ctx, t, course_id);
-    const auto* c = s.find_course(t.bot, course_id);
+    const auto s = co_await find_visible_courses(ctx, update, course_id);
+    const auto* c = s.find_course(update.bot, course_id);
     if (c == nullptr)
-        co_return response::edit_or_send(t, course_removed_message(t));
-    if (const auto card = build_lesson_card(t.tr, s.view, *c, pressed.number_at(2))) {
-        auto out = lesson_card_message(ctx, t, s, *card);
+        co_return response::edit_or_send(update, course_removed_message(update));
+    if (const auto card = build_lesson_card(update.tr, s.view, *c, pressed.number_at(2))) {
+        auto out = lesson_card_message(ctx, update, s, *card);
         for (const auto add_buttons : ctx.hooks.on_lesson_card)
-            co_await add_buttons(ctx, t, *card, out);
-        co_return response::edit_or_send(t, std::move(out));
+            co_await add_buttons(ctx, update, *card, out);
+        co_return response::edit_or_send(update, std::move(out));
     }
     co_return response::edit_or_send(
-        t, lesson_removed_message(
-               t, callback_button("← " + c->course.name(), make_callback_data("back", {course_id}))));
+        update, lesson_removed_message(update,
+                    callback_button("← " + c->course.name(), make_callback_data("back", {course_id}))));
 }
 
-async::task<response> show_lesson_by_id(bot_context& ctx, const update_context& t, std::int64_t lesson_id)
+async::task<response> show_lesson_by_id(
+    bot_context& ctx, const update_context& update, std::int64_t lesson_id)
 {
-    auto s = co_await find_visible_courses(ctx, t);
+    auto s = co_await find_visible_courses(ctx, update);
     const auto here = [&] {
         std::vector<lesson_card> out;
-        for (const auto* c : s.courses_of(t.bot))
-            if (auto card = build_lesson_card(t.tr, s.view, *c, lesson_id))
+        for (const auto* c : s.courses_of(update.bot))
+            if (auto card = build_lesson_card(update.tr, s.view, *c, lesson_id))
                 out.push_back(std::move(*card));
         return out;
     };
     auto found = here();
-    const bool was_in_course = std::ranges::any_of(s.courses_of(t.bot),
+    const bool was_in_course = std::ranges::any_of(s.courses_of(update.bot),
         [&](const auto* course) { return course->syllabus->index_by_lesson.contains(lesson_id); });
     if (found.empty() && s.is_own) { // not in the student's courses: try the public courses
         s.view = co_await load_public_courses(ctx.db);
@@ -202,29 +203,29 @@ async::task<response> show_lesson_by_id(bot_context& ctx, const update_context& 
     }
     if (found.empty() && !s.student.stepik_user_id && s.student.unchecked_courses.empty()) {
         message sign_in; // the course may be one that is not named to visitors
-        add_no_progress_hint(sign_in, t, s.student, 0, lesson_id);
+        add_no_progress_hint(sign_in, update, s.student, 0, lesson_id);
         co_return response(std::move(sign_in));
     }
     if (found.empty() && s.why_none)
-        co_return response(main_menu(ctx, t, s));
+        co_return response(main_menu(ctx, update, s));
     if (found.empty() && was_in_course)
-        co_return response(lesson_removed_message(t, home_button(t)));
+        co_return response(lesson_removed_message(update, home_button(update)));
     message out;
     if (found.empty()) {
-        out.html = translate_html(t.tr,
+        out.html = translate_html(update.tr,
             say("This lesson is not in any of your courses. Enroll in its course on Stepik, and make sure that the same Stepik account is linked here."));
-        out.rows.push_back({home_button(t)});
+        out.rows.push_back({home_button(update)});
         co_return response(std::move(out));
     }
     if (found.size() == 1) {
-        out = lesson_card_message(ctx, t, s, found.front());
+        out = lesson_card_message(ctx, update, s, found.front());
         for (const auto add_buttons : ctx.hooks.on_lesson_card)
-            co_await add_buttons(ctx, t, found.front(), out);
+            co_await add_buttons(ctx, update, found.front(), out);
         co_return response(std::move(out));
     }
-    out.html =
-        bold_title_html(found.front().lesson.title) + "\n" +
-        translate_html(t.tr, say("This lesson is in several of your courses. Select a course to continue."));
+    out.html = bold_title_html(found.front().lesson.title) + "\n" +
+               translate_html(
+                   update.tr, say("This lesson is in several of your courses. Select a course to continue."));
     for (const auto& c : found)
         out.rows.push_back(
             {callback_button(c.course_title, make_callback_data("lesson", {c.course_id, lesson_id}))});

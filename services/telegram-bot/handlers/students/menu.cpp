@@ -17,10 +17,10 @@ namespace {
 
 using texts::say;
 
-std::string icon_legend(const update_context& t)
+std::string icon_legend(const update_context& update)
 {
     return "<i>" +
-           translate_html(t.tr, say("✅ passed and unlocked · 🔓 unlocked · ⏳ unlocking · 🔒 locked")) +
+           translate_html(update.tr, say("✅ passed and unlocked · 🔓 unlocked · ⏳ unlocking · 🔒 locked")) +
            "</i>";
 }
 
@@ -35,13 +35,14 @@ std::string title_with_progress(const std::string& title, const courses::progres
 }
 
 // For a finished course: its certificate or what that waits for.
-void add_completion_section(message& to, const bot_context& ctx, const update_context& t, const outline& o)
+void add_completion_section(
+    message& to, const bot_context& ctx, const update_context& update, const outline& o)
 {
-    to.html += "\n\n🎉 <b>" + translate_html(t.tr, say("Course completed!")) + "</b>";
+    to.html += "\n\n🎉 <b>" + translate_html(update.tr, say("Course completed!")) + "</b>";
     if (const auto& c = o.certificate) {
         to.html += "\n" + escape_html(c->sentence);
         if (!ctx.site.empty())
-            to.rows.push_back({site_page_button(ctx, c->path, "🎓 " + c->action, t.update.is_group)});
+            to.rows.push_back({site_page_button(ctx, c->path, "🎓 " + c->action, update.update.is_group)});
     }
 }
 
@@ -67,15 +68,15 @@ button_rows module_button_rows(const outline& o, const outlined_module& m,
 }
 
 // The student's progress, and the access expiry where relevant.
-std::string course_progress_text(const update_context& t, const outline& o)
+std::string course_progress_text(const update_context& update, const outline& o)
 {
-    return "\n" + escape_html(o.progress.summary(t.tr)) +
+    return "\n" + escape_html(o.progress.summary(update.tr)) +
            (o.stepik_benefit.empty() ? "" : "\n" + escape_html(o.stepik_benefit)) +
            (o.end.empty() ? "" : "\n⏳ " + escape_html(o.end));
 }
 
 // The course, how far the student is in it, and what comes next.
-message course_header(const bot_context& ctx, const update_context& t, const visible_courses& s,
+message course_header(const bot_context& ctx, const update_context& update, const visible_courses& s,
     const outline& o, const std::string& greeting, bool shows_next)
 {
     message out;
@@ -83,47 +84,48 @@ message course_header(const bot_context& ctx, const update_context& t, const vis
     if (o.modules.empty())
         out.html +=
             "\n\n" +
-            translate_html(t.tr,
+            translate_html(update.tr,
                 say("Lessons are still syncing from Stepik. This takes a minute or two after a course is "
                     "connected."));
     else if (s.is_own)
-        out.html += course_progress_text(t, o);
+        out.html += course_progress_text(update, o);
     if (shows_next && s.is_own && o.progress.is_complete())
-        add_completion_section(out, ctx, t, o);
+        add_completion_section(out, ctx, update, o);
     if (shows_next)
-        add_next_step(out, ctx, t.tr, find_next_step(t.tr, s.view, {s.find_course(t.bot, o.course_id)}),
-            t.update.is_group);
+        add_next_step(out, ctx, update.tr,
+            find_next_step(update.tr, s.view, {s.find_course(update.bot, o.course_id)}),
+            update.update.is_group);
     return out;
 }
 
-std::vector<button> refresh_button_row(const update_context& t, const outline& o)
+std::vector<button> refresh_button_row(const update_context& update, const outline& o)
 {
     return {callback_button(
-        "🔄 " + t.tr.text(say("Refresh progress")), make_callback_data("check", {o.course_id}))};
+        "🔄 " + update.tr.text(say("Refresh progress")), make_callback_data("check", {o.course_id}))};
 }
 
 // The home screen of a student with one course: the modules are one tap away.
-message home_message(const bot_context& ctx, const update_context& t, const visible_courses& s,
+message home_message(const bot_context& ctx, const update_context& update, const visible_courses& s,
     const outline& o, const std::string& greeting)
 {
-    auto out = course_header(ctx, t, s, o, greeting, true);
+    auto out = course_header(ctx, update, s, o, greeting, true);
     out.rows.push_back({callback_button(
-        "📂 " + t.tr.text(say("All modules")), make_callback_data("back", {o.course_id, 1}))});
+        "📂 " + update.tr.text(say("All modules")), make_callback_data("back", {o.course_id, 1}))});
     if (s.can_refresh_progress())
-        out.rows.push_back(refresh_button_row(t, o));
+        out.rows.push_back(refresh_button_row(update, o));
     return out;
 }
 
-message modules_message(const bot_context& ctx, const update_context& t, const visible_courses& s,
+message modules_message(const bot_context& ctx, const update_context& update, const visible_courses& s,
     const courses::student_course& c, std::int64_t page, const std::string& greeting = {})
 {
-    const auto o = build_outline(t.tr, s.view, c);
-    const bool is_one_of_many = s.courses_of(t.bot).size() > 1;
+    const auto o = build_outline(update.tr, s.view, c);
+    const bool is_one_of_many = s.courses_of(update.bot).size() > 1;
     const bool has_home = s.is_own && !is_one_of_many;
     if (has_home && (page == 0 || o.modules.empty()))
-        return home_message(ctx, t, s, o, greeting);
-    auto out = course_header(ctx, t, s, o, greeting, !has_home);
-    const auto next = find_next_step(t.tr, s.view, {&c});
+        return home_message(ctx, update, s, o, greeting);
+    auto out = course_header(ctx, update, s, o, greeting, !has_home);
+    const auto next = find_next_step(update.tr, s.view, {&c});
     std::vector<button_rows> modules;
     for (const auto& m : o.modules)
         modules.push_back(module_button_rows(o, m, next.lesson, s.is_own, is_one_of_many));
@@ -135,24 +137,24 @@ message modules_message(const bot_context& ctx, const update_context& t, const v
         !pages.empty())
         out.rows.push_back(std::move(pages));
     if (!has_home && s.can_refresh_progress())
-        out.rows.push_back(refresh_button_row(t, o));
+        out.rows.push_back(refresh_button_row(update, o));
     if (has_home || is_one_of_many)
-        out.rows.push_back({home_button(t)});
+        out.rows.push_back({home_button(update)});
     return out;
 }
 
-message courses_message(const bot_context& ctx, const update_context& t, const visible_courses& s,
+message courses_message(const bot_context& ctx, const update_context& update, const visible_courses& s,
     const std::vector<const courses::student_course*>& all, std::int64_t page, const std::string& greeting)
 {
     const auto here = paginate(all.size(), page);
     message out;
-    out.html =
-        greeting + "📚 <b>" + translate_html(t.tr, s.is_own ? say("My courses") : say("Courses")) + "</b>";
-    add_next_step(out, ctx, t.tr, find_next_step(t.tr, s.view, all), t.update.is_group);
+    out.html = greeting + "📚 <b>" +
+               translate_html(update.tr, s.is_own ? say("My courses") : say("Courses")) + "</b>";
+    add_next_step(out, ctx, update.tr, find_next_step(update.tr, s.view, all), update.update.is_group);
     for (auto i = here.from; i < here.to; ++i) {
-        auto o = build_outline(t.tr, s.view, *all[i]);
+        auto o = build_outline(update.tr, s.view, *all[i]);
         if (s.is_own)
-            out.html += "\n\n" + bold_title_html(o.title) + course_progress_text(t, o);
+            out.html += "\n\n" + bold_title_html(o.title) + course_progress_text(update, o);
         out.rows.push_back({callback_button(
             title_with_progress(o.title, o.progress, s.is_own), make_callback_data("back", {o.course_id}))});
     }
@@ -162,47 +164,47 @@ message courses_message(const bot_context& ctx, const update_context& t, const v
     return out;
 }
 
-message menu_page(const bot_context& ctx, const update_context& t, const visible_courses& s,
+message menu_page(const bot_context& ctx, const update_context& update, const visible_courses& s,
     std::int64_t page, const std::string& hello)
 {
-    const auto all = s.courses_of(t.bot);
-    const auto now = now_and_next_message(ctx, t, s.home_items);
+    const auto all = s.courses_of(update.bot);
+    const auto now = now_and_next_message(ctx, update, s.home_items);
     const auto greeting =
         hello + (now.html.empty() && s.why_none ? escape_html(s.why_none->sentence) + "\n\n" : now.html);
     message out;
-    if (all.empty() && !t.account) {
-        out.html = translate_html(t.tr, say("Link your account to see your lessons and videos here."));
-        out.rows.push_back({callback_button(t.tr.text(say("Sign in")), "link")});
+    if (all.empty() && !update.account) {
+        out.html = translate_html(update.tr, say("Link your account to see your lessons and videos here."));
+        out.rows.push_back({callback_button(update.tr.text(say("Sign in")), "link")});
     }
     else if (all.empty())
         out.html = greeting.substr(0, greeting.find_last_not_of('\n') + 1);
     else
-        out = all.size() == 1 ? modules_message(ctx, t, s, *all.front(), 0, greeting)
-                              : courses_message(ctx, t, s, all, page, greeting);
+        out = all.size() == 1 ? modules_message(ctx, update, s, *all.front(), 0, greeting)
+                              : courses_message(ctx, update, s, all, page, greeting);
     if (s.why_none && now.html.empty()) // a ticket holder may never have heard of Stepik
         out.rows.insert(out.rows.begin(),
             std::vector{s.why_none->link == courses::connect_stepik_path
-                            ? connect_stepik_button(t)
-                            : callback_button("🔄 " + t.tr.text(say("Refresh progress")), "check")});
+                            ? connect_stepik_button(update)
+                            : callback_button("🔄 " + update.tr.text(say("Refresh progress")), "check")});
     else if (s.must_connect && !ctx.site.empty())
-        out.rows.push_back({connect_stepik_button(t)});
+        out.rows.push_back({connect_stepik_button(update)});
     // As on the site, only what is urgent comes before the lesson.
     const bool is_lesson_first = !now.rows.empty() &&
-                                 !courses::now_and_next(t.tr, s.home_items).front().is_urgent &&
-                                 find_next_step(t.tr, s.view, all).action.is_studying();
+                                 !courses::now_and_next(update.tr, s.home_items).front().is_urgent &&
+                                 find_next_step(update.tr, s.view, all).action.is_studying();
     out.rows.insert(out.rows.begin() + (is_lesson_first ? 1 : 0), now.rows.begin(), now.rows.end());
-    add_tabs(out, ctx, t, "home");
+    add_tabs(out, ctx, update, "home");
     return out;
 }
 
-message module_message(const update_context& t, const visible_courses& s, const outline& o,
+message module_message(const update_context& update, const visible_courses& s, const outline& o,
     const outlined_module& m, std::int64_t page)
 {
     const auto here = paginate(m.lessons.size(), page, lessons_per_page);
     message out;
     out.html = "📂 " + bold_title_html(m.title) + "\n" + title_html(o.title);
     if (s.is_own)
-        out.html += "\n" + escape_html(m.progress.summary(t.tr)) + "\n\n" + icon_legend(t);
+        out.html += "\n" + escape_html(m.progress.summary(update.tr)) + "\n\n" + icon_legend(update);
     for (auto i = here.from; i < here.to; ++i) {
         const auto& l = m.lessons[i];
         const auto sign = s.is_own ? std::string(lesson_icon(l)) + " " : std::string();
@@ -219,67 +221,68 @@ message module_message(const update_context& t, const visible_courses& s, const 
 
 } // namespace
 
-message course_removed_message(const update_context& t)
+message course_removed_message(const update_context& update)
 {
     message out;
-    out.html = translate_html(t.tr, say("This course is no longer available."));
-    out.rows.push_back({home_button(t)});
+    out.html = translate_html(update.tr, say("This course is no longer available."));
+    out.rows.push_back({home_button(update)});
     return out;
 }
 
-button connect_stepik_button(const update_context& t, std::int64_t lesson_id)
+button connect_stepik_button(const update_context& update, std::int64_t lesson_id)
 {
-    return callback_button("🔗 " + t.tr.text(t.account ? say("Connect Stepik") : say("Sign in with Stepik")),
+    return callback_button(
+        "🔗 " + update.tr.text(update.account ? say("Connect Stepik") : say("Sign in with Stepik")),
         make_callback_data("link_stepik", {lesson_id}));
 }
 
-button home_button(const update_context& t)
+button home_button(const update_context& update)
 {
-    return callback_button("← " + t.tr.text(say("Home")), "courses");
+    return callback_button("← " + update.tr.text(say("Home")), "courses");
 }
 
-message main_menu(
-    const bot_context& ctx, const update_context& t, const visible_courses& s, const std::string& greeting)
+message main_menu(const bot_context& ctx, const update_context& update, const visible_courses& s,
+    const std::string& greeting)
 {
-    return menu_page(ctx, t, s, 1, greeting);
+    return menu_page(ctx, update, s, 1, greeting);
 }
 
-async::task<response> show_courses(bot_context& ctx, const update_context& t)
+async::task<response> show_courses(bot_context& ctx, const update_context& update)
 {
-    const auto s = co_await find_visible_courses(ctx, t);
-    auto menu = menu_page(ctx, t, s, callback_args(t.update.data).number_at(1), {});
-    co_await add_offers(ctx, t, s, menu);
-    co_return response::edit_or_send(t, std::move(menu));
+    const auto s = co_await find_visible_courses(ctx, update);
+    auto menu = menu_page(ctx, update, s, callback_args(update.update.data).number_at(1), {});
+    co_await add_offers(ctx, update, s, menu);
+    co_return response::edit_or_send(update, std::move(menu));
 }
 
-async::task<response> show_modules(bot_context& ctx, const update_context& t)
+async::task<response> show_modules(bot_context& ctx, const update_context& update)
 {
-    const callback_args pressed(t.update.data);
+    const callback_args pressed(update.update.data);
     const auto course_id = pressed.number_at(1);
-    const auto s = co_await find_visible_courses(ctx, t, course_id);
-    const auto* c = s.find_course(t.bot, course_id);
+    const auto s = co_await find_visible_courses(ctx, update, course_id);
+    const auto* c = s.find_course(update.bot, course_id);
     if (c == nullptr)
-        co_return response::edit_or_send(t, course_removed_message(t));
-    auto menu = modules_message(ctx, t, s, *c, pressed.number_at(2));
-    co_await add_offers(ctx, t, s, menu, course_id);
-    co_return response::edit_or_send(t, std::move(menu));
+        co_return response::edit_or_send(update, course_removed_message(update));
+    auto menu = modules_message(ctx, update, s, *c, pressed.number_at(2));
+    co_await add_offers(ctx, update, s, menu, course_id);
+    co_return response::edit_or_send(update, std::move(menu));
 }
 
-async::task<response> show_module(bot_context& ctx, const update_context& t)
+async::task<response> show_module(bot_context& ctx, const update_context& update)
 {
-    const callback_args pressed(t.update.data);
+    const callback_args pressed(update.update.data);
     const auto course_id = pressed.number_at(1);
-    const auto s = co_await find_visible_courses(ctx, t, course_id);
-    const auto* c = s.find_course(t.bot, course_id);
+    const auto s = co_await find_visible_courses(ctx, update, course_id);
+    const auto* c = s.find_course(update.bot, course_id);
     if (c == nullptr)
-        co_return response::edit_or_send(t, course_removed_message(t));
-    const auto o = build_outline(t.tr, s.view, *c);
+        co_return response::edit_or_send(update, course_removed_message(update));
+    const auto o = build_outline(update.tr, s.view, *c);
     if (const auto* m = o.find_module(pressed.number_at(2)))
-        co_return response::edit_or_send(t, module_message(t, s, o, *m, pressed.number_at(3)));
-    const auto note =
-        translate_html(t.tr, say("This module is no longer in the course. Here are the current modules:")) +
-        "\n\n";
-    co_return response::edit_or_send(t, modules_message(ctx, t, s, *c, 1, note));
+        co_return response::edit_or_send(update, module_message(update, s, o, *m, pressed.number_at(3)));
+    const auto note = translate_html(update.tr,
+                          say("This module is no longer in the course. Here are the current modules:")) +
+                      "\n\n";
+    co_return response::edit_or_send(update, modules_message(ctx, update, s, *c, 1, note));
 }
 
 } // namespace coursegate::telegram_bot

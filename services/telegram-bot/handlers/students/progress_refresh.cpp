@@ -25,11 +25,11 @@ using texts::say;
 // How many lessons are named before the rest is only counted.
 constexpr std::size_t max_listed_lessons = 5;
 
-button back_button(const texts::localizer& v, const sync_request& c, std::int64_t lesson_id)
+button back_button(const texts::localizer& localizer, const sync_request& c, std::int64_t lesson_id)
 {
-    return lesson_id != 0 ? callback_button("← " + v.text(say("Back to lesson")),
+    return lesson_id != 0 ? callback_button("← " + localizer.text(say("Back to lesson")),
                                 make_callback_data("lesson", {c.course_id, lesson_id}))
-                          : callback_button("← " + v.text(say("Back to course")),
+                          : callback_button("← " + localizer.text(say("Back to course")),
                                 make_callback_data("back", {c.course_id}));
 }
 
@@ -38,9 +38,9 @@ button back_button(const texts::localizer& v, const sync_request& c, std::int64_
 class sync_report
 {
 public:
-    sync_report(
-        const texts::localizer& v, const courses::student_snapshot& view, const sync_status_message& m)
-        : v_(v), view_(view), m_(m)
+    sync_report(const texts::localizer& localizer, const courses::student_snapshot& view,
+        const sync_status_message& m)
+        : v_(localizer), view_(view), m_(m)
     {}
 
     message build_message()
@@ -129,10 +129,10 @@ private:
         std::string sentence;
         auto nearest = base::time_point::max();
         courses::for_each_lesson(view_, course, [&](const courses::visible_lesson& lesson) {
-            const auto date = lesson.t.current_verdict.not_before;
+            const auto date = lesson.trail.current_verdict.not_before;
             const bool is_passed = newly_passed.empty()
-                                       ? lesson.t.progress && lesson.t.progress->passed
-                                       : std::ranges::count(newly_passed, lesson.t.lesson.id) > 0;
+                                       ? lesson.trail.progress && lesson.trail.progress->passed
+                                       : std::ranges::count(newly_passed, lesson.trail.lesson.id) > 0;
             if (is_passed && lesson.at == courses::stage::scheduled && date && *date < nearest) {
                 nearest = *date;
                 sentence = build_lesson_card(v_, lesson).sentence;
@@ -146,7 +146,8 @@ private:
     std::int64_t awaited_lesson(const courses::student_course& course) const
     {
         courses::next_action_chooser chooser(course, view_.now);
-        courses::for_each_lesson(view_, course, [&](const courses::visible_lesson& l) { chooser.add(l); });
+        courses::for_each_lesson(
+            view_, course, [&](const courses::visible_lesson& lesson) { chooser.add(lesson); });
         return chooser.first_locked_lesson();
     }
 
@@ -183,11 +184,11 @@ void report_sync_result(db::transaction& tx, const texts::catalogue& all, const 
     if (!who)
         return; // the account is gone
     const auto view = courses::read_student_snapshot(tx, m.user_id);
-    const texts::localizer v(all, who->locale);
+    const texts::localizer localizer(all, who->locale);
     new_message out;
     out.bot = m.bot;
     out.chat_id = m.chat_id;
-    out.content = sync_report(v, view, m).build_message();
+    out.content = sync_report(localizer, view, m).build_message();
     // Don't replace a menu that the student is reading: if they have moved on, the response is a new message.
     if (!has_navigated_away(tx, m)) {
         out.edits = m.message_id;
@@ -230,18 +231,18 @@ struct on_sync_completed
 // --- Requesting a sync ---
 
 // How long it will take, as the gateway estimates it from earlier checks.
-std::string format_wait_estimate(const texts::localizer& v, const nlohmann::json& accepted)
+std::string format_wait_estimate(const texts::localizer& localizer, const nlohmann::json& accepted)
 {
     const auto seconds = accepted.find("estimate_seconds");
     if (seconds == accepted.end() || seconds->is_null())
-        return v.text(say("Your progress will sync as soon as Stepik is available again."));
-    return v.plural(say("Refreshing your progress. About {n} second left."),
+        return localizer.text(say("Your progress will sync as soon as Stepik is available again."));
+    return localizer.plural(say("Refreshing your progress. About {n} second left."),
         say("Refreshing your progress. About {n} seconds left."), seconds->get<std::int64_t>());
 }
 
 // Adds the requests that the gateway has made to `waiting`. With a `course_id` of 0 it only looks for new courses.
 async::task<gateway_response> request_refresh(
-    bot_context& ctx, const update_context& t, std::int64_t course_id, sync_status_message& waiting)
+    bot_context& ctx, const update_context& update, std::int64_t course_id, sync_status_message& waiting)
 {
     gateway_call call;
     call.method = "POST";
@@ -249,13 +250,13 @@ async::task<gateway_response> request_refresh(
     call.body = nlohmann::json::object();
     if (course_id != 0)
         call.body["course"] = course_id;
-    call.actor_id = t.account->user_id;
-    call.key = t.idempotency_key() + "/" + std::to_string(course_id);
+    call.actor_id = update.account->user_id;
+    call.key = update.idempotency_key() + "/" + std::to_string(course_id);
     auto answered = co_await ctx.gateway.call(std::move(call));
     if (!answered.is_ok())
         co_return answered;
     const auto wait_for = [&](const nlohmann::json& request, std::int64_t id) {
-        if (id == 0 || !t.bot.serves_course(id))
+        if (id == 0 || !update.bot.serves_course(id))
             return;
         auto& asked = waiting.checks.emplace_back();
         asked.request_id = base::parse_uuid(request.at("request_id").get<std::string>()).value();
@@ -267,41 +268,41 @@ async::task<gateway_response> request_refresh(
     co_return answered;
 }
 
-std::string sync_error_text(const update_context& t, const gateway_response& a)
+std::string sync_error_text(const update_context& update, const gateway_response& a)
 {
     if (a.error_code() == "no_stepik_account")
-        return translate_html(t.tr, say("Stepik is not connected."));
-    return translate_html(t.tr, a.error_code() == "course_not_found"
-                                    ? say("You are not enrolled in this course on Stepik.")
-                                    : say("Something went wrong. Try again in a minute."));
+        return translate_html(update.tr, say("Stepik is not connected."));
+    return translate_html(update.tr, a.error_code() == "course_not_found"
+                                         ? say("You are not enrolled in this course on Stepik.")
+                                         : say("Something went wrong. Try again in a minute."));
 }
 
 } // namespace
 
-async::task<response> refresh_progress(bot_context& ctx, const update_context& t)
+async::task<response> refresh_progress(bot_context& ctx, const update_context& update)
 {
-    if (!t.account)
-        co_return co_await show_link_options(ctx, t);
-    const callback_args pressed(t.update.data);
+    if (!update.account)
+        co_return co_await show_link_options(ctx, update);
+    const callback_args pressed(update.update.data);
     const auto requested = pressed.number_at(1);
-    const auto s = co_await find_visible_courses(ctx, t, requested);
+    const auto s = co_await find_visible_courses(ctx, update, requested);
     if (!s.student.stepik_user_id || (!s.is_own && requested != 0))
-        co_return response::edit_or_send(t, main_menu(ctx, t, s));
+        co_return response::edit_or_send(update, main_menu(ctx, update, s));
 
     sync_status_message waiting;
-    waiting.bot = t.bot.name;
-    waiting.key = t.idempotency_key() + "/check";
-    waiting.chat_id = t.update.chat_id;
-    waiting.message_id = t.update.kind == update_kind::button_pressed ? t.update.message_id : 0;
-    waiting.user_id = t.account->user_id;
+    waiting.bot = update.bot.name;
+    waiting.key = update.idempotency_key() + "/check";
+    waiting.chat_id = update.update.chat_id;
+    waiting.message_id = update.update.kind == update_kind::button_pressed ? update.update.message_id : 0;
+    waiting.user_id = update.account->user_id;
     waiting.lesson_id = pressed.number_at(2);
-    const auto all = s.courses_of(t.bot);
+    const auto all = s.courses_of(update.bot);
     message out;
     if (!s.is_own) {
-        const auto answered = co_await request_refresh(ctx, t, 0, waiting);
+        const auto answered = co_await request_refresh(ctx, update, 0, waiting);
         if (waiting.checks.empty())
-            co_return response::edit_or_send(t, main_menu(ctx, t, s));
-        out.html = "⏳ " + escape_html(format_wait_estimate(t.tr, answered.body));
+            co_return response::edit_or_send(update, main_menu(ctx, update, s));
+        out.html = "⏳ " + escape_html(format_wait_estimate(update.tr, answered.body));
     }
     for (const auto* c : all) {
         if (!s.is_own || (requested != 0 && c->course.id != requested))
@@ -311,22 +312,22 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& t
         if (requested == 0 && all.size() > 1)
             out.html += "📚 " + bold_title_html(c->course.name()) + "\n";
         if (c->course.state == courses::course_state::paused) {
-            out.html += escape_html(courses::make_course_view(t.tr, s.view, *c).last_synced_text);
+            out.html += escape_html(courses::make_course_view(update.tr, s.view, *c).last_synced_text);
             continue;
         }
-        const auto answered = co_await request_refresh(ctx, t, c->course.id, waiting);
+        const auto answered = co_await request_refresh(ctx, update, c->course.id, waiting);
         if (!answered.is_ok()) {
-            out.html += sync_error_text(t, answered);
+            out.html += sync_error_text(update, answered);
             continue;
         }
-        out.html += "⏳ " + escape_html(format_wait_estimate(t.tr, answered.body));
+        out.html += "⏳ " + escape_html(format_wait_estimate(update.tr, answered.body));
     }
     out.rows.push_back(
-        {waiting.lesson_id != 0 ? callback_button("← " + t.tr.text(say("Back to lesson")),
+        {waiting.lesson_id != 0 ? callback_button("← " + update.tr.text(say("Back to lesson")),
                                       make_callback_data("lesson", {requested, waiting.lesson_id}))
-                                : home_button(t)});
+                                : home_button(update)});
 
-    auto reply = response::edit_or_send(t, std::move(out));
+    auto reply = response::edit_or_send(update, std::move(out));
     reply.replies.front().key = waiting.key;
     if (!waiting.checks.empty())
         reply.writes.emplace_back([waiting, &texts = ctx.texts](db::transaction& tx) {

@@ -9,66 +9,69 @@ namespace coursegate::telegram_bot {
 // start.cpp: the greeting and the first menu; "/start <payload>" leads to a lesson ("lesson_<id>"), to the site
 // ("site"), to the linking options ("link"), or links an account ("link_<token>", an invitation or a button of the
 // site)
-async::task<response> handle_start(bot_context& ctx, const update_context& t);
-async::task<response> show_help(bot_context& ctx, const update_context& t);
+async::task<response> handle_start(bot_context& ctx, const update_context& update);
+async::task<response> show_help(bot_context& ctx, const update_context& update);
 async::task<response> handle_non_text_message(
-    bot_context& ctx, const update_context& t); // to a photo, a voice message, …
+    bot_context& ctx, const update_context& update); // to a photo, a voice message, …
 
 // tabs.cpp: commands and buttons that are named after the tabs; Home is show_courses()
-async::task<response> show_library(bot_context& ctx, const update_context& t);
-async::task<response> show_catalog(bot_context& ctx, const update_context& t);
-async::task<response> show_profile(bot_context& ctx, const update_context& t);
+async::task<response> show_library(bot_context& ctx, const update_context& update);
+async::task<response> show_catalog(bot_context& ctx, const update_context& update);
+async::task<response> show_profile(bot_context& ctx, const update_context& update);
 
 // support.cpp: the FAQ and support questions
-async::task<void> add_help_buttons(bot_context& ctx, const update_context& t, message& help_message);
-async::task<response> show_faq_entry(bot_context& ctx, const update_context& t); // button "faq_<entry>"
+async::task<void> add_help_buttons(bot_context& ctx, const update_context& update, message& help_message);
+async::task<response> show_faq_entry(bot_context& ctx, const update_context& update); // button "faq_<entry>"
 // buttons "ask", "ask_<course>", "ask_school", "ask_more_<question>"
-async::task<response> prompt_support_question(bot_context& ctx, const update_context& t);
-async::task<response> send_support_question(bot_context& ctx, const update_context& t); // prompts "ask.…"
+async::task<response> prompt_support_question(bot_context& ctx, const update_context& update);
+async::task<response> send_support_question(
+    bot_context& ctx, const update_context& update); // prompts "ask.…"
 
 // menu.cpp: courses → modules → lessons, in one message that changes
-async::task<response> show_courses(bot_context& ctx, const update_context& t); // button "courses"
-async::task<response> show_modules(bot_context& ctx, const update_context& t); // button "back_<course>"
+async::task<response> show_courses(bot_context& ctx, const update_context& update); // button "courses"
+async::task<response> show_modules(bot_context& ctx, const update_context& update); // button "back_<course>"
 async::task<response> show_module(
-    bot_context& ctx, const update_context& t); // button "sec_<course>_<module>_<page>"
+    bot_context& ctx, const update_context& update); // button "sec_<course>_<module>_<page>"
 async::task<response> show_lesson(
-    bot_context& ctx, const update_context& t); // lesson_card.cpp: "lesson_<course>_<lesson>"
+    bot_context& ctx, const update_context& update); // lesson_card.cpp: "lesson_<course>_<lesson>"
 
 // lesson_lists.cpp
-async::task<response> search_lessons(bot_context& ctx, const update_context& t); // any text; else the help
+async::task<response> search_lessons(
+    bot_context& ctx, const update_context& update); // any text; else the help
 async::task<response> show_my_videos(
-    bot_context& ctx, const update_context& t); // what is unlocked; also button "my_<page>"
+    bot_context& ctx, const update_context& update); // what is unlocked; also button "my_<page>"
 async::task<response> show_locked_lessons(
-    bot_context& ctx, const update_context& t); // what is locked, and what to do
-async::task<response> show_next_lesson(bot_context& ctx, const update_context& t);
+    bot_context& ctx, const update_context& update); // what is locked, and what to do
+async::task<response> show_next_lesson(bot_context& ctx, const update_context& update);
 
 // progress_refresh.cpp: "Refresh progress"; the message changes when the response comes
 async::task<response> refresh_progress(
-    bot_context& ctx, const update_context& t); // also button "check_<course>_<lesson>"
+    bot_context& ctx, const update_context& update); // also button "check_<course>_<lesson>"
 
 // settings.cpp
 async::task<response> choose_language(
-    bot_context& ctx, const update_context& t); // also button "lang_<language>"
+    bot_context& ctx, const update_context& update); // also button "lang_<language>"
 async::task<response> configure_notifications(
-    bot_context& ctx, const update_context& t); // also buttons "notify_…"
+    bot_context& ctx, const update_context& update); // also buttons "notify_…"
 async::task<response> send_sign_in_link(
-    bot_context& ctx, const update_context& t); // a link that signs in once
+    bot_context& ctx, const update_context& update); // a link that signs in once
 async::task<response> disable_notifications(
-    bot_context& ctx, const update_context& t); // no more notifications here; also button "stop_…"
+    bot_context& ctx, const update_context& update); // no more notifications here; also button "stop_…"
 
 // account_linking.cpp: links a Telegram account to an account here
 async::task<response> show_link_options(
-    bot_context& ctx, const update_context& t); // to an unlinked user; also buttons "link_…"
-async::task<response> link_by_token(bot_context& ctx, const update_context& t); // "/start link_<token>"
+    bot_context& ctx, const update_context& update); // to an unlinked user; also buttons "link_…"
+async::task<response> link_by_token(bot_context& ctx, const update_context& update); // "/start link_<token>"
 async::task<response> link_by_phone(
-    bot_context& ctx, const update_context& t); // somebody shared their own number
-async::task<response> handle_linking_input(bot_context& ctx, const update_context& t); // prompts "link.…"
+    bot_context& ctx, const update_context& update); // somebody shared their own number
+async::task<response> handle_linking_input(
+    bot_context& ctx, const update_context& update); // prompts "link.…"
 response private_chat_only_reply(
-    const update_context& t); // to a group: proofs and orders belong in a private chat
+    const update_context& update); // to a group: proofs and orders belong in a private chat
 
 // support.cpp: keeps the text that was just written, and adds a button that sends it to support. That prompt waits for no
 // further text.
 inline constexpr std::string_view draft_step = "draft";
-response offer_to_send(const update_context& t, response reply);
+response offer_to_send(const update_context& update, response reply);
 
 } // namespace coursegate::telegram_bot

@@ -31,33 +31,33 @@ constexpr std::array<language_name, 3> language_names{{
 }};
 
 async::task<gateway_response> update_account(
-    bot_context& ctx, const update_context& t, std::string_view what, const nlohmann::json& to)
+    bot_context& ctx, const update_context& update, std::string_view what, const nlohmann::json& to)
 {
     gateway_call c;
     c.method = "PATCH";
     c.path = "/v1/me";
     c.body[std::string(what)] = to;
-    c.actor_id = t.account->user_id;
-    c.key = t.idempotency_key();
+    c.actor_id = update.account->user_id;
+    c.key = update.idempotency_key();
     co_return co_await ctx.gateway.call(std::move(c));
 }
 
-message generic_error_message(const update_context& t)
+message generic_error_message(const update_context& update)
 {
     message out;
-    out.html = translate_html(t.tr, say("Something went wrong. Try again in a minute."));
-    out.rows.push_back({home_button(t)});
+    out.html = translate_html(update.tr, say("Something went wrong. Try again in a minute."));
+    out.rows.push_back({home_button(update)});
     return out;
 }
 
-message language_picker_message(const texts::localizer& v, const std::string& above)
+message language_picker_message(const texts::localizer& localizer, const std::string& above)
 {
     message out;
-    out.html = above + "🌍 " + translate_html(v, say("Select your language."));
+    out.html = above + "🌍 " + translate_html(localizer, say("Select your language."));
     auto& row = out.rows.emplace_back();
     for (const auto& l : language_names)
-        row.push_back(callback_button(
-            (l.code == v.language() ? "✓ " : "") + std::string(l.name), "lang_" + std::string(l.code)));
+        row.push_back(callback_button((l.code == localizer.language() ? "✓ " : "") + std::string(l.name),
+            "lang_" + std::string(l.code)));
     return out;
 }
 
@@ -104,22 +104,22 @@ const site::city* find_city_by_zone(std::string_view time_zone)
 
 // `own`: the account's time zone. Each city shows its current time, because people know their clock better
 // than their zone's name.
-message time_zone_picker_message(const texts::localizer& v, std::string_view own)
+message time_zone_picker_message(const texts::localizer& localizer, std::string_view own)
 {
     message out;
-    out.html = "🕒 <b>" + translate_html(v, say("Time zone")) + "</b>\n" +
-               translate_html(
-                   v, say("Select your local time to set the time zone for quiet hours. More time zones are "
-                          "available in your profile: /site"));
+    out.html = "🕒 <b>" + translate_html(localizer, say("Time zone")) + "</b>\n" +
+               translate_html(localizer,
+                   say("Select your local time to set the time zone for quiet hours. More time zones are "
+                       "available in your profile: /site"));
     for (const auto& p : site::cities()) {
         if (out.rows.empty() || out.rows.back().size() == 2)
             out.rows.emplace_back();
         const std::string zone(p.time_zone);
-        out.rows.back().push_back(callback_button(
-            (zone == own ? "✓ " : "") + v.text(p.name) + " " + format_local_time(zone, v.now()),
+        out.rows.back().push_back(callback_button((zone == own ? "✓ " : "") + localizer.text(p.name) + " " +
+                                                      format_local_time(zone, localizer.now()),
             "notify_zone_" + zone));
     }
-    out.rows.push_back({callback_button("← " + v.text(say("Notifications")), "notify")});
+    out.rows.push_back({callback_button("← " + localizer.text(say("Notifications")), "notify")});
     return out;
 }
 
@@ -129,24 +129,24 @@ std::string time_setting(const nlohmann::json& notifications, const char* name)
     return found == notifications.end() || found->is_null() ? std::string() : found->get<std::string>();
 }
 
-message topic_settings_message(const texts::localizer& v, const nlohmann::json& topics)
+message topic_settings_message(const texts::localizer& localizer, const nlohmann::json& topics)
 {
     message out;
     out.html =
-        "🔔 <b>" + translate_html(v, say("What to notify me about")) + "</b>\n" +
-        translate_html(v,
+        "🔔 <b>" + translate_html(localizer, say("What to notify me about")) + "</b>\n" +
+        translate_html(localizer,
             say("Your choice applies to Telegram and email. Receipts, tickets and security alerts are always sent."));
     for (const auto& topic : slices::notification_topics()) {
         const bool is_enabled = topics.value(topic.name, true);
-        out.rows.push_back({callback_button((is_enabled ? "✅ " : "🔕 ") + v.text(topic.title),
+        out.rows.push_back({callback_button((is_enabled ? "✅ " : "🔕 ") + localizer.text(topic.title),
             (is_enabled ? "notify_topic_0_" : "notify_topic_1_") + topic.name)});
     }
-    out.rows.push_back({callback_button("← " + v.text(say("Notifications")), "notify")});
+    out.rows.push_back({callback_button("← " + localizer.text(say("Notifications")), "notify")});
     return out;
 }
 
 // `account` as the gateway describes it.
-message notification_settings_message(const update_context& t, const nlohmann::json& account)
+message notification_settings_message(const update_context& update, const nlohmann::json& account)
 {
     const auto& n = account.at("notifications");
     const auto zone = site::canonical_zone_name(account.value("time_zone", "UTC"));
@@ -155,25 +155,27 @@ message notification_settings_message(const update_context& t, const nlohmann::j
     const auto to = time_setting(n, "quiet_to");
     message out;
     out.html =
-        "🔔 <b>" + translate_html(t.tr, say("Notifications")) + "</b>\n" +
-        translate_html(t.tr,
+        "🔔 <b>" + translate_html(update.tr, say("Notifications")) + "</b>\n" +
+        translate_html(update.tr,
             say("I notify you here about unlocked videos and other updates. Email is used only if Telegram "
                 "notifications are off or cannot be delivered.")) +
         "\n\n";
     if (from.empty())
-        out.html += translate_html(t.tr, say("No quiet hours"));
+        out.html += translate_html(update.tr, say("No quiet hours"));
     else
-        out.html += translate_html(t.tr,
+        out.html += translate_html(update.tr,
             say("Quiet hours: {from} to {to} ({zone}). Notifications are delayed until {to}."),
-            {{"from", from}, {"to", to}, {"zone", lives_in != nullptr ? t.tr.text(lives_in->name) : zone}});
+            {{"from", from}, {"to", to},
+                {"zone", lives_in != nullptr ? update.tr.text(lives_in->name) : zone}});
 
     const auto toggle = [&](const char* icon, std::string_view msgid, const std::string& what) {
         const bool is_enabled = n.value("by_" + what, false);
-        const auto text = t.tr.text(
-            is_enabled ? say("{method}: on") : say("{method}: off"), {{"method", t.tr.text(msgid)}});
+        const auto text = update.tr.text(
+            is_enabled ? say("{method}: on") : say("{method}: off"), {{"method", update.tr.text(msgid)}});
         return callback_button(std::string(icon) + " " + text, "notify_" + what + (is_enabled ? "_0" : "_1"));
     };
-    out.rows.push_back({callback_button("🔔 " + t.tr.text(say("What to notify me about")), "notify_topic")});
+    out.rows.push_back(
+        {callback_button("🔔 " + update.tr.text(say("What to notify me about")), "notify_topic")});
     out.rows.push_back({toggle("💬", "Telegram", "telegram")});
     out.rows.push_back({toggle("✉️", say("Email"), "email")});
     auto& quiet = out.rows.emplace_back();
@@ -182,136 +184,138 @@ message notification_settings_message(const update_context& t, const nlohmann::j
             (from == q.from && to == q.to ? "✓ 🌙 " : "🌙 ") + std::string(q.from) + "–" + std::string(q.to),
             "notify_quiet_" + std::string(q.name)));
     out.rows.push_back({callback_button(
-        (from.empty() ? "✓ " : "") + t.tr.text(say("No quiet hours")), "notify_quiet_none")});
-    out.rows.push_back({callback_button("🕒 " + t.tr.text(say("Time zone")), "notify_zone")});
+        (from.empty() ? "✓ " : "") + update.tr.text(say("No quiet hours")), "notify_quiet_none")});
+    out.rows.push_back({callback_button("🕒 " + update.tr.text(say("Time zone")), "notify_zone")});
     return out;
 }
 
 } // namespace
 
-async::task<response> choose_language(bot_context& ctx, const update_context& t)
+async::task<response> choose_language(bot_context& ctx, const update_context& update)
 {
-    const auto requested = callback_args(t.update.data).string_at(1);
+    const auto requested = callback_args(update.update.data).string_at(1);
     const auto is_known = std::any_of(language_names.begin(), language_names.end(),
         [&](const language_name& l) { return l.code == requested; });
     if (!is_known)
-        co_return response(language_picker_message(t.tr, {})); // a new message, so that Profile stays
+        co_return response(language_picker_message(update.tr, {})); // a new message, so that Profile stays
 
     texts::user_locale to;
     to.language = requested;
     response out;
-    if (t.account) {
-        const auto changed = co_await update_account(ctx, t, "locale", nlohmann::json(requested));
+    if (update.account) {
+        const auto changed = co_await update_account(ctx, update, "locale", nlohmann::json(requested));
         if (!changed.is_ok())
-            co_return response::edit_or_send(t, generic_error_message(t));
-        to.time_zone = t.account->locale.time_zone;
+            co_return response::edit_or_send(update, generic_error_message(update));
+        to.time_zone = update.account->locale.time_zone;
     }
-    ctx.localize_menu_button(t, requested);
-    const texts::localizer v(ctx.texts, to);
+    ctx.localize_menu_button(update, requested);
+    const texts::localizer localizer(ctx.texts, to);
     out = response::edit_or_send(
-        t, language_picker_message(v, translate_html(v, say("Language set to English.")) + "\n\n"));
-    if (!t.account)
-        out.writes.emplace_back(
-            [who = t.update.from.id, requested](db::transaction& tx) { save_language(tx, who, requested); });
+        update, language_picker_message(
+                    localizer, translate_html(localizer, say("Language set to English.")) + "\n\n"));
+    if (!update.account)
+        out.writes.emplace_back([who = update.update.from.id, requested](
+                                    db::transaction& tx) { save_language(tx, who, requested); });
     co_return out;
 }
 
-async::task<response> configure_notifications(bot_context& ctx, const update_context& t)
+async::task<response> configure_notifications(bot_context& ctx, const update_context& update)
 {
-    if (!t.account)
-        co_return co_await show_link_options(ctx, t);
+    if (!update.account)
+        co_return co_await show_link_options(ctx, update);
     // "notify_zone", and "notify_zone_Europe/Kyiv" once a city is chosen.
-    const callback_args pressed(t.update.data);
+    const callback_args pressed(update.update.data);
     const bool is_zone = pressed.string_at(1) == "zone";
     const auto* const lives_in = find_city_by_zone(pressed.string_at(2));
     if (is_zone && lives_in == nullptr)
-        co_return response::edit_or_send(
-            t, time_zone_picker_message(t.tr, site::canonical_zone_name(t.account->locale.time_zone)));
-    const auto requested = parse_notification_setting(t.update.data);
+        co_return response::edit_or_send(update,
+            time_zone_picker_message(update.tr, site::canonical_zone_name(update.account->locale.time_zone)));
+    const auto requested = parse_notification_setting(update.update.data);
     gateway_response account;
     if (is_zone)
-        account = co_await update_account(ctx, t, "time_zone", nlohmann::json(lives_in->time_zone));
+        account = co_await update_account(ctx, update, "time_zone", nlohmann::json(lives_in->time_zone));
     else if (requested.is_null()) {
         gateway_call get_account;
         get_account.path = "/v1/me";
-        get_account.actor_id = t.account->user_id;
+        get_account.actor_id = update.account->user_id;
         account = co_await ctx.gateway.call(std::move(get_account));
     }
     else
-        account = co_await update_account(ctx, t, "notifications", requested);
+        account = co_await update_account(ctx, update, "notifications", requested);
     if (!account.is_ok())
-        co_return response::edit_or_send(t, generic_error_message(t));
+        co_return response::edit_or_send(update, generic_error_message(update));
     if (pressed.string_at(1) == "topic")
         co_return response::edit_or_send(
-            t, topic_settings_message(t.tr, account.body.at("notifications").at("topics")));
+            update, topic_settings_message(update.tr, account.body.at("notifications").at("topics")));
     // Every account starts with UTC, which is rarely the real zone, so ask for the zone.
     const bool is_quiet = requested.contains("quiet_from") && !requested["quiet_from"].is_null();
     if (is_quiet && account.body.value("time_zone", "") == "UTC")
-        co_return response::edit_or_send(t, time_zone_picker_message(t.tr, "UTC"));
+        co_return response::edit_or_send(update, time_zone_picker_message(update.tr, "UTC"));
     if (pressed.string_at(1) == "open") // a new message, so that Profile stays
-        co_return response(notification_settings_message(t, account.body));
-    co_return response::edit_or_send(t, notification_settings_message(t, account.body));
+        co_return response(notification_settings_message(update, account.body));
+    co_return response::edit_or_send(update, notification_settings_message(update, account.body));
 }
 
-async::task<response> disable_notifications(bot_context& ctx, const update_context& t)
+async::task<response> disable_notifications(bot_context& ctx, const update_context& update)
 {
     message out;
-    if (!t.account) {
-        out.html = translate_html(t.tr, say("I only reply when you message me."));
-        out.rows.push_back({home_button(t)});
-        co_return response::edit_or_send(t, std::move(out));
+    if (!update.account) {
+        out.html = translate_html(update.tr, say("I only reply when you message me."));
+        out.rows.push_back({home_button(update)});
+        co_return response::edit_or_send(update, std::move(out));
     }
     const auto off = parse_notification_setting("notify_telegram_0");
-    const auto changed = co_await update_account(ctx, t, "notifications", off);
+    const auto changed = co_await update_account(ctx, update, "notifications", off);
     if (!changed.is_ok())
-        co_return response::edit_or_send(t, generic_error_message(t));
+        co_return response::edit_or_send(update, generic_error_message(update));
     const bool by_email = changed.body.at("notifications").value("by_email", false);
     out.html =
         "🔕 " +
-        translate_html(t.tr,
+        translate_html(update.tr,
             by_email
                 ? say("Telegram notifications are off. Email notifications are still on.")
                 : say("Notifications are off. Your videos will still unlock, and you can keep using the bot."));
     if (by_email)
-        out.rows.push_back({callback_button("✉️ " + t.tr.text(say("Turn off emails too")), "notify_email_0")});
+        out.rows.push_back(
+            {callback_button("✉️ " + update.tr.text(say("Turn off emails too")), "notify_email_0")});
     out.rows.push_back(
-        {callback_button("🔔 " + t.tr.text(say("Turn notifications back on")), "notify_telegram_1")});
-    out.rows.push_back({home_button(t)});
-    co_return response::edit_or_send(t, std::move(out));
+        {callback_button("🔔 " + update.tr.text(say("Turn notifications back on")), "notify_telegram_1")});
+    out.rows.push_back({home_button(update)});
+    co_return response::edit_or_send(update, std::move(out));
 }
 
 // The link signs in the first person who opens it. So it is shown only in a private chat, and only as a
 // button, for which Telegram makes no preview. It is valid for ten minutes and for one press on its page.
-async::task<response> send_sign_in_link(bot_context& ctx, const update_context& t)
+async::task<response> send_sign_in_link(bot_context& ctx, const update_context& update)
 {
-    if (!t.account)
-        co_return co_await show_link_options(ctx, t);
+    if (!update.account)
+        co_return co_await show_link_options(ctx, update);
     message out;
-    if (t.update.is_group) {
-        out.html =
-            translate_html(t.tr, say("Sign-in links are private. Send me a direct message to get yours."));
-        out.rows.push_back(
-            {url_button(t.tr.text(say("Open the bot")), "https://t.me/" + t.bot.username + "?start=site")});
+    if (update.update.is_group) {
+        out.html = translate_html(
+            update.tr, say("Sign-in links are private. Send me a direct message to get yours."));
+        out.rows.push_back({url_button(
+            update.tr.text(say("Open the bot")), "https://t.me/" + update.bot.username + "?start=site")});
         co_return response(std::move(out));
     }
     gateway_call c;
     c.method = "POST";
     c.path = "/v1/me/sign-in-links";
     c.body = nlohmann::json::object();
-    c.actor_id = t.account->user_id;
-    c.key = t.idempotency_key();
+    c.actor_id = update.account->user_id;
+    c.key = update.idempotency_key();
     const auto made = co_await ctx.gateway.call(std::move(c));
     const auto url = made.is_ok() && made.body.contains("url") && made.body["url"].is_string()
                          ? made.body["url"].get<std::string>()
                          : std::string();
     if (url.empty())
-        co_return response(generic_error_message(t));
+        co_return response(generic_error_message(update));
     out.html =
         "🔑 " +
-        translate_html(
-            t.tr, say("This button signs you in to the site. It works once and expires in 10 minutes. Do not "
-                      "forward it: it gives access to your account."));
-    out.rows.push_back({sign_in_button(t.tr.text(say("Open website")), url)});
+        translate_html(update.tr,
+            say("This button signs you in to the site. It works once and expires in 10 minutes. Do not "
+                "forward it: it gives access to your account."));
+    out.rows.push_back({sign_in_button(update.tr.text(say("Open website")), url)});
     co_return response(std::move(out));
 }
 

@@ -21,74 +21,74 @@ constexpr std::size_t max_course_buttons = 20;
 
 // `about`: the question's id or its course, as the gateway takes them.
 response prompt_support_message(
-    const update_context& t, std::string_view sentence, const nlohmann::json& about)
+    const update_context& update, std::string_view sentence, const nlohmann::json& about)
 {
-    message m{translate_html(t.tr, sentence)};
-    m.rows.push_back({callback_button(t.tr.text(say("Back to help")), "help")});
+    message m{translate_html(update.tr, sentence)};
+    m.rows.push_back({callback_button(update.tr.text(say("Back to help")), "help")});
     response out(std::move(m));
-    await_input(out, t, "ask.text", about.dump());
+    await_input(out, update, "ask.text", about.dump());
     return out;
 }
 
 response prompt_question_course(
-    const update_context& t, const std::vector<const courses::student_course*>& all)
+    const update_context& update, const std::vector<const courses::student_course*>& all)
 {
-    message m{translate_html(t.tr, say("Which course is your question about?"))};
+    message m{translate_html(update.tr, say("Which course is your question about?"))};
     for (const auto* c : all)
         if (m.rows.size() < max_course_buttons)
             m.rows.push_back(
                 {callback_button(c->course.title.empty() ? std::to_string(c->course.id) : c->course.title,
                     make_callback_data("ask", {c->course.id}))});
-    m.rows.push_back({callback_button(t.tr.text(say("Something else")), "ask_school")});
+    m.rows.push_back({callback_button(update.tr.text(say("Something else")), "ask_school")});
     return response(std::move(m));
 }
 
 // After a crash before the update is stored, the message is sent again with the same idempotency key. The prompt stays
 // active, because people write a question in several messages.
 async::task<response> send_question(
-    bot_context& ctx, const update_context& t, nlohmann::json subject, std::string text)
+    bot_context& ctx, const update_context& update, nlohmann::json subject, std::string text)
 {
-    const auto& from = t.update.from;
+    const auto& from = update.update.from;
     gateway_call call;
     call.method = "POST";
     call.path = "/v1/chat-questions";
     call.body = std::move(subject);
-    call.body.update(
-        {{"text", text}, {"bot", t.bot.name}, {"telegram_id", from.id}, {"username", from.username},
-            {"first_name", from.first_name}, {"last_name", from.last_name}, {"language", t.tr.language()}});
-    call.key = t.idempotency_key();
+    call.body.update({{"text", text}, {"bot", update.bot.name}, {"telegram_id", from.id},
+        {"username", from.username}, {"first_name", from.first_name}, {"last_name", from.last_name},
+        {"language", update.tr.language()}});
+    call.key = update.idempotency_key();
     const auto api_response = co_await ctx.gateway.call(std::move(call));
     if (!api_response.is_ok()) {
-        response out(support_error_message(t.tr, api_response));
+        response out(support_error_message(update.tr, api_response));
         if (api_response.status != 400)
-            clear_prompt(out, t);
+            clear_prompt(out, update);
         co_return out;
     }
     const nlohmann::json about{{"question_id", api_response.body.at("question_id")}};
-    co_return prompt_support_message(t,
+    co_return prompt_support_message(update,
         say("Sent. You will get a reply in this chat. To add anything, just send another message."), about);
 }
 
 // The question goes to the author of the course that the student is working on.
-async::task<response> send_draft(bot_context& ctx, const update_context& t, std::string text)
+async::task<response> send_draft(bot_context& ctx, const update_context& update, std::string text)
 {
-    const auto s = co_await find_visible_courses(ctx, t);
-    const auto all = s.courses_of(t.bot);
+    const auto s = co_await find_visible_courses(ctx, update);
+    const auto all = s.courses_of(update.bot);
     auto about = nlohmann::json::object();
     if (all.size() == 1)
         about["course_id"] = all.front()->course.id;
-    else if (const auto id = find_next_step(t.tr, s.view, all).action.course_id; id != 0)
+    else if (const auto id = find_next_step(update.tr, s.view, all).action.course_id; id != 0)
         about["course_id"] = id;
-    co_return co_await send_question(ctx, t, std::move(about), std::move(text));
+    co_return co_await send_question(ctx, update, std::move(about), std::move(text));
 }
 
 } // namespace
 
-async::task<void> add_help_buttons(bot_context& ctx, const update_context& t, message& help_message)
+async::task<void> add_help_buttons(bot_context& ctx, const update_context& update, message& help_message)
 {
-    const auto s = co_await find_visible_courses(ctx, t);
+    const auto s = co_await find_visible_courses(ctx, update);
     std::vector<std::int64_t> ids;
-    for (const auto* c : s.courses_of(t.bot))
+    for (const auto* c : s.courses_of(update.bot))
         ids.push_back(c->course.id);
     const auto entries = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return list_faq_entries(tx, ids, max_faq_buttons + 1); });
@@ -98,67 +98,68 @@ async::task<void> add_help_buttons(bot_context& ctx, const update_context& t, me
             rows.push_back(
                 {callback_button(entries[i].question, "faq_" + encode_short_uuid(entries[i].entry_id))});
         else if (!ctx.site.empty())
-            rows.push_back(
-                {mini_app_button(ctx, "/help", t.tr.text(say("View full FAQ")), t.update.is_group)});
-    rows.push_back({contact_support_button(t.tr)});
+            rows.push_back({mini_app_button(
+                ctx, "/help", update.tr.text(say("View full FAQ")), update.update.is_group)});
+    rows.push_back({contact_support_button(update.tr)});
 }
 
-async::task<response> show_faq_entry(bot_context& ctx, const update_context& t)
+async::task<response> show_faq_entry(bot_context& ctx, const update_context& update)
 {
-    const auto id = callback_args(t.update.data).uuid_at(1).value_or(base::uuid{});
+    const auto id = callback_args(update.update.data).uuid_at(1).value_or(base::uuid{});
     const auto entry = co_await ctx.db.read_once([&](db::transaction& tx) { return find_faq_entry(tx, id); });
     if (!entry)
-        co_return co_await show_help(ctx, t);
+        co_return co_await show_help(ctx, update);
     message m{"<b>" + escape_html(entry->question) + "</b>\n\n" + faq_answer_html(entry->answer)};
-    m.rows.push_back({contact_support_button(t.tr, entry->course_id)});
-    m.rows.push_back({callback_button(t.tr.text(say("Back to help")), "help")});
-    co_return response::edit_or_send(t, std::move(m));
+    m.rows.push_back({contact_support_button(update.tr, entry->course_id)});
+    m.rows.push_back({callback_button(update.tr.text(say("Back to help")), "help")});
+    co_return response::edit_or_send(update, std::move(m));
 }
 
-async::task<response> prompt_support_question(bot_context& ctx, const update_context& t)
+async::task<response> prompt_support_question(bot_context& ctx, const update_context& update)
 {
-    if (t.update.is_group)
-        co_return private_chat_only_reply(t);
-    const callback_args pressed(t.update.data);
-    if (pressed.string_at(1) == "draft" && t.prompt && t.prompt->step == draft_step)
-        if (const auto draft = nlohmann::json::parse(t.prompt->data); draft.at("id") == pressed.number_at(2))
-            co_return co_await send_draft(ctx, t, draft.at("text"));
+    if (update.update.is_group)
+        co_return private_chat_only_reply(update);
+    const callback_args pressed(update.update.data);
+    if (pressed.string_at(1) == "draft" && update.prompt && update.prompt->step == draft_step)
+        if (const auto draft = nlohmann::json::parse(update.prompt->data);
+            draft.at("id") == pressed.number_at(2))
+            co_return co_await send_draft(ctx, update, draft.at("text"));
     auto about = nlohmann::json::object();
     if (const auto id = pressed.uuid_at(2)) {
         about["question_id"] = base::to_string(*id);
-        co_return prompt_support_message(t, say("Send your message and I will forward it."), about);
+        co_return prompt_support_message(update, say("Send your message and I will forward it."), about);
     }
-    if (const auto named = pressed.number_at(1); named != 0 && t.bot.serves_course(named)) {
+    if (const auto named = pressed.number_at(1); named != 0 && update.bot.serves_course(named)) {
         about["course_id"] = named;
         if (const auto lesson_id = pressed.number_at(2); lesson_id != 0)
             about["lesson_id"] = lesson_id;
     }
     else if (pressed.string_at(1) != "school") {
-        const auto s = co_await find_visible_courses(ctx, t);
-        const auto all = s.courses_of(t.bot);
+        const auto s = co_await find_visible_courses(ctx, update);
+        const auto all = s.courses_of(update.bot);
         if (all.size() > 1)
-            co_return prompt_question_course(t, all);
+            co_return prompt_question_course(update, all);
         if (!all.empty())
             about["course_id"] = all.front()->course.id;
     }
-    co_return prompt_support_message(
-        t, say("Send your question. The person who replies will see your name and course progress."), about);
+    co_return prompt_support_message(update,
+        say("Send your question. The person who replies will see your name and course progress."), about);
 }
 
-response offer_to_send(const update_context& t, response reply)
+response offer_to_send(const update_context& update, response reply)
 {
     auto& rows = reply.replies.front().content.rows;
-    rows.insert(t.account ? rows.begin() : rows.end(),
-        std::vector{callback_button("✉️ " + t.tr.text(say("Send this to support")),
-            make_callback_data("ask_draft", {t.update.message_id}))});
-    await_input(reply, t, std::string(draft_step),
-        nlohmann::json{{"text", t.update.text}, {"id", t.update.message_id}}.dump());
+    rows.insert(update.account ? rows.begin() : rows.end(),
+        std::vector{callback_button("✉️ " + update.tr.text(say("Send this to support")),
+            make_callback_data("ask_draft", {update.update.message_id}))});
+    await_input(reply, update, std::string(draft_step),
+        nlohmann::json{{"text", update.update.text}, {"id", update.update.message_id}}.dump());
     return reply;
 }
 
-async::task<response> send_support_question(bot_context& ctx, const update_context& t)
+async::task<response> send_support_question(bot_context& ctx, const update_context& update)
 {
-    return send_question(ctx, t, nlohmann::json::parse(t.prompt->data), t.update.text);
+    return send_question(ctx, update, nlohmann::json::parse(update.prompt->data), update.update.text);
 }
 
 } // namespace coursegate::telegram_bot

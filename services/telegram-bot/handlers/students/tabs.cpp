@@ -59,38 +59,38 @@ void add_library_section(message& to, const bot_context& ctx, const courses::lib
         add_item_button(to, ctx, section.items.front().path, section.title);
 }
 
-void add_library_courses(message& to, const update_context& t, const visible_courses& s)
+void add_library_courses(message& to, const update_context& update, const visible_courses& s)
 {
-    const auto all = s.courses_of(t.bot);
+    const auto all = s.courses_of(update.bot);
     for (const auto* c : first_few(all))
         to.rows.push_back({callback_button(
             "📚 " + truncate_text(c->course.name(), 45), make_callback_data("back", {c->course.id, 1}))});
-    to.rows.push_back({callback_button("🎬 " + t.tr.text(say("My videos")), "my")});
+    to.rows.push_back({callback_button("🎬 " + update.tr.text(say("My videos")), "my")});
 }
 
 } // namespace
 
-void add_tabs(message& to, const bot_context& ctx, const update_context& t, std::string_view current)
+void add_tabs(message& to, const bot_context& ctx, const update_context& update, std::string_view current)
 {
     std::vector<button> all;
     for (const auto& tab : ctx.tabs) {
-        const auto label = (tab.name == current ? "• " : "") + t.tr.text(tab.title);
+        const auto label = (tab.name == current ? "• " : "") + update.tr.text(tab.title);
         if (tab.name != "catalog")
             all.push_back(callback_button(label, std::string(tab.name)));
         else if (!ctx.site.empty())
-            all.push_back(mini_app_button(ctx, tab.path, label, t.update.is_group));
+            all.push_back(mini_app_button(ctx, tab.path, label, update.update.is_group));
     }
     to.rows.emplace_back(all.begin(), all.end() - 2); // a phone cuts the labels of a longer row
     to.rows.emplace_back(all.end() - 2, all.end());
 }
 
 message now_and_next_message(
-    const bot_context& ctx, const update_context& t, const std::vector<courses::library_item>& items)
+    const bot_context& ctx, const update_context& update, const std::vector<courses::library_item>& items)
 {
     message out;
-    if (t.update.is_group)
+    if (update.update.is_group)
         return out;
-    const auto all = courses::now_and_next(t.tr, items);
+    const auto all = courses::now_and_next(update.tr, items);
     for (const auto& item : first_few(all)) {
         out.html += (item.is_urgent ? "🔴 " : "📌 ") + library_item_html(item) + "\n\n";
         add_item_button(out, ctx, item.path, item.action + " · " + item.title);
@@ -98,60 +98,61 @@ message now_and_next_message(
     return out;
 }
 
-async::task<response> show_library(bot_context& ctx, const update_context& t)
+async::task<response> show_library(bot_context& ctx, const update_context& update)
 {
-    if (t.update.is_group)
-        co_return private_chat_only_reply(t);
-    if (!t.account)
-        co_return co_await show_link_options(ctx, t);
-    const auto s = co_await find_visible_courses(ctx, t);
+    if (update.update.is_group)
+        co_return private_chat_only_reply(update);
+    if (!update.account)
+        co_return co_await show_link_options(ctx, update);
+    const auto s = co_await find_visible_courses(ctx, update);
     auto items = co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return courses::load_library_items(tx, t.account->user_id); });
-    const auto sections = courses::library_sections(t.tr, items_served_by(t.bot, std::move(items)));
-    message out{bold_title_html(t.tr.text(say("Library")))};
+        [&](db::transaction& tx) { return courses::load_library_items(tx, update.account->user_id); });
+    const auto sections = courses::library_sections(update.tr, items_served_by(update.bot, std::move(items)));
+    message out{bold_title_html(update.tr.text(say("Library")))};
     if (s.is_own)
-        add_library_courses(out, t, s);
+        add_library_courses(out, update, s);
     for (const auto& section : sections)
         add_library_section(out, ctx, section);
     if (!s.is_own && sections.empty())
-        out.html += "\n" + translate_html(t.tr, say("Your courses and purchases will appear here."));
+        out.html += "\n" + translate_html(update.tr, say("Your courses and purchases will appear here."));
     else if (!ctx.site.empty())
-        out.rows.push_back({mini_app_button(ctx, "/library", t.tr.text(say("Open full library")))});
-    add_tabs(out, ctx, t, "library");
-    co_return response::edit_or_send(t, std::move(out));
+        out.rows.push_back({mini_app_button(ctx, "/library", update.tr.text(say("Open full library")))});
+    add_tabs(out, ctx, update, "library");
+    co_return response::edit_or_send(update, std::move(out));
 }
 
-response page_link_response(const bot_context& ctx, const update_context& t, const std::string& path,
+response page_link_response(const bot_context& ctx, const update_context& update, const std::string& path,
     std::string_view sentence, std::string_view label)
 {
-    message out{translate_html(t.tr, sentence)};
+    message out{translate_html(update.tr, sentence)};
     if (!ctx.site.empty())
-        out.rows.push_back({mini_app_button(ctx, path, t.tr.text(label), t.update.is_group)});
-    add_tabs(out, ctx, t, "catalog");
+        out.rows.push_back({mini_app_button(ctx, path, update.tr.text(label), update.update.is_group)});
+    add_tabs(out, ctx, update, "catalog");
     return response(std::move(out));
 }
 
-async::task<response> show_catalog(bot_context& ctx, const update_context& t)
+async::task<response> show_catalog(bot_context& ctx, const update_context& update)
 {
     const auto tab = std::ranges::find(ctx.tabs, std::string_view("catalog"), &site::student_tab::name);
     if (tab == ctx.tabs.end() || ctx.site.empty())
-        co_return co_await show_courses(ctx, t);
-    co_return page_link_response(
-        ctx, t, tab->path, say("Everything that the school offers is in the catalog."), say("Open catalog"));
+        co_return co_await show_courses(ctx, update);
+    co_return page_link_response(ctx, update, tab->path,
+        say("Everything that the school offers is in the catalog."), say("Open catalog"));
 }
 
-async::task<response> show_profile(bot_context& ctx, const update_context& t)
+async::task<response> show_profile(bot_context& ctx, const update_context& update)
 {
-    message out{bold_title_html(t.tr.text(say("Profile")))};
-    out.rows.push_back({callback_button("🌍 " + t.tr.text(say("Language")), "lang")});
-    if (t.account) {
-        out.rows.back().push_back(callback_button("🔔 " + t.tr.text(say("Notifications")), "notify_open"));
-        out.rows.push_back({callback_button(t.tr.text(say("Sign in to the site")), "site")});
+    message out{bold_title_html(update.tr.text(say("Profile")))};
+    out.rows.push_back({callback_button("🌍 " + update.tr.text(say("Language")), "lang")});
+    if (update.account) {
+        out.rows.back().push_back(
+            callback_button("🔔 " + update.tr.text(say("Notifications")), "notify_open"));
+        out.rows.push_back({callback_button(update.tr.text(say("Sign in to the site")), "site")});
     }
     else
-        out.rows.push_back({callback_button(t.tr.text(say("I already have an account")), "link")});
-    add_tabs(out, ctx, t, "profile");
-    co_return response::edit_or_send(t, std::move(out));
+        out.rows.push_back({callback_button(update.tr.text(say("I already have an account")), "link")});
+    add_tabs(out, ctx, update, "profile");
+    co_return response::edit_or_send(update, std::move(out));
 }
 
 } // namespace coursegate::telegram_bot

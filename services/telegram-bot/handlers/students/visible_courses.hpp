@@ -22,9 +22,9 @@ struct visible_courses
     std::optional<courses::access_explanation>
         why_none{}; // for an account that has none of the bot's courses
 
-    std::vector<const courses::student_course*> courses_of(const bot& b) const; // they point into `view`
+    std::vector<const courses::student_course*> courses_of(const bot& app) const; // they point into `view`
     // nullptr if there is no such course, or the bot does not serve it.
-    const courses::student_course* find_course(const bot& b, std::int64_t id) const;
+    const courses::student_course* find_course(const bot& app, std::int64_t id) const;
 
     bool can_refresh_progress() const { return is_own && view.student.stepik_user_id.has_value(); }
     // Whether several of the courses have this lesson; then a link must name the course.
@@ -34,9 +34,9 @@ struct visible_courses
 // Reads the student's own courses with one statement. Falls back to the public courses if the person has no
 // account, no courses, or not the `pending` course.
 async::task<visible_courses> find_visible_courses(
-    bot_context& ctx, const update_context& t, std::int64_t wanted = 0);
+    bot_context& ctx, const update_context& update, std::int64_t wanted = 0);
 
 // The owner of a bot can read its chats, so a bot for some courses names nothing of the others.
-std::vector<courses::library_item> items_served_by(const bot& b, std::vector<courses::library_item> items);
+std::vector<courses::library_item> items_served_by(const bot& app, std::vector<courses::library_item> items);
 
 } // namespace coursegate::telegram_bot

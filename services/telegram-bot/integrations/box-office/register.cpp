@@ -5,11 +5,11 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-async::task<response> show_events(bot_context& ctx, const update_context& t)
+async::task<response> show_events(bot_context& ctx, const update_context& update)
 {
     using texts::say;
     co_return page_link_response(
-        ctx, t, "/events", say("See upcoming events, and get your tickets."), say("Open events"));
+        ctx, update, "/events", say("See upcoming events, and get your tickets."), say("Open events"));
 }
 
 } // namespace

@@ -5,11 +5,11 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-async::task<response> show_live_streams(bot_context& ctx, const update_context& t)
+async::task<response> show_live_streams(bot_context& ctx, const update_context& update)
 {
     using texts::say;
     co_return page_link_response(
-        ctx, t, "/live", say("See what is live now, and what starts soon."), say("Open live streams"));
+        ctx, update, "/live", say("See what is live now, and what starts soon."), say("Open live streams"));
 }
 
 } // namespace

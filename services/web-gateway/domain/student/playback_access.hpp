@@ -14,12 +14,12 @@ inline constexpr std::chrono::seconds play_link_ttl{60};
 
 // Returns the part if the student may watch the lesson and has a working code for this video, even while another
 // part still waits for its code. Else nullptr.
-const media_part* watchable_part(const access_trail& t, int part);
+const media_part* watchable_part(const access_trail& trail, int part);
 
 // Whether the student may watch a part that they have not yet seen to its end.
-bool has_unwatched_part(const access_trail& t);
+bool has_unwatched_part(const access_trail& trail);
 
 // The part's own title, or else "Part 2", or the lesson's name if it is the only part.
-std::string title_of_part(const texts::localizer& tr, const access_trail& t, const media_part& part);
+std::string title_of_part(const texts::localizer& tr, const access_trail& trail, const media_part& part);
 
 } // namespace coursegate::web_gateway

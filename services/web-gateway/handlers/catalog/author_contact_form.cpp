@@ -15,7 +15,7 @@
 namespace coursegate::web_gateway {
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
-async::task<http::response> author_contact_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> author_contact_form(gateway& app, http::request& request, const visitor& who)
 {
     course_settings desired;
     desired.id = path_id(request, "course_id");
@@ -32,21 +32,21 @@ async::task<http::response> author_contact_form(gateway& g, http::request& reque
         is_wrong = true;
     }
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         const auto c = require_course(tx, desired.id, "course");
         if (!is_wrong)
-            put_course(tx, g.keys, by, desired, c.source);
+            put_course(tx, app.keys, by, desired, c.source);
     });
     if (!is_wrong)
         co_return http::response::redirect(course_settings_path(desired.id) + "?done=settings");
-    auto data = co_await course_settings_json(g, who, desired.id);
+    auto data = co_await course_settings_json(app, who, desired.id);
     data["contact"] = entered;
     data["wrong"] =
-        page_translator(g.pages, who)
+        page_translator(app.pages, who)
             .text(say(
                 "Enter an email address, a Telegram username such as @anna_ivanova, or a URL starting with "
                 "https://."));
-    co_return render_admin_page(g, who, "/admin/courses", "course_settings", std::move(data), 422);
+    co_return render_admin_page(app, who, "/admin/courses", "course_settings", std::move(data), 422);
 }
 
 } // namespace coursegate::web_gateway

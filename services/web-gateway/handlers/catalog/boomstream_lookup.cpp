@@ -86,28 +86,28 @@ bool subscription_lookup::lacks(const media_catalog& media, const media_part& m)
 }
 
 async::task<subscription_lookup> fetch_used_subscriptions(
-    gateway& g, const media_view& v, const std::vector<media_part>& rows)
+    gateway& app, const media_view& v, const std::vector<media_part>& rows)
 {
     subscription_lookup out;
     if (v.api_key)
         out.subscriptions =
-            co_await fetch_subscriptions(g.checks, *v.api_key, subscriptions_of(v.media, rows));
+            co_await fetch_subscriptions(app.checks, *v.api_key, subscriptions_of(v.media, rows));
     co_return out;
 }
 
-async::task<subscription_lookup> fetch_all_subscriptions(gateway& g, const media_view& v)
+async::task<subscription_lookup> fetch_all_subscriptions(gateway& app, const media_view& v)
 {
     subscription_lookup out;
     auto wanted = subscriptions_of(v.media, v.media.existing);
     if (v.media.default_subscription)
         wanted.insert(*v.media.default_subscription);
     if (v.api_key)
-        out.subscriptions = co_await fetch_subscriptions(g.checks, *v.api_key, std::move(wanted));
+        out.subscriptions = co_await fetch_subscriptions(app.checks, *v.api_key, std::move(wanted));
     co_return out;
 }
 
 async::task<std::map<std::string, std::optional<std::string>>> find_video_subscriptions(
-    gateway& g, const media_view& v, const std::map<int, std::string>& codes)
+    gateway& app, const media_view& v, const std::map<int, std::string>& codes)
 {
     std::set<std::string> wanted;
     for (const auto& [part, code] : codes)
@@ -131,12 +131,12 @@ async::task<std::map<std::string, std::optional<std::string>>> find_video_subscr
     };
     const std::function<bool(const project_view&)> enough = note;
     const auto project =
-        co_await fetch_project_subscriptions(g.checks, *v.api_key, v.media.default_subscription, enough);
+        co_await fetch_project_subscriptions(app.checks, *v.api_key, v.media.default_subscription, enough);
     note(project);
     co_return out;
 }
 
-async::task<project_videos> fetch_project_videos(gateway& g, const media_view& v)
+async::task<project_videos> fetch_project_videos(gateway& app, const media_view& v)
 {
     project_videos out;
     if (!v.api_key)
@@ -146,8 +146,8 @@ async::task<project_videos> fetch_project_videos(gateway& g, const media_view& v
     };
     using namespace boost::asio::experimental::awaitable_operators;
     const auto found = co_await (
-        fetch_project_subscriptions(g.checks, *v.api_key, v.media.default_subscription, enough) &&
-        g.checks.boomstream.list_files(*v.api_key, std::chrono::steady_clock::now() + lookup_timeout));
+        fetch_project_subscriptions(app.checks, *v.api_key, v.media.default_subscription, enough) &&
+        app.checks.boomstream.list_files(*v.api_key, std::chrono::steady_clock::now() + lookup_timeout));
     const auto& [project, files] = found;
     out = available_project_videos(project, v);
     std::set<std::string> offered;

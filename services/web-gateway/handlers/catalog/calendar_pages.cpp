@@ -105,10 +105,10 @@ calendar_change validate_calendar_input(const calendar_input& entered, const vis
 }
 
 nlohmann::json calendar_page_json(
-    gateway& g, const visitor& who, const calendar_view& v, const calendar_input& entered, bool links_dates)
+    gateway& app, const visitor& who, const calendar_view& v, const calendar_input& entered, bool links_dates)
 {
-    const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
+    const page_translator tr(app.pages, who);
+    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
     data["back_path"] = path_of_rule_scope(v.course.id, v.media, entered, "");
     data["place"] = entered.scope_key;
     data["not_before"] = entered.not_before;
@@ -127,11 +127,11 @@ nlohmann::json calendar_page_json(
     return data;
 }
 
-http::response render_calendar_form(gateway& g, const visitor& who, const calendar_view& v,
+http::response render_calendar_form(gateway& app, const visitor& who, const calendar_view& v,
     const calendar_input& entered, const std::string& wrong)
 {
-    const page_translator tr(g.pages, who);
-    auto data = calendar_page_json(g, who, v, entered, true);
+    const page_translator tr(app.pages, who);
+    auto data = calendar_page_json(app, who, v, entered, true);
     data["wrong"] = wrong;
     data["where"] = scope_label(tr, v.media, entered.scope, entered.scope_id);
     data["is_course"] = entered.scope == "course";
@@ -139,20 +139,20 @@ http::response render_calendar_form(gateway& g, const visitor& who, const calend
     data["can_repeat"] = entered.scope != "lesson";
     data["zone"] = site::format_time_zone(tr, time_zone_of_author(who), tr.now());
     return render_admin_page(
-        g, who, courses_path, "course_calendar", std::move(data), wrong.empty() ? 200 : 422);
+        app, who, courses_path, "course_calendar", std::move(data), wrong.empty() ? 200 : 422);
 }
 
 http::response render_calendar_impact(
-    gateway& g, const visitor& who, const calendar_view& v, const calendar_input& entered)
+    gateway& app, const visitor& who, const calendar_view& v, const calendar_input& entered)
 {
-    auto data = calendar_page_json(g, who, v, entered, false);
+    auto data = calendar_page_json(app, who, v, entered, false);
     data["outlasts_access"] = std::ranges::any_of(
         v.dates, [&](const unlock_date_entry& date) { return v.course.has_ended(date.not_before); });
     data["has_past_dates"] = !v.past_dates.empty();
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     add_lock_offer(data, tr, who, v.course.id, v.gains);
     add_impact_data(data, tr, v.media, v.gains, v.links, visible_names_limit(who, v.course.id) > 0);
-    return render_admin_page(g, who, courses_path, "calendar_impact", std::move(data));
+    return render_admin_page(app, who, courses_path, "calendar_impact", std::move(data));
 }
 
 std::string validate_calendar_zone(const std::optional<std::string>& given, const visitor& who)
@@ -173,12 +173,12 @@ nlohmann::json unlock_dates_json(const course_calendar& dates)
 
 } // namespace
 
-async::task<http::response> course_calendar_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> course_calendar_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
     const auto v =
-        co_await g.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
+        co_await app.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
     calendar_input current{parse_rule_scope(std::string(request.query.get("place").value_or("course")), id)};
     const auto* date = find_unlock_date(v.dates, current.scope, current.scope_id);
     const auto first = first_module_date(v.dates, v.media.structure);
@@ -188,12 +188,12 @@ async::task<http::response> course_calendar_page(gateway& g, http::request& requ
         current.every_days = "7";
     if (date != nullptr)
         current.not_before = site::to_time_input(date->not_before, time_zone_of_author(who)).local;
-    co_return render_calendar_form(g, who, v, current, "");
+    co_return render_calendar_form(app, who, v, current, "");
 }
 
 // The preview only reads. Saving is one transaction. A crash before COMMIT changes nothing; after COMMIT the dates
 // are stored and their event is in the outbox.
-async::task<http::response> course_calendar_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> course_calendar_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
@@ -212,7 +212,7 @@ async::task<http::response> course_calendar_form(gateway& g, http::request& requ
         if (const auto why = validate_line(entered.reason, "reason", 500); !why.empty())
             by.why = why;
         if (saves)
-            v = co_await g.db.transact([&](db::transaction& tx) {
+            v = co_await app.db.transact([&](db::transaction& tx) {
                 if (locks) {
                     lock_course(tx, id);
                     lock_lessons(tx, by, id, preview_calendar_change(tx, who, false, id, change).gains);
@@ -220,47 +220,47 @@ async::task<http::response> course_calendar_form(gateway& g, http::request& requ
                 return save_calendar_change(tx, by, id, change);
             });
         else
-            v = co_await g.db.snapshot([&](db::transaction& tx) {
+            v = co_await app.db.snapshot([&](db::transaction& tx) {
                 return preview_calendar_change(tx, who, rights_of(who).sees_all, id, change);
             });
     };
-    const auto wrong = co_await catch_form_error_text(g.pages, who, work());
+    const auto wrong = co_await catch_form_error_text(app.pages, who, work());
     if (wrong.empty() && saves)
         co_return http::response::redirect(path_of_rule_scope(id, v.media, entered, "dates"));
     if (wrong.empty())
-        co_return render_calendar_impact(g, who, v, entered);
-    v = co_await g.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
-    co_return render_calendar_form(g, who, v, entered, wrong);
+        co_return render_calendar_impact(app, who, v, entered);
+    v = co_await app.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
+    co_return render_calendar_form(app, who, v, entered, wrong);
 }
 
-async::task<http::response> put_unlock_dates_route(gateway& g, api_call& c)
+async::task<http::response> put_unlock_dates_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    body_reader body(c.request);
+    const auto id = path_id(call.request, "course_id");
+    body_reader body(call.request);
     calendar_change change;
     change.scope = body.text("scope");
     change.scope_id = validate_scope(id, change.scope, body.optional_integer("scope_id"));
     const auto date = body.nullable_text("unlock_not_before");
     change.every_days = body.optional_integer("every_days", 1, max_days_between_modules);
-    change.time_zone = validate_calendar_zone(body.optional_text("time_zone"), c.who);
-    c.by.why = body.optional_reason();
+    change.time_zone = validate_calendar_zone(body.optional_text("time_zone"), call.who);
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
     if (!date)
         throw request_error(error_kind::invalid, slug::missing_field,
             "The date is required. Send null to remove it.", "unlock_not_before");
     if (*date)
         change.not_before = validate_time(**date, "unlock_not_before");
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         nlohmann::json out;
-        out["dates"] = unlock_dates_json(save_calendar_change(tx, c.by, id, change).dates);
+        out["dates"] = unlock_dates_json(save_calendar_change(tx, call.by, id, change).dates);
         return json_response(200, out);
     });
 }
 
-async::task<http::response> unlock_date_preview_route(gateway& g, api_call& c)
+async::task<http::response> unlock_date_preview_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    query_reader query(c.request);
+    const auto id = path_id(call.request, "course_id");
+    query_reader query(call.request);
     calendar_change change;
     change.scope = query.required_text("scope");
     const auto scope_id = query.id("scope_id");
@@ -268,12 +268,12 @@ async::task<http::response> unlock_date_preview_route(gateway& g, api_call& c)
     if (const auto days = query.text("every_days"))
         change.every_days =
             static_cast<int>(validate_number(*days, "every_days", 1, max_days_between_modules));
-    change.time_zone = validate_calendar_zone(query.text("time_zone"), c.who);
+    change.time_zone = validate_calendar_zone(query.text("time_zone"), call.who);
     query.reject_unread_fields();
-    require_can_edit(c.staff.rights, id, "course_id"); // the response names people
+    require_can_edit(call.staff.rights, id, "course_id"); // the response names people
     change.scope_id = validate_scope(id, change.scope, scope_id);
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) {
-        return preview_calendar_change(tx, c.who, c.staff.rights.sees_all, id, change);
+    const auto v = co_await app.db.snapshot([&](db::transaction& tx) {
+        return preview_calendar_change(tx, call.who, call.staff.rights.sees_all, id, change);
     });
     auto out = impact_json(v.gains, v.links);
     out["dates"] = unlock_dates_json(v.dates);

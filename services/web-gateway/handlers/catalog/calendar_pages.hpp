@@ -6,13 +6,13 @@
 namespace coursegate::web_gateway {
 
 // GET /admin/courses/{course_id}/calendar?place=module:50: the form for one lesson, one module or, by default, all modules
-async::task<http::response> course_calendar_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> course_calendar_page(gateway& app, http::request& request, const visitor& who);
 // POST /admin/courses/{course_id}/calendar: step=look shows the dates and who would gain, step=save saves
-async::task<http::response> course_calendar_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> course_calendar_form(gateway& app, http::request& request, const visitor& who);
 
 // PUT /v1/courses/{course_id}/unlock-dates
-async::task<http::response> put_unlock_dates_route(gateway& g, api_call& c);
+async::task<http::response> put_unlock_dates_route(gateway& app, api_call& call);
 // GET /v1/courses/{course_id}/unlock-date-preview
-async::task<http::response> unlock_date_preview_route(gateway& g, api_call& c);
+async::task<http::response> unlock_date_preview_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

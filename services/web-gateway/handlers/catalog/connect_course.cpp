@@ -149,11 +149,11 @@ void add_other_key_holders(nlohmann::json& data, const page_translator& tr, cons
             {{"courses", list}});
 }
 
-http::response render_connect_page(gateway& g, const visitor& who, const credentials_input& entered,
+http::response render_connect_page(gateway& app, const visitor& who, const credentials_input& entered,
     const stored_connection& existing, const std::vector<std::string>& wrong, bool may_override,
     int status = 200)
 {
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     nlohmann::json data;
     data["course_id"] = entered.course_id;
     data["applications"] = courses::stepik_site() + "/oauth2/applications/";
@@ -184,7 +184,7 @@ http::response render_connect_page(gateway& g, const visitor& who, const credent
             data["boomstream_key_updated_at"] =
                 tr.text(say("Added on {day}."), {{"day", tr.format_day(*at)}});
     }
-    return render_admin_page(g, who, "/admin/courses", "connect_course", std::move(data), status);
+    return render_admin_page(app, who, "/admin/courses", "connect_course", std::move(data), status);
 }
 
 stored_connection load_connection(db::transaction& tx, const base::keyring& keys, std::int64_t course_id)
@@ -208,10 +208,10 @@ bool is_claiming_course(const visitor& who, std::int64_t course_id)
 
 // A claim sees and uses nothing that is stored: the course may be another author's.
 async::task<stored_connection> load_visible_connection(
-    gateway& g, const visitor& who, std::int64_t course_id, bool claims)
+    gateway& app, const visitor& who, std::int64_t course_id, bool claims)
 {
-    co_return co_await g.db.snapshot([&](db::transaction& tx) {
-        auto out = claims ? stored_connection{} : load_connection(tx, g.keys, course_id);
+    co_return co_await app.db.snapshot([&](db::transaction& tx) {
+        auto out = claims ? stored_connection{} : load_connection(tx, app.keys, course_id);
         if (out.course)
             out.key_holders = list_key_holders(tx, who.user_id, course_id);
         std::vector<std::int64_t> source_ids;
@@ -231,7 +231,7 @@ async::task<stored_connection> load_visible_connection(
 // rolls the course back, if it was here before or has an author: ownership on Stepik never displaces an existing
 // author.
 void claim_course(
-    db::transaction& tx, gateway& g, const visitor& who, const actor& by, const put_course_result& stored)
+    db::transaction& tx, gateway& app, const visitor& who, const actor& by, const put_course_result& stored)
 {
     if (!stored.created || find_team_seller(tx, stored.course.id, std::nullopt)) {
         constexpr auto taken =
@@ -245,7 +245,7 @@ void claim_course(
         throw limit_reached("course",
             {std::string(say("You have reached the limit of {max} courses. Contact an admin to add more.")),
                 {{"max", std::to_string(max_own_courses)}}});
-    assign_role(tx, g.keys, by, who.user_id, {std::string(role::author), stored.course.id});
+    assign_role(tx, app.keys, by, who.user_id, {std::string(role::author), stored.course.id});
 }
 
 // Keys are tested once, whichever course has them. Call it after they are saved.
@@ -279,10 +279,10 @@ std::string_view field_error_message(const std::string& field)
 
 } // namespace
 
-async::task<credential_check> verify_course_settings(gateway& g, const course_settings& desired)
+async::task<credential_check> verify_course_settings(gateway& app, const course_settings& desired)
 {
-    const auto existing =
-        co_await g.db.snapshot([&](db::transaction& tx) { return load_connection(tx, g.keys, desired.id); });
+    const auto existing = co_await app.db.snapshot(
+        [&](db::transaction& tx) { return load_connection(tx, app.keys, desired.id); });
     auto keys = credentials_to_verify(desired, existing);
     if (!keys)
         throw request_error(error_kind::invalid, slug::missing_field,
@@ -292,10 +292,10 @@ async::task<credential_check> verify_course_settings(gateway& g, const course_se
     const bool names_boomstream = desired.boomstream_api_key || desired.default_subscription;
     keys->checks_stepik = names_stepik || !names_boomstream;
     keys->checks_boomstream = names_boomstream || !names_stepik;
-    co_return co_await verify_credentials(g.checks, std::move(*keys));
+    co_return co_await verify_credentials(app.checks, std::move(*keys));
 }
 
-async::task<http::response> connect_course_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> connect_course_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     credentials_input entered;
@@ -305,29 +305,29 @@ async::task<http::response> connect_course_page(gateway& g, http::request& reque
         co_return http::response::redirect("/admin/courses?connect=1");
     entered.course_id = *course_id;
     const auto existing = co_await load_visible_connection(
-        g, who, entered.course_id, is_claiming_course(who, entered.course_id));
+        app, who, entered.course_id, is_claiming_course(who, entered.course_id));
     if (existing.course) {
         entered.client_id = existing.course->stepik_client_id;
         entered.subscription = existing.course->default_subscription.value_or("");
     }
     const std::vector<std::string> nothing;
-    co_return render_connect_page(g, who, entered, existing, nothing, false);
+    co_return render_connect_page(app, who, entered, existing, nothing, false);
 }
 
 // The check only reads. A crash before COMMIT saves nothing. After COMMIT the course is stored, its event is
 // in the outbox, and sending the form again changes nothing.
-async::task<http::response> connect_course_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> connect_course_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto entered = parse_credentials_form(request);
     const bool claims = is_claiming_course(who, entered.course_id);
-    const auto existing = co_await load_visible_connection(g, who, entered.course_id, claims);
-    const page_translator tr(g.pages, who);
+    const auto existing = co_await load_visible_connection(app, who, entered.course_id, claims);
+    const page_translator tr(app.pages, who);
     std::vector<std::string> wrong;
     course_settings desired;
     std::string source;
     try {
         desired = settings_from_input(entered);
-        source = credentials_source(desired, g.environment_course);
+        source = credentials_source(desired, app.environment_course);
     }
     catch (const request_error& error) {
         who.refused_field = error.field();
@@ -337,21 +337,21 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
                         : field_error_message(error.field())));
     }
     if (!wrong.empty())
-        co_return render_connect_page(g, who, entered, existing, wrong, false, 422);
+        co_return render_connect_page(app, who, entered, existing, wrong, false, 422);
     const bool copies = entered.copy_from && !existing.course; // a form that is sent again copies nothing
     if (copies) {
         require_can_edit(rights_of(who), *entered.copy_from, "copy_from");
-        desired = co_await g.db.snapshot([&](db::transaction& tx) {
-            return with_copied_settings(tx, g.keys, who.as_actor(request), *entered.copy_from, desired);
+        desired = co_await app.db.snapshot([&](db::transaction& tx) {
+            return with_copied_settings(tx, app.keys, who.as_actor(request), *entered.copy_from, desired);
         });
     }
     auto keys = credentials_to_verify(desired, existing);
     if (!keys) {
         wrong.push_back(tr.text(say("Enter the client ID and client secret of your Stepik application.")));
-        co_return render_connect_page(g, who, entered, existing, wrong, false, 422);
+        co_return render_connect_page(app, who, entered, existing, wrong, false, 422);
     }
     skip_unchanged_providers(*keys, desired, existing);
-    const auto tried = co_await verify_credentials(g.checks, *keys);
+    const auto tried = co_await verify_credentials(app.checks, *keys);
     const bool lacks_proof = claims && !tried.is_managed; // "save anyway" does not skip the ownership check
     if (lacks_proof || !may_be_saved(tried.problems, entered.save_anyway)) {
         for (const auto f : tried.problems)
@@ -361,22 +361,22 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
                 "Stepik could not confirm that you own this course. Create the application as the owner or "
                 "an administrator of the course on Stepik.")));
         co_return render_connect_page(
-            g, who, entered, existing, wrong, !lacks_proof && may_be_saved(tried.problems, true), 422);
+            app, who, entered, existing, wrong, !lacks_proof && may_be_saved(tried.problems, true), 422);
     }
     if (existing.course && !entered.save_anyway)
-        wrong = co_await videos_missing_from(g, tr, *keys);
+        wrong = co_await videos_missing_from(app, tr, *keys);
     if (!wrong.empty())
-        co_return render_connect_page(g, who, entered, existing, wrong, true, 422);
+        co_return render_connect_page(app, who, entered, existing, wrong, true, 422);
     if (!existing.course || existing.course->title.empty())
         if (!tried.title.empty() && tried.title.size() <= 200)
             desired.title = tried.title;
     const auto by = who.as_actor(request);
-    auto updates = co_await verify_key_updates(g, who, desired, false);
-    wrong.push_back(co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
-        save_key_updates(tx, g, who, by, desired.id, updates);
-        const auto done = put_course(tx, g.keys, by, desired, source);
+    auto updates = co_await verify_key_updates(app, who, desired, false);
+    wrong.push_back(co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
+        save_key_updates(tx, app, who, by, desired.id, updates);
+        const auto done = put_course(tx, app.keys, by, desired, source);
         if (claims)
-            claim_course(tx, g, who, by, done);
+            claim_course(tx, app, who, by, done);
         if (copies)
             start_course_copy(tx, by, *entered.copy_from, done.course, done.created, entered.may_drop_paywall,
                 entered.first_unlock_date);
@@ -387,9 +387,9 @@ async::task<http::response> connect_course_form(gateway& g, http::request& reque
             request_probe(tx, by, desired.id, "");
     })));
     if (!wrong.front().empty())
-        co_return render_connect_page(g, who, entered, existing, wrong, false, 422);
+        co_return render_connect_page(app, who, entered, existing, wrong, false, 422);
     if (!updates.empty())
-        co_return render_key_updates(g, who, *existing.course, updates);
+        co_return render_key_updates(app, who, *existing.course, updates);
     co_return http::response::redirect(path_of_course(entered.course_id) + "?done=" + outcome_of(tried));
 }
 

@@ -50,19 +50,19 @@ std::string_view describe_playback(player_status status)
 }
 
 // `wrong`: why the form was rejected; may be empty.
-async::task<http::response> render_probe(gateway& g, const visitor& who, std::int64_t id, std::string wrong)
+async::task<http::response> render_probe(gateway& app, const visitor& who, std::int64_t id, std::string wrong)
 {
     probe_status status;
     course_summary summary;
     player_status player{};
-    const auto c = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto c = co_await app.db.snapshot([&](db::transaction& tx) {
         summary = load_course_summary(tx, id);
         status = probe_status_of(tx, id);
         player = load_player_status(tx, id);
         return require_course(tx, id, "course");
     });
-    const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, c, summary, "settings", who);
+    const page_translator tr(app.pages, who);
+    auto data = course_header_json(app, c, summary, "settings", who);
     data["wrong"] = wrong;
     data["sentence"] = probe_status_text(tr, status);
     data["may_start"] = !status.is_running && rights_of(who, right::owner).can_edit(id);
@@ -75,7 +75,7 @@ async::task<http::response> render_probe(gateway& g, const visitor& who, std::in
         data["checks"] = group_results_by_verdict(tr, status.summary);
     }
     auto out = render_admin_page(
-        g, who, "/admin/courses", "connection_test", std::move(data), wrong.empty() ? 200 : 422);
+        app, who, "/admin/courses", "connection_test", std::move(data), wrong.empty() ? 200 : 422);
     if (status.is_running)
         out.headers.set("Refresh", "2"); // shows the result without a script
     co_return out;
@@ -102,7 +102,7 @@ std::string probe_status_text(const page_translator& tr, const probe_status& sta
     return tr.text(text, {{"day", tr.format_day(*status.finished_at)}});
 }
 
-async::task<http::response> probe_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> probe_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
@@ -114,17 +114,17 @@ async::task<http::response> probe_page(gateway& g, http::request& request, const
                                 *stored, base::name_of(player), player == player_status::reporting)
                           : stored;
         };
-        if (auto report = co_await g.db.snapshot(body)) {
+        if (auto report = co_await app.db.snapshot(body)) {
             auto out = http::response::text(200, std::move(*report), "application/json");
             out.headers.set("Content-Disposition", "attachment; filename=\"coursegate-probe.json\"");
             co_return out;
         }
     }
-    co_return co_await render_probe(g, who, id, "");
+    co_return co_await render_probe(app, who, id, "");
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form twice starts one run.
-async::task<http::response> probe_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> probe_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
@@ -132,12 +132,12 @@ async::task<http::response> probe_form(gateway& g, http::request& request, const
     const auto learner = f.text_or("learner", "");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto wrong = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
+    auto wrong = co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course");
         request_probe(tx, by, id, learner.empty() ? "" : validate_email(learner, "learner"));
     }));
     if (!wrong.empty())
-        co_return co_await render_probe(g, who, id, std::move(wrong));
+        co_return co_await render_probe(app, who, id, std::move(wrong));
     co_return http::response::redirect(path_of_course(id) + "/probe");
 }
 

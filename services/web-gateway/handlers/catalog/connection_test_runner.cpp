@@ -12,13 +12,15 @@ namespace {
 constexpr std::chrono::minutes max_probe_duration{3};
 constexpr std::chrono::minutes probe_lease{5}; // leaves time to clean up
 
-void read_probed_course(db::transaction& tx, const gateway& g, const claimed_probe& claim, probe::settings& s)
+void read_probed_course(
+    db::transaction& tx, const gateway& app, const claimed_probe& claim, probe::settings& s)
 {
-    const auto view = read_media_view(tx, g, claim.course_id);
+    const auto view = read_media_view(tx, app, claim.course_id);
     s.course_id = claim.course_id;
     s.student_email = claim.learner_email;
     s.client_id = view.course.stepik_client_id;
-    s.client_secret = load_course_keys(tx, g.keys, s.course_id).stepik_client_secret.value_or(base::secret());
+    s.client_secret =
+        load_course_keys(tx, app.keys, s.course_id).stepik_client_secret.value_or(base::secret());
     s.api_key = view.api_key.value_or(base::secret());
     s.subscription = view.course.default_subscription.value_or("");
     s.may_write = !find_write_pause(tx);
@@ -31,16 +33,16 @@ void read_probed_course(db::transaction& tx, const gateway& g, const claimed_pro
 
 } // namespace
 
-probe_runner::probe_runner(async::executor ex, gateway& g, std::string stepik_url, std::string boomstream_url,
-    std::string player_url)
-    : g_(g), loop_(std::move(ex), "probes", [this] { return run_next_probe(); })
+probe_runner::probe_runner(async::executor ex, gateway& app, std::string stepik_url,
+    std::string boomstream_url, std::string player_url)
+    : g_(app), loop_(std::move(ex), "probes", [this] { return run_next_probe(); })
 {
     common_.stepik_url = std::move(stepik_url);
     common_.boomstream_url = std::move(boomstream_url);
     common_.player_url = std::move(player_url);
     common_.site_url = g_.urls.site;
     loop_.set_stall_timeout(2 * probe_lease);
-    g.db.wake_when(probe_is_due, loop_.waker());
+    app.db.wake_when(probe_is_due, loop_.waker());
 }
 
 async::task<std::chrono::microseconds> probe_runner::run_next_probe()

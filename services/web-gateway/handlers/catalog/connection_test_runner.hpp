@@ -13,7 +13,7 @@ namespace coursegate::web_gateway {
 class probe_runner
 {
 public:
-    probe_runner(async::executor ex, gateway& g, std::string stepik_url, std::string boomstream_url,
+    probe_runner(async::executor ex, gateway& app, std::string stepik_url, std::string boomstream_url,
         std::string player_url);
 
     async::component& component() { return loop_; }

@@ -15,7 +15,7 @@
 
 namespace coursegate::web_gateway {
 
-async::task<http::response> archive_course_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> archive_course_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
@@ -26,21 +26,21 @@ async::task<http::response> archive_course_form(gateway& g, http::request& reque
         validate_number(f.text_or("subscriptions_ending", "0"), "subscriptions_ending", 0, INT32_MAX);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const bool is_done = co_await g.db.transact([&](db::transaction& tx) {
+    const bool is_done = co_await app.db.transact([&](db::transaction& tx) {
         if (is_archived && count_ending_subscriptions(tx, id) > confirmed)
             return false;
         set_archived(tx, by, id, is_archived);
         return true;
     });
     if (!is_done) {
-        std::string wrong(g.pages.text(who.language,
+        std::string wrong(app.pages.text(who.language,
             texts::say("Archiving ends paid subscriptions. Check their number, and confirm it.")));
-        co_return co_await render_course_settings(g, who, id, std::move(wrong));
+        co_return co_await render_course_settings(app, who, id, std::move(wrong));
     }
     co_return http::response::redirect(course_settings_path(id) + (is_archived ? "" : "?done=restored"));
 }
 
-async::task<http::response> resume_course_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> resume_course_form(gateway& app, http::request& request, const visitor& who)
 {
     course_settings desired;
     desired.id = path_id(request, "course_id");
@@ -49,30 +49,30 @@ async::task<http::response> resume_course_form(gateway& g, http::request& reques
     auto f = submitted_form(request);
     site::validate_one_of(f.text("action"), "action", {"resume"});
     f.reject_unread_fields();
-    const auto source = credentials_source(desired, g.environment_course);
+    const auto source = credentials_source(desired, app.environment_course);
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, desired.id, "course_id");
-        put_course(tx, g.keys, by, desired, source);
+        put_course(tx, app.keys, by, desired, source);
     });
     co_return http::response::redirect(path_of_course(desired.id) + "?done=resumed");
 }
 
-async::task<http::response> archive_course_route(gateway& g, api_call& c)
+async::task<http::response> archive_course_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    body_reader body(c.request);
-    c.by.why = body.optional_reason();
-    const bool is_archived = c.request.method == "PUT";
+    const auto id = path_id(call.request, "course_id");
+    body_reader body(call.request);
+    call.by.why = body.optional_reason();
+    const bool is_archived = call.request.method == "PUT";
     const int confirmed =
         is_archived ? body.optional_integer("subscriptions_ending", 0, INT32_MAX).value_or(0) : 0;
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         if (const auto ending = count_ending_subscriptions(tx, id); is_archived && ending > confirmed)
             throw invalid("subscriptions_ending",
                 "Archiving ends paid subscriptions. Nothing was changed. Send \"subscriptions_ending\": " +
                     std::to_string(ending) + " to confirm.");
-        return json_response(200, json_of(set_archived(tx, c.by, id, is_archived)));
+        return json_response(200, json_of(set_archived(tx, call.by, id, is_archived)));
     });
 }
 

@@ -7,10 +7,10 @@
 namespace coursegate::web_gateway {
 
 // POST /admin/courses/{course_id}/archive
-async::task<http::response> archive_course_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> archive_course_form(gateway& app, http::request& request, const visitor& who);
 // POST /admin/courses/{course_id}/resume: ends a pause. An archived course is refused.
-async::task<http::response> resume_course_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> resume_course_form(gateway& app, http::request& request, const visitor& who);
 // PUT, DELETE /v1/courses/{course_id}/archive
-async::task<http::response> archive_course_route(gateway& g, api_call& c);
+async::task<http::response> archive_course_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

@@ -89,7 +89,7 @@ std::string unenrolled_summary(const page_translator& tr, int people)
 }
 
 nlohmann::json course_header_json(
-    const gateway& g, const course& c, std::string_view here, const visitor& who)
+    const gateway& app, const course& c, std::string_view here, const visitor& who)
 {
     nlohmann::json out;
     out["course_id"] = c.id;
@@ -102,7 +102,7 @@ nlohmann::json course_header_json(
     const auto needed = who.route_needs == right::member ? right::course : who.route_needs;
     out["may_change"] = rights_of(who, needed).can_edit(c.id);
     out["sees_course"] = rights_of(who, right::course).can_view(c.id);
-    out["more_tabs"] = course_tabs(g, who, c.id);
+    out["more_tabs"] = course_tabs(app, who, c.id);
     out["is_owner"] = rights_of(who, right::owner).can_edit(c.id);
     out["here_" + std::string(here)] = true;
     return out;
@@ -117,24 +117,24 @@ nlohmann::json course_summary_json(const page_translator& tr, const course_summa
         {"facts", tr.plural(say("{n} student"), say("{n} students"), summary.students) + " · " + synced}};
 }
 
-nlohmann::json course_header_json(const gateway& g, const course& c, const course_summary& summary,
+nlohmann::json course_header_json(const gateway& app, const course& c, const course_summary& summary,
     std::string_view here, const visitor& who)
 {
-    auto out = course_header_json(g, c, here, who);
-    out["course_summary"] = course_summary_json(page_translator(g.pages, who), summary);
+    auto out = course_header_json(app, c, here, who);
+    out["course_summary"] = course_summary_json(page_translator(app.pages, who), summary);
     return out;
 }
 
 nlohmann::json lesson_header_json(
-    const gateway& g, const course& c, const course_summary& summary, const lesson& l, const visitor& who)
+    const gateway& app, const course& c, const course_summary& summary, const lesson& l, const visitor& who)
 {
-    auto out = course_header_json(g, c, summary, "lessons", who);
+    auto out = course_header_json(app, c, summary, "lessons", who);
     out.update({{"lesson_id", l.id}, {"lesson_title", l.name()}, {"row_path", path_of_lesson_row(c.id, l.id)},
         {"lesson_path", path_of_course(c.id) + "/lessons/" + std::to_string(l.id)}});
     return out;
 }
 
-async::task<http::response> admin_courses_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> admin_courses_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const bool is_connecting = query.text("connect").has_value();
@@ -146,7 +146,7 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
     std::set<std::int64_t> faulty;
     std::map<std::int64_t, course_health> reading;
     std::map<std::int64_t, provider_health> provider;
-    co_await g.db.snapshot([&](db::transaction& tx) {
+    co_await app.db.snapshot([&](db::transaction& tx) {
         courses = list_courses(tx);
         faulty = faulty_paused_courses(tx, courses);
         for (const auto& c : courses)
@@ -160,7 +160,7 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
         reading = health_of_courses(tx);
         provider = provider_health_of_courses(tx);
     });
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     nlohmann::json data;
     data["courses"] = nlohmann::json::array();
     std::set<std::int64_t> waiting = as_owner.own; // the author's courses that are not connected yet
@@ -184,7 +184,7 @@ async::task<http::response> admin_courses_page(gateway& g, http::request& reques
     }
     data["connects_any"] = as_owner.can_edit_any();
     data["is_connecting"] = is_connecting || (data["courses"].empty() && waiting.empty());
-    co_return render_admin_page(g, who, courses_path, "admin_courses", std::move(data));
+    co_return render_admin_page(app, who, courses_path, "admin_courses", std::move(data));
 }
 
 } // namespace coursegate::web_gateway

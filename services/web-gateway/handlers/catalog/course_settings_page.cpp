@@ -111,7 +111,7 @@ std::string describe_earlier_end(const page_translator& tr, const put_course_res
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
-async::task<http::response> change_settings(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> change_settings(gateway& app, http::request& request, const visitor& who)
 {
     course_settings desired;
     desired.id = path_id(request, "course_id");
@@ -136,31 +136,31 @@ async::task<http::response> change_settings(gateway& g, http::request& request, 
     const bool is_confirmed = has_confirmed_loss(f);
     desired.students_losing_access = read_confirmed_loss(f);
     f.reject_unread_fields();
-    const auto source = credentials_source(desired, g.environment_course);
+    const auto source = credentials_source(desired, app.environment_course);
     const auto by = who.as_actor(request);
     course there;
     put_course_result preview;
     bool needs_confirmation = false;
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         there = require_course(tx, desired.id, "course");
         if (there.archived_at)
             desired.state = there.state;
         // An unchanged day keeps the stored time: access may have ended at noon.
         desired.access_until = until == last_access_day(there, who) ? there.access_until : end_of_day;
-        preview = put_course(tx, g.keys, by, desired, source, true);
+        preview = put_course(tx, app.keys, by, desired, source, true);
         needs_confirmation = preview.students_losing_access > desired.students_losing_access ||
                              (!is_confirmed && !preview.students_outlasting.empty());
         if (!needs_confirmation)
-            put_course(tx, g.keys, by, desired, source);
+            put_course(tx, app.keys, by, desired, source);
     });
     if (!needs_confirmation)
         co_return http::response::redirect(course_settings_path(desired.id) + "?done=settings");
 
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     const auto sentence = describe_earlier_end(tr, preview);
     const access_loss_question question{preview.students_losing_access, tr.text(say("Earlier expiry date")),
         sentence, tr.text(say("Yes, end access earlier")), course_settings_path(desired.id)};
-    co_return confirm_access_loss(g, request, who, there, f, question);
+    co_return confirm_access_loss(app, request, who, there, f, question);
 }
 
 } // namespace
@@ -170,11 +170,11 @@ std::string course_settings_path(std::int64_t course_id)
     return path_of_course(course_id) + "/settings";
 }
 
-async::task<nlohmann::json> course_settings_json(gateway& g, const visitor& who, std::int64_t course_id)
+async::task<nlohmann::json> course_settings_json(gateway& app, const visitor& who, std::int64_t course_id)
 {
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     course_sync_state v;
-    const auto cards = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto cards = co_await app.db.snapshot([&](db::transaction& tx) {
         v = {require_course(tx, course_id, "course"), health_of_course(tx, course_id),
             provider_health_of(tx, course_id)};
         nlohmann::json out{{"course_summary", course_summary_json(tr, load_course_summary(tx, course_id))}};
@@ -183,7 +183,7 @@ async::task<nlohmann::json> course_settings_json(gateway& g, const visitor& who,
         if (rights_of(who, right::owner).can_view(course_id))
             out["keys"] = keys_card_json(tr, v.course, probe_status_of(tx, course_id));
         if (rights_of(who, right::owner).can_edit(course_id)) {
-            out["transfer"] = transfer_card_json(tx, g, who, course_id);
+            out["transfer"] = transfer_card_json(tx, app, who, course_id);
             if (const auto n = count_ending_subscriptions(tx, course_id); n > 0)
                 out["ending"] = {
                     {"count", n}, {"label", tr.plural(say("Stop renewing {n} paid subscription"),
@@ -191,10 +191,10 @@ async::task<nlohmann::json> course_settings_json(gateway& g, const visitor& who,
         }
         return out;
     });
-    auto data = course_header_json(g, v.course, "settings", who);
+    auto data = course_header_json(app, v.course, "settings", who);
     data.update(cards);
     if (!v.course.archived_at) {
-        data["sync"] = sync_status_json(tr, g.pages, v);
+        data["sync"] = sync_status_json(tr, app.pages, v);
         data["sync"]["problems"] = connection_problems(tr, v.sync_health, v.provider);
     }
     data["is_operator"] = rights_of(who).sees_all;
@@ -208,38 +208,38 @@ async::task<nlohmann::json> course_settings_json(gateway& g, const visitor& who,
 }
 
 async::task<http::response> render_course_settings(
-    gateway& g, const visitor& who, std::int64_t course_id, std::string wrong)
+    gateway& app, const visitor& who, std::int64_t course_id, std::string wrong)
 {
-    auto data = co_await course_settings_json(g, who, course_id);
+    auto data = co_await course_settings_json(app, who, course_id);
     data["wrong"] = std::move(wrong);
-    co_return render_admin_page(g, who, "/admin/courses", "course_settings", std::move(data), 422);
+    co_return render_admin_page(app, who, "/admin/courses", "course_settings", std::move(data), 422);
 }
 
-async::task<http::response> course_settings_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> course_settings_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    auto data = co_await course_settings_json(g, who, id);
+    auto data = co_await course_settings_json(app, who, id);
     if (const auto done = request.query.get("done"))
-        data["done"] = g.pages.text(who.language,
+        data["done"] = app.pages.text(who.language,
             *done == "restored"
                 ? say("Course restored. Lessons that were passed in the meantime will unlock shortly.")
                 : say("Saved."));
-    co_return render_admin_page(g, who, "/admin/courses", "course_settings", std::move(data));
+    co_return render_admin_page(app, who, "/admin/courses", "course_settings", std::move(data));
 }
 
-async::task<http::response> course_settings_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> course_settings_form(gateway& app, http::request& request, const visitor& who)
 {
     std::string wrong;
     try {
-        co_return co_await change_settings(g, request, who);
+        co_return co_await change_settings(app, request, who);
     }
     catch (const request_error& error) {
         if (error.kind() != error_kind::invalid)
             throw;
-        wrong = record_form_error(g.pages, who, error).sentence;
+        wrong = record_form_error(app.pages, who, error).sentence;
     }
-    co_return co_await render_course_settings(g, who, path_id(request, "course_id"), std::move(wrong));
+    co_return co_await render_course_settings(app, who, path_id(request, "course_id"), std::move(wrong));
 }
 
 } // namespace coursegate::web_gateway

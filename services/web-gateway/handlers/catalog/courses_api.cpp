@@ -154,20 +154,20 @@ nlohmann::json key_update_json(const key_update& update)
 
 } // namespace
 
-async::task<http::response> list_courses_route(gateway& g, api_call& c)
+async::task<http::response> list_courses_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     const auto after = query.id("cursor").value_or(0); // the last course's id
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    const auto out = co_await g.db.transact([&](db::transaction& tx) {
+    const auto out = co_await app.db.transact([&](db::transaction& tx) {
         const auto reading = health_of_courses(tx);
         const auto provider = provider_health_of_courses(tx);
         nlohmann::json result;
         auto& courses = result["courses"] = nlohmann::json::array();
         result["next_cursor"] = nullptr;
         for (const auto& course : list_courses(tx)) { // sorted by id; there are not many
-            if (course.id <= after || !c.staff.rights.can_view(course.id))
+            if (course.id <= after || !call.staff.rights.can_view(course.id))
                 continue;
             if (courses.size() == static_cast<std::size_t>(limit)) {
                 result["next_cursor"] = std::to_string(courses.back()["course_id"].get<std::int64_t>());
@@ -186,11 +186,11 @@ async::task<http::response> list_courses_route(gateway& g, api_call& c)
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> get_course_route(gateway& g, api_call& c)
+async::task<http::response> get_course_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    query_reader(c.request).reject_unread_fields();
-    const auto out = co_await g.db.transact([&](db::transaction& tx) {
+    const auto id = path_id(call.request, "course_id");
+    query_reader(call.request).reject_unread_fields();
+    const auto out = co_await app.db.transact([&](db::transaction& tx) {
         course_resource v;
         v.course = require_course(tx, id, "course_id");
         v.media = load_media_catalog(tx, v.course);
@@ -202,26 +202,26 @@ async::task<http::response> get_course_route(gateway& g, api_call& c)
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> request_sweep_route(gateway& g, api_call& c)
+async::task<http::response> request_sweep_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    body_reader body(c.request);
-    c.by.why = body.optional_reason();
+    const auto id = path_id(call.request, "course_id");
+    body_reader body(call.request);
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        request_sweep(tx, c.by, id);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        request_sweep(tx, call.by, id);
         return json_response(202, {{"poll_path", "/v1/courses/" + std::to_string(id) +
                                                      "/sweeps?since=" + base::to_iso8601(base::now())}});
     });
 }
 
-async::task<http::response> sweep_status_route(gateway& g, api_call& c)
+async::task<http::response> sweep_status_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    query_reader query(c.request);
+    const auto id = path_id(call.request, "course_id");
+    query_reader query(call.request);
     const auto since = validate_time(query.required_text("since"), "since");
     query.reject_unread_fields();
-    const auto now = co_await g.db.transact([&](db::transaction& tx) {
+    const auto now = co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         return health_of_course(tx, id).value_or(course_health{});
     });
@@ -236,10 +236,10 @@ async::task<http::response> sweep_status_route(gateway& g, api_call& c)
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> verify_credentials_route(gateway& g, api_call& c)
+async::task<http::response> verify_credentials_route(gateway& app, api_call& call)
 {
-    const auto desired = parse_course_settings(body_reader(c.request), c.request);
-    const auto tried = co_await verify_course_settings(g, desired);
+    const auto desired = parse_course_settings(body_reader(call.request), call.request);
+    const auto tried = co_await verify_course_settings(app, desired);
     nlohmann::json out;
     out["is_valid"] = may_be_saved(tried.problems, false);
     out["title"] = tried.title;
@@ -253,33 +253,33 @@ async::task<http::response> verify_credentials_route(gateway& g, api_call& c)
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> put_course_route(gateway& g, api_call& c)
+async::task<http::response> put_course_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     const bool dry_run = body.optional_flag("dry_run").value_or(false);
     const auto copy_from = body.optional_integer("copy_from");
     const bool may_drop_paywall = body.optional_flag("copy_without_paywall").value_or(false);
     const auto first_unlock_date = body.optional_text("first_unlock_date");
     if (first_unlock_date && !copy_from)
         throw invalid("first_unlock_date", "Only a copy has a first unlock date. Send it with copy_from.");
-    const auto desired = parse_course_settings(std::move(body), c.request);
+    const auto desired = parse_course_settings(std::move(body), call.request);
     const bool has_keys = desired.stepik_client_id || desired.stepik_client_secret ||
                           desired.boomstream_api_key || desired.default_subscription || copy_from;
-    if (has_keys && !rights_of(c.who, right::owner).can_edit(desired.id))
+    if (has_keys && !rights_of(call.who, right::owner).can_edit(desired.id))
         throw request_error(
             error_kind::forbidden, slug::forbidden, "Only the author can change the API keys of a course.");
     if (copy_from)
-        require_can_edit(rights_of(c.who, right::owner), *copy_from, "copy_from");
-    const auto source = credentials_source(desired, g.environment_course);
-    auto updates = co_await verify_key_updates(g, c.who, desired, true);
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+        require_can_edit(rights_of(call.who, right::owner), *copy_from, "copy_from");
+    const auto source = credentials_source(desired, app.environment_course);
+    auto updates = co_await verify_key_updates(app, call.who, desired, true);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         if (!dry_run)
-            save_key_updates(tx, g, c.who, c.by, desired.id, updates);
-        const auto done = put_course(tx, g.keys, c.by,
-            copy_from ? with_copied_settings(tx, g.keys, c.by, *copy_from, desired) : desired, source,
+            save_key_updates(tx, app, call.who, call.by, desired.id, updates);
+        const auto done = put_course(tx, app.keys, call.by,
+            copy_from ? with_copied_settings(tx, app.keys, call.by, *copy_from, desired) : desired, source,
             dry_run);
         if (copy_from && !dry_run)
-            start_course_copy(tx, c.by, *copy_from, done.course, done.created, may_drop_paywall,
+            start_course_copy(tx, call.by, *copy_from, done.course, done.created, may_drop_paywall,
                 first_unlock_date.value_or(""));
         auto out = json_of(done.course);
         for (const auto& update : updates)

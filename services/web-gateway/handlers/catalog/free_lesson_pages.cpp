@@ -65,18 +65,18 @@ nlohmann::json free_lessons_json(const free_lesson_status& status)
 
 // `entered` is the subscription code of a form that was rejected with `error`.
 async::task<http::response> render_free_lesson_form(
-    gateway& g, const http::request& request, const visitor& who, std::string entered, std::string error)
+    gateway& app, const http::request& request, const visitor& who, std::string entered, std::string error)
 {
     const auto id = path_id(request, "course_id");
     free_lesson_status status;
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) {
-        auto view = read_media_view(tx, g, id);
+    const auto v = co_await app.db.snapshot([&](db::transaction& tx) {
+        auto view = read_media_view(tx, app, id);
         status = free_lesson_status_of(tx, id);
         return view;
     });
     const auto& l = require_course_lesson(v, path_id(request, "lesson_id"));
-    const page_translator tr(g.pages, who);
-    auto data = lesson_header_json(g, v.course, v.summary, l, who);
+    const page_translator tr(app.pages, who);
+    auto data = lesson_header_json(app, v.course, v.summary, l, who);
     data["may_change"] = rights_of(who, right::free_access).can_edit(id);
     data["subscription_code"] = error.empty() ? status.subscription_code.value_or("") : entered;
     data["wrong"] = error;
@@ -90,7 +90,7 @@ async::task<http::response> render_free_lesson_form(
         data["free"] = {{"blocker", free_lesson_blocker(tr, v, status, l)},
             {"plays", std::ranges::binary_search(status.playing, l.id)}};
     co_return render_admin_page(
-        g, who, "/admin/courses", "course_lesson_free", std::move(data), error.empty() ? 200 : 422);
+        app, who, "/admin/courses", "course_lesson_free", std::move(data), error.empty() ? 200 : 422);
 }
 
 access_loss_question free_lesson_end_question(
@@ -154,14 +154,15 @@ std::string free_lesson_blocker(
     return problem == status.problems.end() ? std::string() : free_video_problem_text(tr, *problem);
 }
 
-async::task<http::response> free_lesson_settings_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> free_lesson_settings_page(
+    gateway& app, http::request& request, const visitor& who)
 {
     require_can_view(who, path_id(request, "course_id"));
-    co_return co_await render_free_lesson_form(g, request, who, "", "");
+    co_return co_await render_free_lesson_form(app, request, who, "", "");
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form again leaves the same lessons free.
-async::task<http::response> free_lesson_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> free_lesson_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
@@ -174,58 +175,59 @@ async::task<http::response> free_lesson_form(gateway& g, http::request& request,
     course edited;
     int affected = 0;
     const auto by = who.as_actor(request);
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
-        std::optional<std::string> code;
-        if (is_free && !entered.empty())
-            code = validate_subscription_code(entered, "subscription_code");
-        edited = require_course(tx, id, "course");
-        lock_course(tx, id);
-        auto lessons = free_lesson_status_of(tx, id).ticked;
-        if (const bool was_free = std::erase(lessons, lesson_id) > 0; was_free != is_free)
-            affected = is_free ? count_students_gaining_if_free(tx, edited, lesson_id)
-                               : count_free_viewers(tx, id, lesson_id);
-        if (affected > confirmed)
-            return;
-        if (is_free)
-            lessons.push_back(lesson_id);
-        put_free_lessons(tx, by, id, lessons, code, "lesson");
-    }));
+    const auto error =
+        co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
+            std::optional<std::string> code;
+            if (is_free && !entered.empty())
+                code = validate_subscription_code(entered, "subscription_code");
+            edited = require_course(tx, id, "course");
+            lock_course(tx, id);
+            auto lessons = free_lesson_status_of(tx, id).ticked;
+            if (const bool was_free = std::erase(lessons, lesson_id) > 0; was_free != is_free)
+                affected = is_free ? count_students_gaining_if_free(tx, edited, lesson_id)
+                                   : count_free_viewers(tx, id, lesson_id);
+            if (affected > confirmed)
+                return;
+            if (is_free)
+                lessons.push_back(lesson_id);
+            put_free_lessons(tx, by, id, lessons, code, "lesson");
+        }));
     if (affected > confirmed) {
         const auto question = is_free ? early_free_lesson_question : free_lesson_end_question;
         co_return confirm_access_loss(
-            g, request, who, edited, f, question(page_translator(g.pages, who), affected, request.path));
+            app, request, who, edited, f, question(page_translator(app.pages, who), affected, request.path));
     }
     if (!error.empty())
-        co_return co_await render_free_lesson_form(g, request, who, entered, error);
+        co_return co_await render_free_lesson_form(app, request, who, entered, error);
     co_return http::response::redirect(
         is_free ? request.path + "?done=saved" : path_of_lesson_row(id, lesson_id, "saved"));
 }
 
-async::task<http::response> free_lessons_route(gateway& g, api_call& c)
+async::task<http::response> free_lessons_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    query_reader(c.request).reject_unread_fields();
-    const auto status = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto id = path_id(call.request, "course_id");
+    query_reader(call.request).reject_unread_fields();
+    const auto status = co_await app.db.snapshot([&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         return free_lesson_status_of(tx, id);
     });
     co_return http::response::json(200, free_lessons_json(status));
 }
 
-async::task<http::response> put_free_lessons_route(gateway& g, api_call& c)
+async::task<http::response> put_free_lessons_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    body_reader body(c.request);
+    const auto id = path_id(call.request, "course_id");
+    body_reader body(call.request);
     std::vector<std::int64_t> lessons;
     for (auto& row : body.objects("lessons", max_free_lessons)) {
         lessons.push_back(validate_id(row.integer("lesson_id"), row.field_path("lesson_id")));
         row.reject_unread_fields();
     }
     const auto code = body.optional_text("subscription_code", validate_subscription_code);
-    c.by.why = body.optional_reason();
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        put_free_lessons(tx, c.by, id, lessons, code, "lessons");
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        put_free_lessons(tx, call.by, id, lessons, code, "lessons");
         return json_response(200, free_lessons_json(free_lesson_status_of(tx, id)));
     });
 }

@@ -20,10 +20,10 @@ namespace {
 // No verification starts later, so that the last ones end within the 30 s of a request.
 constexpr std::chrono::seconds verification_time{15};
 
-bool is_set_by_environment(const gateway& g, const course_settings& settings)
+bool is_set_by_environment(const gateway& app, const course_settings& settings)
 {
     try {
-        credentials_source(settings, g.environment_course);
+        credentials_source(settings, app.environment_course);
         return false;
     }
     catch (const request_error&) {
@@ -33,13 +33,13 @@ bool is_set_by_environment(const gateway& g, const course_settings& settings)
 
 // Includes the course of `desired`. Each update has a problem until it is verified.
 std::vector<key_update> list_key_updates(
-    db::transaction& tx, const gateway& g, const visitor& who, const course_settings& desired)
+    db::transaction& tx, const gateway& app, const visitor& who, const course_settings& desired)
 {
     const auto holders = list_key_holders(tx, who.user_id, desired.id);
     if (holders.empty())
         return {};
     const auto edited = require_course(tx, desired.id, "course_id");
-    const auto stored = load_course_keys(tx, g.keys, desired.id);
+    const auto stored = load_course_keys(tx, app.keys, desired.id);
     std::vector<key_update> out;
     for (const auto& holder : holders) {
         key_update update{holder};
@@ -62,7 +62,7 @@ std::vector<key_update> list_key_updates(
             break;
         }
         if (rights_of(who, right::owner).can_edit(holder.course_id) &&
-            !is_set_by_environment(g, update.settings))
+            !is_set_by_environment(app, update.settings))
             out.push_back(std::move(update));
     }
     return out;
@@ -117,17 +117,17 @@ bool changes_boomstream_key(const course_settings& desired, const course_keys& s
 }
 
 async::task<std::vector<key_update>> verify_key_updates(
-    gateway& g, const visitor& who, const course_settings& desired, bool verifies_own_course)
+    gateway& app, const visitor& who, const course_settings& desired, bool verifies_own_course)
 {
     std::vector<key_update> own, others;
     if (!desired.stepik_client_secret && !desired.boomstream_api_key)
         co_return others;
-    auto all =
-        co_await g.db.snapshot([&](db::transaction& tx) { return list_key_updates(tx, g, who, desired); });
+    auto all = co_await app.db.snapshot(
+        [&](db::transaction& tx) { return list_key_updates(tx, app, who, desired); });
     for (auto& update : all)
         (update.holder.course_id == desired.id ? own : others).push_back(std::move(update));
     if (verifies_own_course && !own.empty()) {
-        co_await verify_all(g.checks, own);
+        co_await verify_all(app.checks, own);
         for (const auto& update : own)
             if (update.problem)
                 throw validation_error(update.holder.provider == key_provider::stepik ? "stepik_client_secret"
@@ -135,11 +135,11 @@ async::task<std::vector<key_update>> verify_key_updates(
                     problem_message(*update.problem));
     }
     if (!others.empty())
-        co_await verify_all(g.checks, others);
+        co_await verify_all(app.checks, others);
     co_return others;
 }
 
-void save_key_updates(db::transaction& tx, const gateway& g, const visitor& who, const actor& by,
+void save_key_updates(db::transaction& tx, const gateway& app, const visitor& who, const actor& by,
     std::int64_t course_id, std::vector<key_update>& updates)
 {
     if (updates.empty())
@@ -157,21 +157,21 @@ void save_key_updates(db::transaction& tx, const gateway& g, const visitor& who,
     });
     for (const auto& update : updates)
         if (!update.problem)
-            put_course(
-                tx, g.keys, by, update.settings, credentials_source(update.settings, g.environment_course));
+            put_course(tx, app.keys, by, update.settings,
+                credentials_source(update.settings, app.environment_course));
 }
 
 http::response render_key_updates(
-    gateway& g, const visitor& who, const course& changed, const std::vector<key_update>& updates)
+    gateway& app, const visitor& who, const course& changed, const std::vector<key_update>& updates)
 {
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     nlohmann::json data{{"course_title", changed.name()}, {"course_path", path_of_course(changed.id)}};
     for (const auto& update : updates)
         data[update.problem ? "kept" : "saved"]["courses"].push_back(
             nlohmann::json{{"other_id", update.holder.course_id}, {"other_title", update.holder.course_title},
                 {"provider", update.holder.provider == key_provider::stepik ? "Stepik" : "Boomstream"},
                 {"why", update.problem ? tr.text(problem_message(*update.problem)) : std::string()}});
-    return render_admin_page(g, who, "/admin/courses", "keys_changed", std::move(data));
+    return render_admin_page(app, who, "/admin/courses", "keys_changed", std::move(data));
 }
 
 } // namespace coursegate::web_gateway

@@ -34,63 +34,64 @@ described_lesson require_described_lesson(db::transaction& tx, const http::reque
 }
 
 async::task<http::response> render_description_editor(
-    gateway& g, const http::request& request, const visitor& who, std::string entered, std::string error)
+    gateway& app, const http::request& request, const visitor& who, std::string entered, std::string error)
 {
     course_summary summary;
-    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         summary = load_course_summary(tx, path_id(request, "course_id"));
         return require_described_lesson(tx, request);
     });
-    auto data = lesson_header_json(g, found.course, summary, found.lesson, who);
+    auto data = lesson_header_json(app, found.course, summary, found.lesson, who);
     data.update({{"wrong", error}, {"description", error.empty() ? found.description : entered},
         {"description_html", markdown_to_html(found.description, 3)}});
     if (request.query.get("done"))
-        data["done"] = g.pages.text(who.language, say("Saved."));
+        data["done"] = app.pages.text(who.language, say("Saved."));
     co_return render_admin_page(
-        g, who, "/admin/courses", "course_lesson_description", std::move(data), error.empty() ? 200 : 422);
+        app, who, "/admin/courses", "course_lesson_description", std::move(data), error.empty() ? 200 : 422);
 }
 
 } // namespace
 
-async::task<http::response> lesson_description_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> lesson_description_page(gateway& app, http::request& request, const visitor& who)
 {
     require_can_view(who, path_id(request, "course_id"));
-    co_return co_await render_description_editor(g, request, who, "", "");
+    co_return co_await render_description_editor(app, request, who, "", "");
 }
 
-async::task<http::response> lesson_description_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> lesson_description_form(gateway& app, http::request& request, const visitor& who)
 {
     require_can_edit(who, path_id(request, "course_id"));
     auto f = submitted_form(request, form::signed_in_limits);
     const auto entered = f.text("description");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
-        const auto found = require_described_lesson(tx, request);
-        put_lesson_description(tx, by, found.course.id, found.lesson.id, entered);
-    }));
+    const auto error =
+        co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
+            const auto found = require_described_lesson(tx, request);
+            put_lesson_description(tx, by, found.course.id, found.lesson.id, entered);
+        }));
     if (error.empty())
         co_return http::response::redirect(request.path + "?done=saved");
-    co_return co_await render_description_editor(g, request, who, entered, error);
+    co_return co_await render_description_editor(app, request, who, entered, error);
 }
 
-async::task<http::response> lesson_description_route(gateway& g, api_call& c)
+async::task<http::response> lesson_description_route(gateway& app, api_call& call)
 {
-    query_reader(c.request).reject_unread_fields();
-    const auto found =
-        co_await g.db.snapshot([&](db::transaction& tx) { return require_described_lesson(tx, c.request); });
+    query_reader(call.request).reject_unread_fields();
+    const auto found = co_await app.db.snapshot(
+        [&](db::transaction& tx) { return require_described_lesson(tx, call.request); });
     co_return http::response::json(200, {{"description", found.description}});
 }
 
-async::task<http::response> put_description_route(gateway& g, api_call& c)
+async::task<http::response> put_description_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     const auto entered = body.text("description");
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        const auto found = require_described_lesson(tx, c.request);
-        return json_response(200,
-            {{"description", put_lesson_description(tx, c.by, found.course.id, found.lesson.id, entered)}});
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        const auto found = require_described_lesson(tx, call.request);
+        return json_response(200, {{"description", put_lesson_description(tx, call.by, found.course.id,
+                                                       found.lesson.id, entered)}});
     });
 }
 

@@ -250,9 +250,9 @@ nlohmann::json video_badge_json(const page_translator& tr, const media_part* vid
     return lesson_badge_json(tr, {.least_ready = video});
 }
 
-lesson_table_view read_lesson_table(db::transaction& tx, const gateway& g, std::int64_t course_id)
+lesson_table_view read_lesson_table(db::transaction& tx, const gateway& app, std::int64_t course_id)
 {
-    return {read_media_view(tx, g, course_id), load_access_rules(tx, course_id),
+    return {read_media_view(tx, app, course_id), load_access_rules(tx, course_id),
         free_lesson_status_of(tx, course_id), list_lesson_problems(tx, course_id)};
 }
 

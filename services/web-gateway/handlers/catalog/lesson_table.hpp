@@ -19,7 +19,7 @@ struct lesson_table_view : media_view
 };
 
 // Throws `request_error` (course_not_found).
-lesson_table_view read_lesson_table(db::transaction& tx, const gateway& g, std::int64_t course_id);
+lesson_table_view read_lesson_table(db::transaction& tx, const gateway& app, std::int64_t course_id);
 
 // A long course has several pages. The figures above the table are always those of the whole course.
 struct lesson_table_query

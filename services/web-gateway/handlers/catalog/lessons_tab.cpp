@@ -34,10 +34,11 @@ struct lessons_tab_view
     probe_status last_probe{};
 };
 
-lessons_tab_view read_lessons_tab(db::transaction& tx, const gateway& g, const visitor& who, std::int64_t id)
+lessons_tab_view read_lessons_tab(
+    db::transaction& tx, const gateway& app, const visitor& who, std::int64_t id)
 {
     lessons_tab_view v;
-    v.table = read_lesson_table(tx, g, id);
+    v.table = read_lesson_table(tx, app, id);
     v.sync_health = health_of_course(tx, id);
     v.provider = provider_health_of(tx, id);
     v.unenrolled = count_former_students(tx, std::vector{id})[id];
@@ -109,9 +110,10 @@ nlohmann::json subscriptions_json(const page_translator& tr, const lessons_tab_v
     return out;
 }
 
-void add_course_notices(nlohmann::json& data, const gateway& g, const visitor& who, const lessons_tab_view& v)
+void add_course_notices(
+    nlohmann::json& data, const gateway& app, const visitor& who, const lessons_tab_view& v)
 {
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     const auto id = v.table.course.id;
     if (v.unenrolled > 0 && rights_of(who, right::students).can_view(id))
         data["left"] = {
@@ -121,10 +123,10 @@ void add_course_notices(nlohmann::json& data, const gateway& g, const visitor& w
     for (const auto& code : v.table.missing_subscriptions)
         data["problems"].push_back(missing_subscription_text(tr, code));
     if (v.sync_health && v.sync_health->grade_book_plan)
-        data["student_tokens"] = {{"plan", *v.sync_health->grade_book_plan}, {"address", g.urls.site},
-            {"has_sign_in", g.urls.has_stepik_sign_in}};
+        data["student_tokens"] = {{"plan", *v.sync_health->grade_book_plan}, {"address", app.urls.site},
+            {"has_sign_in", app.urls.has_stepik_sign_in}};
     if (!v.steps.empty() && rights_of(who, right::owner).can_edit(id))
-        data["first_steps"] = setup_checklist_json(tr, g, v.table.course, v.steps.front(), v.sync_health);
+        data["first_steps"] = setup_checklist_json(tr, app, v.table.course, v.steps.front(), v.sync_health);
     else if (v.subscription.needs_attention() &&
              rights_of(who, right::course).can_view(id)) // hiding the checklist does not hide this
         data["exposed"] = subscription_summary(tr, v.subscription);
@@ -149,38 +151,38 @@ std::string_view lessons_tab_message(const std::string& done)
 } // namespace
 
 async::task<http::response> render_lessons_tab(
-    gateway& g, http::request& request, const visitor& who, std::string error)
+    gateway& app, http::request& request, const visitor& who, std::string error)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
     query_reader query(request);
     const lesson_table_query shown{query.id("lesson").value_or(0), query.text("show") == "problems"};
     const auto v =
-        co_await g.db.snapshot([&](db::transaction& tx) { return read_lessons_tab(tx, g, who, id); });
-    const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.table.course, v.table.summary, "lessons", who);
+        co_await app.db.snapshot([&](db::transaction& tx) { return read_lessons_tab(tx, app, who, id); });
+    const page_translator tr(app.pages, who);
+    auto data = course_header_json(app, v.table.course, v.table.summary, "lessons", who);
     data["wrong"] = error;
     if (const auto done = query.text("done")) {
         data["done"] = tr.text(lessons_tab_message(*done));
         if (*done == "connected_noted")
             data["note"] = tr.text(problem_message(credential_problem::learners_not_visible));
     }
-    add_course_notices(data, g, who, v);
+    add_course_notices(data, app, who, v);
     if (!v.table.media.structure.empty())
         data["lesson_table"] = lesson_table_json(tr, v.table, shown);
     data["live_path"] = shown.path_in(id);
-    data["site_url"] = g.urls.site;
+    data["site_url"] = app.urls.site;
     data["has_api_key"] = v.table.api_key.has_value();
     data["may_make_free"] = rights_of(who, right::free_access).can_edit(id);
     data["subscriptions"] = subscriptions_json(tr, v);
     data["has_subscriptions"] = !data["subscriptions"].empty();
     co_return render_admin_page(
-        g, who, courses_path, "admin_course", std::move(data), error.empty() ? 200 : 422);
+        app, who, courses_path, "admin_course", std::move(data), error.empty() ? 200 : 422);
 }
 
-async::task<http::response> lessons_tab_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> lessons_tab_page(gateway& app, http::request& request, const visitor& who)
 {
-    return render_lessons_tab(g, request, who, "");
+    return render_lessons_tab(app, request, who, "");
 }
 
 } // namespace coursegate::web_gateway

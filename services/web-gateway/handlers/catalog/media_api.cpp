@@ -109,40 +109,40 @@ media_rows_input parse_media_rows(const http::request& request)
 
 // Returns the videos that Boomstream lacks. The API cannot warn its caller that a group's buyers get what is added, so it adds
 // videos only to subscriptions that we have created.
-async::task<std::set<std::string>> prepare_videos(gateway& g, std::int64_t course_id,
+async::task<std::set<std::string>> prepare_videos(gateway& app, std::int64_t course_id,
     const std::vector<media_part>& rows, const std::function<bool(const media_catalog&)>& will_be_saved)
 {
-    const auto view = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto view = co_await app.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
-        return read_media_view(tx, g, course_id);
+        return read_media_view(tx, app, course_id);
     });
-    auto unlisted = co_await find_unlisted_videos(g, view, rows);
+    auto unlisted = co_await find_unlisted_videos(app, view, rows);
     std::erase_if(unlisted.addable,
         [&](const auto& video) { return !view.media.created_subscriptions.contains(video.second); });
     if (!unlisted.addable.empty() && unlisted.missing.empty() && will_be_saved(view.media))
-        co_await add_to_subscriptions(g, view, unlisted);
+        co_await add_to_subscriptions(app, view, unlisted);
     co_return unlisted.missing;
 }
 
-async::task<http::response> put_media_rows(gateway& g, api_call& c, bool whole_course)
+async::task<http::response> put_media_rows(gateway& app, api_call& call, bool whole_course)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    auto read = [&] { return parse_media_rows(c.request); };
-    const auto sent = co_await g.user_limits.parse_body(c.request, read);
+    const auto course_id = path_id(call.request, "course_id");
+    auto read = [&] { return parse_media_rows(call.request); };
+    const auto sent = co_await app.user_limits.parse_body(call.request, read);
     const auto& rows = sent.rows;
     const auto dry_run = sent.dry_run;
-    c.by.why = sent.why;
+    call.by.why = sent.why;
     const std::function will_be_saved = [&](const media_catalog& media) {
-        require_etag_match(c.request, media_map_json(media));
+        require_etag_match(call.request, media_map_json(media));
         return !dry_run && !plan_media_changes(media, rows, {}, whole_course).first_refused();
     };
-    const auto missing = co_await prepare_videos(g, course_id, rows, will_be_saved);
+    const auto missing = co_await prepare_videos(app, course_id, rows, will_be_saved);
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         const auto course = require_course(tx, course_id, "course_id");
         lock_course(tx, course_id);
-        require_etag_match(c.request, media_map_json(load_media_catalog(tx, course)));
-        const auto plan = put_media(tx, c.by, course, rows, {}, dry_run, whole_course, missing);
+        require_etag_match(call.request, media_map_json(load_media_catalog(tx, course)));
+        const auto plan = put_media(tx, call.by, course, rows, {}, dry_run, whole_course, missing);
         nlohmann::json out = outcome_counts_json(plan);
         out["dry_run"] = dry_run;
         out["rows"] = rows_report(rows, plan);
@@ -160,41 +160,41 @@ async::task<http::response> put_media_rows(gateway& g, api_call& c, bool whole_c
 
 } // namespace
 
-async::task<http::response> media_route(gateway& g, api_call& c)
+async::task<http::response> media_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    query_reader(c.request).reject_unread_fields();
-    const auto media = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto course_id = path_id(call.request, "course_id");
+    query_reader(call.request).reject_unread_fields();
+    const auto media = co_await app.db.snapshot([&](db::transaction& tx) {
         return load_media_catalog(tx, require_course(tx, course_id, "course_id"));
     });
     co_return http::response::json(200, media_map_json(media));
 }
 
-async::task<http::response> put_lesson_media_route(gateway& g, api_call& c)
+async::task<http::response> put_lesson_media_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    const auto lesson_id = path_id(c.request, "lesson_id");
-    body_reader body(c.request);
+    const auto course_id = path_id(call.request, "course_id");
+    const auto lesson_id = path_id(call.request, "lesson_id");
+    body_reader body(call.request);
     std::vector<media_part> parts;
     for (auto& row : body.objects("parts", max_parts_per_request))
         parts.push_back(parse_media_part(row, lesson_id));
     const bool removes_previous = body.optional_flag("remove_previous").value_or(false);
-    c.by.why = body.optional_reason();
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
     const std::function will_be_saved = [&](const media_catalog& media) {
         return !plan_media_changes(media, parts, lesson_id).first_refused();
     };
-    const auto missing = co_await prepare_videos(g, course_id, parts, will_be_saved);
+    const auto missing = co_await prepare_videos(app, course_id, parts, will_be_saved);
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         const auto course = require_course(tx, course_id, "course_id");
-        const auto plan = put_media(tx, c.by, course, parts, lesson_id, false, false, missing);
+        const auto plan = put_media(tx, call.by, course, parts, lesson_id, false, false, missing);
         if (const auto bad = plan.first_refused()) {
             const auto& reason = *plan.rows[*bad].reason;
             throw reason.field() == "lesson_id" ? reason : error_at_row(reason, "parts", *bad);
         }
         if (removes_previous)
-            remove_previous_videos(tx, c.by, course_id, lesson_id);
+            remove_previous_videos(tx, call.by, course_id, lesson_id);
         const auto media = load_media_catalog(tx, course);
         nlohmann::json out;
         out["course_id"] = course_id;
@@ -217,28 +217,28 @@ async::task<http::response> put_lesson_media_route(gateway& g, api_call& c)
     });
 }
 
-async::task<http::response> put_many_media_route(gateway& g, api_call& c)
+async::task<http::response> put_many_media_route(gateway& app, api_call& call)
 {
-    return put_media_rows(g, c, false);
+    return put_media_rows(app, call, false);
 }
 
-async::task<http::response> replace_media_route(gateway& g, api_call& c)
+async::task<http::response> replace_media_route(gateway& app, api_call& call)
 {
-    return put_media_rows(g, c, true);
+    return put_media_rows(app, call, true);
 }
 
-async::task<http::response> put_subscription_route(gateway& g, api_call& c)
+async::task<http::response> put_subscription_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    const auto code = validate_subscription_code(c.request.path_parameters.at("code"), "code");
-    body_reader body(c.request);
+    const auto course_id = path_id(call.request, "course_id");
+    const auto code = validate_subscription_code(call.request.path_parameters.at("code"), "code");
+    body_reader body(call.request);
     const auto kind = validate_subscription_type(body.text("kind"), "kind");
-    c.by.why = body.optional_reason();
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         const auto course = require_course(tx, course_id, "course_id");
-        const bool is_new = put_subscription(tx, c.by, course, code, kind);
+        const bool is_new = put_subscription(tx, call.by, course, code, kind);
         const auto uses = subscription_uses(load_media_catalog(tx, course));
         const auto use =
             std::find_if(uses.begin(), uses.end(), [&](const auto& u) { return u.code == code; });

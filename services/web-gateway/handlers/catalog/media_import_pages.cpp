@@ -206,17 +206,17 @@ void add_student_counts(nlohmann::json& data, const page_translator& tr, const m
             say("{n} students will get another video in place of the current one."), p.students_switching);
 }
 
-http::response render_media_diff(gateway& g, const visitor& who, const media_view& v, const std::string& text,
-    const media_table& table, const media_import_plan& p, const subscription_lookup& at_boomstream,
-    const unlisted_videos& unlisted)
+http::response render_media_diff(gateway& app, const visitor& who, const media_view& v,
+    const std::string& text, const media_table& table, const media_import_plan& p,
+    const subscription_lookup& at_boomstream, const unlisted_videos& unlisted)
 {
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     const auto lessons = lessons_by_id(v.media);
     std::map<std::pair<std::int64_t, int>, const media_part*> before;
     for (const auto& m : v.media.existing)
         before.emplace(std::pair(m.lesson_id, m.part), &m);
 
-    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
+    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
     data["media_path"] = path_of_media(v.course.id);
     data["table"] = text;
     data["mark"] = media_fingerprint(v.media);
@@ -231,7 +231,7 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
         nlohmann::json one;
         one["line"] = table.lines[i];
         if (!p.errors[i].empty()) {
-            one["sentence"] = translate_error(g.pages, who.language, p.errors[i]);
+            one["sentence"] = translate_error(app.pages, who.language, p.errors[i]);
             if (table.errors[i].empty()) {
                 one["lesson_id"] = m.lesson_id;
                 one["code"] = m.boom_media;
@@ -276,7 +276,7 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
         say("{n} course videos are missing from the table."), gone);
     data["may_add"] = p.may_add && gone > 0;
     data["not_added"] =
-        p.add_error.empty() ? std::string() : translate_error(g.pages, who.language, p.add_error);
+        p.add_error.empty() ? std::string() : translate_error(app.pages, who.language, p.add_error);
     data["exposing"] = exposure_warnings(tr, v, p, at_boomstream);
     for (const auto effect : adding_effects)
         data["exposing"].push_back({{"sentence", tr.text(effect)}});
@@ -286,7 +286,7 @@ http::response render_media_diff(gateway& g, const visitor& who, const media_vie
     add_student_counts(data, tr, p);
     data["may_save"] = p.may_save && !p.plan.changed_lessons.empty();
     data["nothing_to_do"] = p.may_save && p.plan.changed_lessons.empty();
-    return render_admin_page(g, who, courses_path, "media_change", std::move(data), p.may_save ? 200 : 422);
+    return render_admin_page(app, who, courses_path, "media_change", std::move(data), p.may_save ? 200 : 422);
 }
 
 // Pasted, or a file.
@@ -327,28 +327,28 @@ enum class save_outcome
 } // namespace
 
 // Throws input::table_error.
-async::task<void> add_previewed_videos(gateway& g, std::int64_t course_id, const media_table_input& sent)
+async::task<void> add_previewed_videos(gateway& app, std::int64_t course_id, const media_table_input& sent)
 {
     media_view v;
-    const auto p = co_await g.db.snapshot([&](db::transaction& tx) {
-        v = read_media_view(tx, g, course_id);
+    const auto p = co_await app.db.snapshot([&](db::transaction& tx) {
+        v = read_media_view(tx, app, course_id);
         return plan_media_import(v.media, read_media_table(sent.text, v.media));
     });
     if (!p.may_save || media_fingerprint(v.media) != sent.fingerprint)
         co_return;
-    const auto unlisted = co_await find_unlisted_videos(g, v, p.plan.to_write);
-    co_await add_to_subscriptions(g, v, unlisted);
+    const auto unlisted = co_await find_unlisted_videos(app, v, p.plan.to_write);
+    co_await add_to_subscriptions(app, v, unlisted);
 }
 
 async::task<http::response> preview_media_changes(
-    gateway& g, const visitor& who, std::int64_t course_id, std::string text)
+    gateway& app, const visitor& who, std::int64_t course_id, std::string text)
 {
     media_view v;
     media_table table;
     input::error_message wrong;
     // Parse the table on a database thread: a long table would block the event loop.
-    co_await g.db.snapshot([&](db::transaction& tx) {
-        v = read_media_view(tx, g, course_id);
+    co_await app.db.snapshot([&](db::transaction& tx) {
+        v = read_media_view(tx, app, course_id);
         if (v.media.structure.empty()) {
             wrong.text = say(
                 "The lessons of this course have not been synced from Stepik yet. Try again in a minute.");
@@ -362,46 +362,46 @@ async::task<http::response> preview_media_changes(
         }
     });
     if (!wrong.empty())
-        co_return render_media_import(g, who, v, text, translate_error(g.pages, who.language, wrong));
+        co_return render_media_import(app, who, v, text, translate_error(app.pages, who.language, wrong));
     auto plan = [&] { return plan_media_import(v.media, table); };
-    auto p = co_await g.user_limits.offload_if_large(text.size(), plan);
-    const auto unlisted = co_await find_unlisted_videos(g, v, p.plan.to_write);
+    auto p = co_await app.user_limits.offload_if_large(text.size(), plan);
+    const auto unlisted = co_await find_unlisted_videos(app, v, p.plan.to_write);
     v.media.missing_videos = unlisted.missing;
     v.boomstream_titles.insert(unlisted.titles.begin(), unlisted.titles.end());
     if (!unlisted.missing.empty())
-        p = co_await g.user_limits.offload_if_large(text.size(), plan);
-    co_await g.db.snapshot([&](db::transaction& tx) {
+        p = co_await app.user_limits.offload_if_large(text.size(), plan);
+    co_await app.db.snapshot([&](db::transaction& tx) {
         const auto loss = video_loss_of(p.plan);
         p.students_losing = count_video_holders(tx, course_id, loss.removed);
         p.students_switching = count_video_holders(tx, course_id, loss.replaced);
     });
-    auto at_boomstream = co_await fetch_used_subscriptions(g, v, p.plan.to_write);
+    auto at_boomstream = co_await fetch_used_subscriptions(app, v, p.plan.to_write);
     if (v.api_key && !subscriptions_exposed_by(v.media, p.plan).empty())
     { // only that warning needs the types
-        const auto all = co_await g.checks.boomstream.list_subscriptions(*v.api_key);
+        const auto all = co_await app.checks.boomstream.list_subscriptions(*v.api_key);
         for (const auto& listed : all.subscriptions)
             if (at_boomstream.subscriptions.contains(listed.code))
                 at_boomstream.subscriptions.at(listed.code).kind = listed.type;
     }
-    auto show = [&] { return render_media_diff(g, who, v, text, table, p, at_boomstream, unlisted); };
-    co_return co_await g.user_limits.offload_if_large(text.size(), show);
+    auto show = [&] { return render_media_diff(app, who, v, text, table, p, at_boomstream, unlisted); };
+    co_return co_await app.user_limits.offload_if_large(text.size(), show);
 }
 
 // The preview only reads. Saving is one transaction under the course's lock. A crash before COMMIT changes
 // nothing; after COMMIT the map is stored and lesson_media_changed is in the outbox.
-async::task<http::response> media_import_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> media_import_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     media_table_input sent;
     std::string wrong;
     try {
         auto read = [&] { return parse_media_form(request); };
-        sent = co_await g.user_limits.parse_body(request, read);
+        sent = co_await app.user_limits.parse_body(request, read);
     }
     catch (const input::table_error& f) {
-        wrong = translate_error(g.pages, who.language, f.message());
+        wrong = translate_error(app.pages, who.language, f.message());
     }
     if (sent.step == "save" || sent.step == "add") {
         const bool is_whole = sent.step == "save";
@@ -421,8 +421,8 @@ async::task<http::response> media_import_form(gateway& g, http::request& request
         auto outcome = save_outcome::not_savable;
         try {
             if (sent.adds_to_subscription)
-                co_await add_previewed_videos(g, id, sent);
-            outcome = co_await g.db.transact(body);
+                co_await add_previewed_videos(app, id, sent);
+            outcome = co_await app.db.transact(body);
         }
         catch (const input::table_error&) { // the preview below reports the error
         }
@@ -432,17 +432,19 @@ async::task<http::response> media_import_form(gateway& g, http::request& request
             wrong = tr.text(say("Someone else has edited the course videos. Review the changes again."));
     }
     if (wrong.empty())
-        co_return co_await preview_media_changes(g, who, id, sent.text);
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
-    co_return render_media_import(g, who, v, sent.text, wrong);
+        co_return co_await preview_media_changes(app, who, id, sent.text);
+    const auto v =
+        co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
+    co_return render_media_import(app, who, v, sent.text, wrong);
 }
 
-async::task<http::response> media_csv(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> media_csv(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
-    const page_translator tr(g.pages, who);
+    const auto v =
+        co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
+    const page_translator tr(app.pages, who);
     const csv_writer csv(tr.language());
     auto out = csv.format_row({tr.text(say("Lesson")), tr.text(say("Stepik lesson ID")), tr.text(say("Part")),
         tr.text(say("Video code")), tr.text(say("Subscription")), tr.text(say("Video title"))});
@@ -463,19 +465,20 @@ async::task<http::response> media_csv(gateway& g, http::request& request, const 
     while (!parts.empty()) // videos of unknown lessons: an upload removes what the file does not name
         add(parts.begin()->first, "");
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         audit_download(tx, by, "media.download", "course/" + std::to_string(id), {{"table", "videos"}});
     });
     co_return csv_response("course-" + std::to_string(id) + "-videos.csv", std::move(out));
 }
 
-async::task<http::response> list_project_videos_route(gateway& g, api_call& c)
+async::task<http::response> list_project_videos_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    query_reader(c.request).reject_unread_fields();
-    require_can_edit(c.staff.rights, id, "course_id"); // Boomstream is asked with the author's key
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
-    const auto at_boomstream = co_await fetch_all_subscriptions(g, v);
+    const auto id = path_id(call.request, "course_id");
+    query_reader(call.request).reject_unread_fields();
+    require_can_edit(call.staff.rights, id, "course_id"); // Boomstream is asked with the author's key
+    const auto v =
+        co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
+    const auto at_boomstream = co_await fetch_all_subscriptions(app, v);
     nlohmann::json out;
     out["subscriptions"] = nlohmann::json::array();
     for (const auto& [code, view] : at_boomstream.subscriptions) {

@@ -10,12 +10,12 @@
 
 namespace coursegate::web_gateway {
 
-media_view read_media_view(db::transaction& tx, const gateway& g, std::int64_t course_id)
+media_view read_media_view(db::transaction& tx, const gateway& app, std::int64_t course_id)
 {
     media_view out;
     out.course = require_course(tx, course_id, "course");
     out.media = load_media_catalog(tx, out.course);
-    out.api_key = load_course_keys(tx, g.keys, course_id).boomstream_api_key;
+    out.api_key = load_course_keys(tx, app.keys, course_id).boomstream_api_key;
     out.boomstream_titles = load_boomstream_titles(tx, course_id);
     out.summary = load_course_summary(tx, course_id);
     out.missing_subscriptions = list_missing_subscriptions(tx, course_id);

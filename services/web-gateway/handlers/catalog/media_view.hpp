@@ -24,7 +24,7 @@ struct media_view
 };
 
 // Throws `request_error` (course_not_found).
-media_view read_media_view(db::transaction& tx, const gateway& g, std::int64_t course_id);
+media_view read_media_view(db::transaction& tx, const gateway& app, std::int64_t course_id);
 
 // Throws `request_error` (lesson_not_found).
 const lesson& require_course_lesson(const media_view& v, std::int64_t lesson_id);

@@ -89,14 +89,15 @@ void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const r
     data["reason"] = entered.reason;
 }
 
-http::response render_rule_form(
-    gateway& g, const visitor& who, const rules_view& v, const rule_input& entered, const std::string& wrong)
+http::response render_rule_form(gateway& app, const visitor& who, const rules_view& v,
+    const rule_input& entered, const std::string& wrong)
 {
-    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
+    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
     data["back_path"] = path_of_rule_scope(v.course.id, v.media, entered, "");
     data["wrong"] = wrong;
-    add_rule_form_data(data, page_translator(g.pages, who), v, entered, rights_of(who));
-    return render_admin_page(g, who, courses_path, "course_rule", std::move(data), wrong.empty() ? 200 : 422);
+    add_rule_form_data(data, page_translator(app.pages, who), v, entered, rights_of(who));
+    return render_admin_page(
+        app, who, courses_path, "course_rule", std::move(data), wrong.empty() ? 200 : 422);
 }
 
 // Call it before the rule changes, in the same transaction.
@@ -109,11 +110,11 @@ void lock_what_rule_unlocked(
     lock_lessons(tx, by, course_id, compute_rule_impact(tx, v.course, v.media, v.rules, after, false, 0));
 }
 
-http::response render_rule_impact(gateway& g, const visitor& who, const rules_view& v,
+http::response render_rule_impact(gateway& app, const visitor& who, const rules_view& v,
     const rule_input& entered, const rule_impact& gains, const site::contact_links& links)
 {
-    const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
+    const page_translator tr(app.pages, who);
+    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
     data["back_path"] = path_of_rule_scope(v.course.id, v.media, entered, "");
     data["place"] = entered.scope_key;
     data["rule"] = entered.name;
@@ -127,7 +128,7 @@ http::response render_rule_impact(gateway& g, const visitor& who, const rules_vi
         v.media.structure, [](const lesson& listed) { return listed.not_before() > base::now(); });
     add_lock_offer(data, tr, who, v.course.id, gains);
     add_impact_data(data, tr, v.media, gains, links, visible_names_limit(who, v.course.id) > 0);
-    return render_admin_page(g, who, courses_path, "rule_impact", std::move(data));
+    return render_admin_page(app, who, courses_path, "rule_impact", std::move(data));
 }
 
 std::string_view rule_error_message(const request_error& error)
@@ -152,11 +153,11 @@ std::string rule_label(const page_translator& tr, courses::rule_kind rule, const
     return tr.text(properties_of(rule).label);
 }
 
-async::task<http::response> rules_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> rules_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return load_rules_view(tx, id); });
+    const auto v = co_await app.db.snapshot([&](db::transaction& tx) { return load_rules_view(tx, id); });
     rule_input current{parse_rule_scope(std::string(request.query.get("place").value_or("course")), id)};
     current.name = current.scope == "course" ? "on_pass" : "default";
     for (const auto& r : v.rules)
@@ -164,12 +165,12 @@ async::task<http::response> rules_page(gateway& g, http::request& request, const
             current.name = to_string(r.rule);
             current.days = r.days ? std::to_string(*r.days) : "";
         }
-    co_return render_rule_form(g, who, v, current, "");
+    co_return render_rule_form(app, who, v, current, "");
 }
 
 // The preview only reads. Saving is one transaction. A crash before COMMIT changes nothing; after COMMIT the
 // rule is stored and its event is in the outbox.
-async::task<http::response> rule_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> rule_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
@@ -196,14 +197,14 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
         rules_view v;
         rule_impact gains;
         site::contact_links links;
-        co_await g.db.snapshot([&](db::transaction& tx) {
+        co_await app.db.snapshot([&](db::transaction& tx) {
             v = load_rules_view(tx, id);
             const auto after = replace_rule(v.rules, entered.scope, entered.scope_id, entered.rule);
             gains = compute_rule_impact(
                 tx, v.course, v.media, v.rules, after, sees_everybody, visible_names_limit(who, id));
             links = {tx, who, gains.people, &affected_person::user_id};
         });
-        co_return render_rule_impact(g, who, v, entered, gains, links);
+        co_return render_rule_impact(app, who, v, entered, gains, links);
     }
     if (!wrong) {
         auto by = who.as_actor(request);
@@ -219,24 +220,24 @@ async::task<http::response> rule_form(gateway& g, http::request& request, const 
                 remove_rule(tx, by, c, entered.scope, entered.scope_id);
         };
         try {
-            co_await g.db.transact(body);
+            co_await app.db.transact(body);
         }
         catch (const request_error& error) {
             wrong = error;
         }
     }
-    const auto v = co_await g.db.snapshot(load);
+    const auto v = co_await app.db.snapshot(load);
     if (!wrong)
         co_return http::response::redirect(path_of_rule_scope(v.course.id, v.media, entered, "rule"));
     who.refused_field = wrong->field();
-    const auto sentence = page_translator(g.pages, who).text(rule_error_message(*wrong));
-    co_return render_rule_form(g, who, v, entered, sentence);
+    const auto sentence = page_translator(app.pages, who).text(rule_error_message(*wrong));
+    co_return render_rule_form(app, who, v, entered, sentence);
 }
 
-async::task<http::response> rule_impact_route(gateway& g, api_call& c)
+async::task<http::response> rule_impact_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    query_reader query(c.request);
+    const auto id = path_id(call.request, "course_id");
+    query_reader query(call.request);
     const auto scope = query.required_text("scope");
     const auto scope_id = query.id("scope_id");
     const auto name = query.text("rule");
@@ -244,15 +245,16 @@ async::task<http::response> rule_impact_route(gateway& g, api_call& c)
     if (const auto text = query.text("days"))
         days = validate_number(*text, "days", 0, 3650);
     query.reject_unread_fields();
-    require_can_edit(c.staff.rights, id, "course_id"); // the response names people
+    require_can_edit(call.staff.rights, id, "course_id"); // the response names people
     const auto of = validate_scope(id, scope, scope_id);
     const auto rule = name ? std::optional(validate_rule(id, scope, scope_id, *name, days)) : std::nullopt;
     site::contact_links links;
-    const auto gains = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto gains = co_await app.db.snapshot([&](db::transaction& tx) {
         const auto v = load_rules_view(tx, id);
-        auto impact = compute_rule_impact(tx, v.course, v.media, v.rules,
-            replace_rule(v.rules, scope, of, rule), c.staff.rights.sees_all, visible_names_limit(c.who, id));
-        links = {tx, c.who, impact.people, &affected_person::user_id};
+        auto impact =
+            compute_rule_impact(tx, v.course, v.media, v.rules, replace_rule(v.rules, scope, of, rule),
+                call.staff.rights.sees_all, visible_names_limit(call.who, id));
+        links = {tx, call.who, impact.people, &affected_person::user_id};
         return impact;
     });
     co_return http::response::json(200, impact_json(gains, links));

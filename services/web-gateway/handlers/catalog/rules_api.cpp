@@ -10,32 +10,32 @@
 
 namespace coursegate::web_gateway {
 
-async::task<http::response> put_rule_route(gateway& g, api_call& c)
+async::task<http::response> put_rule_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    body_reader body(c.request);
+    const auto course_id = path_id(call.request, "course_id");
+    body_reader body(call.request);
     const auto scope = body.text("scope");
     const auto scope_id = body.optional_integer("scope_id");
     const auto name = body.text("rule");
     const auto days = body.optional_integer("days");
-    c.by.why = body.optional_reason();
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
     const auto rule = validate_rule(course_id, scope, scope_id, name, days);
-    require_rule_permission(c.staff.rights, validate_rule_kind(name));
+    require_rule_permission(call.staff.rights, validate_rule_kind(name));
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        put_rule(tx, c.by, require_course(tx, course_id, "course_id"), rule);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        put_rule(tx, call.by, require_course(tx, course_id, "course_id"), rule);
         return json_response(200, json_of(rule));
     });
 }
 
 // The scope is in the query (?scope=lesson&scope_id=…), because many tools drop the body of a DELETE. A body
 // is read, too.
-async::task<http::response> remove_rule_route(gateway& g, api_call& c)
+async::task<http::response> remove_rule_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    query_reader query(c.request);
-    body_reader body(c.request);
+    const auto course_id = path_id(call.request, "course_id");
+    query_reader query(call.request);
+    body_reader body(call.request);
     auto scope = query.text("scope");
     auto scope_id = query.id("scope_id");
     query.reject_unread_fields();
@@ -43,12 +43,12 @@ async::task<http::response> remove_rule_route(gateway& g, api_call& c)
         scope = body.text("scope");
     if (const auto id = body.optional_integer("scope_id"))
         scope_id = id;
-    c.by.why = body.optional_reason();
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
     const auto id = validate_scope(course_id, *scope, scope_id);
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        remove_rule(tx, c.by, require_course(tx, course_id, "course_id"), *scope, id);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        remove_rule(tx, call.by, require_course(tx, course_id, "course_id"), *scope, id);
         return stored_response{204, ""};
     });
 }

@@ -122,7 +122,7 @@ checklist_step connected_students_step(
 
 } // namespace
 
-nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& g, const course& c,
+nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& app, const course& c,
     const setup_checklist& steps, const std::optional<course_health>& reading)
 {
     const auto path = "/admin/courses/" + std::to_string(c.id);
@@ -136,11 +136,11 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& g,
         all.push_back({tr.text(say("Students see “Coursegate” instead of the name of your school")),
             "/admin/school", say("Set school name")});
     if (reading && reading->grade_book_plan)
-        all.push_back(connected_students_step(tr, path, steps.students, g.urls.has_stepik_sign_in));
-    else if (!g.urls.has_stepik_sign_in)
+        all.push_back(connected_students_step(tr, path, steps.students, app.urls.has_stepik_sign_in));
+    else if (!app.urls.has_stepik_sign_in)
         all.push_back(students_checklist_step(tr, steps));
     all.push_back(links_checklist_step(tr, path, steps));
-    if (!g.urls.telegram_bot.empty())
+    if (!app.urls.telegram_bot.empty())
         all.push_back({tr.text(say("The bot notifies you when someone needs help")), "/profile/identities",
             say("Link Telegram"), steps.has_telegram});
 
@@ -175,13 +175,13 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& g,
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
-async::task<http::response> dismiss_checklist_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> dismiss_checklist_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course");
         dismiss_setup_checklist(tx, by, id);
     });

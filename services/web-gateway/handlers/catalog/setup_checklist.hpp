@@ -17,10 +17,10 @@
 namespace coursegate::web_gateway {
 
 // For templates/setup_checklist.part.html; null when nothing is left to do.
-nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& g, const course& c,
+nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& app, const course& c,
     const setup_checklist& steps, const std::optional<course_health>& reading);
 
 // POST /admin/courses/{course_id}/setup-checklist: hides the list.
-async::task<http::response> dismiss_checklist_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> dismiss_checklist_form(gateway& app, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

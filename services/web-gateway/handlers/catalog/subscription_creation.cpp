@@ -16,9 +16,9 @@ namespace {
 constexpr std::chrono::seconds max_time_for_adding{15};
 
 // The response of ppv/create has an unknown shape, so only the name and the type in the list count.
-async::task<next_attempt> create_or_find(gateway& g, base::secret api_key, subscription_request& request)
+async::task<next_attempt> create_or_find(gateway& app, base::secret api_key, subscription_request& request)
 {
-    const auto all = co_await g.checks.boomstream.list_subscriptions(api_key);
+    const auto all = co_await app.checks.boomstream.list_subscriptions(api_key);
     if (all.error)
         co_return next_attempt::later;
     const auto listed =
@@ -35,12 +35,12 @@ async::task<next_attempt> create_or_find(gateway& g, base::secret api_key, subsc
         co_return next_attempt::later;
 
     request.is_sent = true;
-    const bool is_recorded = co_await g.db.transact([&](db::transaction& tx) {
+    const bool is_recorded = co_await app.db.transact([&](db::transaction& tx) {
         return save_subscription_request(tx, request, next_attempt::at_lease_end);
     });
     if (!is_recorded)
         co_return next_attempt::later;
-    const auto failure = co_await g.checks.boomstream.create_subscription(api_key, request.name);
+    const auto failure = co_await app.checks.boomstream.create_subscription(api_key, request.name);
     if (!failure || failure == boomstream::outcome::unknown)
         co_return next_attempt::at_once;
     request.is_sent = false;
@@ -60,7 +60,7 @@ std::vector<std::string> videos_to_add(const media_catalog& media, const subscri
 
 // A video that Boomstream refuses does not hold up the others: its status tells the author.
 async::task<next_attempt> add_waiting_videos(
-    gateway& g, const media_view& view, subscription_request& request)
+    gateway& app, const media_view& view, subscription_request& request)
 {
     const auto deadline = std::chrono::steady_clock::now() + max_time_for_adding;
     const auto videos = videos_to_add(view.media, request);
@@ -68,7 +68,7 @@ async::task<next_attempt> add_waiting_videos(
         if (std::chrono::steady_clock::now() > deadline)
             break;
         const auto problem =
-            co_await g.checks.boomstream.add_video(*view.api_key, *request.subscription_code, video);
+            co_await app.checks.boomstream.add_video(*view.api_key, *request.subscription_code, video);
         if (problem == credential_problem::boomstream_unavailable ||
             problem == credential_problem::wrong_api_key)
             co_return next_attempt::later;
@@ -79,7 +79,7 @@ async::task<next_attempt> add_waiting_videos(
 
 // Call it with the course's lock. A subscription that the author has named in the meantime stays.
 void give_to_course(
-    db::transaction& tx, const gateway& g, const course& owner, const subscription_request& request)
+    db::transaction& tx, const gateway& app, const course& owner, const subscription_request& request)
 {
     actor by;
     by.who = service_name;
@@ -94,34 +94,34 @@ void give_to_course(
         course_settings changed;
         changed.id = owner.id;
         changed.default_subscription = std::optional(code);
-        put_course(tx, g.keys, by, changed, owner.source);
+        put_course(tx, app.keys, by, changed, owner.source);
     }
 }
 
 } // namespace
 
-async::task<void> create_requested_subscription(gateway& g)
+async::task<void> create_requested_subscription(gateway& app)
 {
     media_view view;
-    auto request = co_await g.db.transact([&](db::transaction& tx) {
+    auto request = co_await app.db.transact([&](db::transaction& tx) {
         auto due = claim_subscription_request(tx);
         if (due)
-            view = read_media_view(tx, g, due->course_id);
+            view = read_media_view(tx, app, due->course_id);
         return due;
     });
     if (!request || !view.api_key)
         co_return;
     auto next = next_attempt::at_once;
     if (!request->subscription_code)
-        next = co_await create_or_find(g, *view.api_key, *request);
+        next = co_await create_or_find(app, *view.api_key, *request);
     if (request->subscription_code)
-        next = co_await add_waiting_videos(g, view, *request);
-    co_await g.db.transact([&](db::transaction& tx) {
+        next = co_await add_waiting_videos(app, view, *request);
+    co_await app.db.transact([&](db::transaction& tx) {
         lock_course(tx, request->course_id);
         const auto owner = require_course(tx, request->course_id, "course_id");
         if (save_subscription_request(tx, *request, next) && request->subscription_code &&
             videos_to_add(load_media_catalog(tx, owner), *request).empty())
-            give_to_course(tx, g, owner, *request);
+            give_to_course(tx, app, owner, *request);
     });
 }
 

@@ -11,6 +11,6 @@ namespace coursegate::web_gateway {
 // After a crash, the lease ends and the next attempt goes on. The call that creates is recorded before it is sent, and is never
 // repeated for one request, so a crash creates no second subscription. If the call was lost, the author is asked for an
 // existing one after a minute. Adding a video twice does no harm.
-async::task<void> create_requested_subscription(gateway& g);
+async::task<void> create_requested_subscription(gateway& app);
 
 } // namespace coursegate::web_gateway

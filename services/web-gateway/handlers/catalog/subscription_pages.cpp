@@ -65,21 +65,22 @@ void forget_missing_subscriptions(media_catalog& media, const std::vector<std::s
 }
 
 // Sets `asked.reported`. Throws `request_error` if Boomstream can't be asked or has no such subscription.
-async::task<media_view> look_up_subscription(gateway& g, change_request& asked)
+async::task<media_view> look_up_subscription(gateway& app, change_request& asked)
 {
-    auto v =
-        co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, asked.course_id); });
+    auto v = co_await app.db.snapshot(
+        [&](db::transaction& tx) { return read_media_view(tx, app, asked.course_id); });
     forget_missing_subscriptions(v.media, v.missing_subscriptions);
     if (!v.api_key)
         throw unsuitable_subscription_error(say("The Boomstream API key is missing"));
-    asked.reported = co_await g.checks.boomstream.describe_subscription(*v.api_key, asked.code);
+    asked.reported = co_await app.checks.boomstream.describe_subscription(*v.api_key, asked.code);
     if (asked.reported.error && asked.reported.error != credential_problem::boomstream_unclear)
         throw unsuitable_subscription_error(problem_message(*asked.reported.error));
     co_return v;
 }
 
 // Plans again under the course's lock, because a video may have been attached since Boomstream was asked.
-void change_subscription(db::transaction& tx, const gateway& g, const actor& by, const change_request& asked)
+void change_subscription(
+    db::transaction& tx, const gateway& app, const actor& by, const change_request& asked)
 {
     lock_course(tx, asked.course_id);
     auto c = require_course(tx, asked.course_id, "course_id");
@@ -89,12 +90,12 @@ void change_subscription(db::transaction& tx, const gateway& g, const actor& by,
     if (const auto obstacle = subscription_change_error(change, c, asked.is_confirmed); !obstacle.empty())
         throw unsuitable_subscription_error(obstacle);
     // A default that the environment gives would come back at the next start.
-    const auto& given = g.environment_course;
+    const auto& given = app.environment_course;
     if (!given || given->id != c.id || !given->default_subscription) {
         course_settings changed;
         changed.id = c.id;
         changed.default_subscription = std::optional(asked.code);
-        c = put_course(tx, g.keys, by, changed, c.source).course;
+        c = put_course(tx, app.keys, by, changed, c.source).course;
     }
     apply_subscription_change(tx, by, c, change);
 }
@@ -114,12 +115,12 @@ nlohmann::json change_preview(const page_translator& tr, const media_view& v, co
     return out;
 }
 
-async::task<int> count_holders_of(gateway& g, std::int64_t course_id, const std::vector<media_part>& videos)
+async::task<int> count_holders_of(gateway& app, std::int64_t course_id, const std::vector<media_part>& videos)
 {
     std::vector<std::int64_t> lessons;
     for (const auto& video : videos)
         lessons.push_back(video.lesson_id);
-    co_return co_await g.db.snapshot(
+    co_return co_await app.db.snapshot(
         [&](db::transaction& tx) { return count_video_holders(tx, course_id, lessons); });
 }
 
@@ -170,9 +171,9 @@ std::string subscription_summary(const page_translator& tr, const subscription_s
 }
 
 async::task<std::vector<std::string>> videos_missing_from(
-    gateway& g, const page_translator& tr, const course_credentials& keys)
+    gateway& app, const page_translator& tr, const course_credentials& keys)
 {
-    auto media = co_await g.db.snapshot([&](db::transaction& tx) {
+    auto media = co_await app.db.snapshot([&](db::transaction& tx) {
         return load_media_catalog(tx, require_course(tx, keys.stepik.course_id, "course"));
     });
     std::erase_if(media.existing, [](const media_part& m) { return m.subscription_code.has_value(); });
@@ -181,13 +182,13 @@ async::task<std::vector<std::string>> videos_missing_from(
         keys.subscription == media.default_subscription)
         co_return out;
     const auto reported =
-        co_await g.checks.boomstream.describe_subscription(*keys.boomstream_api_key, *keys.subscription);
+        co_await app.checks.boomstream.describe_subscription(*keys.boomstream_api_key, *keys.subscription);
     const auto missing =
         plan_change(media, *keys.subscription, reported).missing.value_or(std::vector<media_part>());
     for (const auto& m : missing)
         out.push_back(tr.text(say("This video is missing from the new subscription: {video}"),
             {{"video", video_label(media, m)}}));
-    const int students = co_await count_holders_of(g, keys.stepik.course_id, missing);
+    const int students = co_await count_holders_of(app, keys.stepik.course_id, missing);
     if (students > 0)
         out.push_back(tr.plural(say("{n} student may lose a video if you save anyway."),
             say("{n} students may lose a video if you save anyway."), students));
@@ -196,7 +197,7 @@ async::task<std::vector<std::string>> videos_missing_from(
 
 // Boomstream is only read. The change is one transaction: a crash before COMMIT changes nothing, and after it the
 // outbox has the events. Sending the form again changes nothing more.
-async::task<http::response> subscription_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> subscription_form(gateway& app, http::request& request, const visitor& who)
 {
     change_request asked;
     asked.course_id = path_id(request, "course_id");
@@ -207,20 +208,20 @@ async::task<http::response> subscription_form(gateway& g, http::request& request
     asked.is_confirmed = f.text_or("confirmed", "") == "on";
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto data = co_await course_settings_json(g, who, asked.course_id);
+    auto data = co_await course_settings_json(app, who, asked.course_id);
     auto& card = data["subscription"];
-    auto save = [&](db::transaction& tx) { change_subscription(tx, g, by, asked); };
+    auto save = [&](db::transaction& tx) { change_subscription(tx, app, by, asked); };
     auto work = [&]() -> async::task<void> {
         asked.code = validate_subscription_code(entered, "subscription_code");
-        const auto v = co_await look_up_subscription(g, asked);
-        card["preview"] = change_preview(page_translator(g.pages, who), v, asked);
-        const int students = co_await count_holders_of(g, asked.course_id, v.media.existing);
+        const auto v = co_await look_up_subscription(app, asked);
+        card["preview"] = change_preview(page_translator(app.pages, who), v, asked);
+        const int students = co_await count_holders_of(app, asked.course_id, v.media.existing);
         if (students > 0)
-            card["preview"]["at_risk"] = students_at_risk_text(page_translator(g.pages, who), students);
+            card["preview"]["at_risk"] = students_at_risk_text(page_translator(app.pages, who), students);
         if (saves)
-            co_await g.db.transact(save);
+            co_await app.db.transact(save);
     };
-    const auto wrong = co_await catch_form_error_text(g.pages, who, work());
+    const auto wrong = co_await catch_form_error_text(app.pages, who, work());
     if (saves && wrong.empty())
         co_return http::response::redirect(path_of_subscription(asked.course_id));
     card["subscription_code"] = entered;
@@ -228,11 +229,11 @@ async::task<http::response> subscription_form(gateway& g, http::request& request
     data["wrong"] = wrong;
     const bool is_preview = !saves && !asked.code.empty(); // it succeeds whatever Boomstream says
     co_return render_admin_page(
-        g, who, "/admin/courses", "course_settings", std::move(data), is_preview ? 200 : 422);
+        app, who, "/admin/courses", "course_settings", std::move(data), is_preview ? 200 : 422);
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form again changes nothing more.
-async::task<http::response> subscription_type_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> subscription_type_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
@@ -244,7 +245,7 @@ async::task<http::response> subscription_type_form(gateway& g, http::request& re
     const auto by = who.as_actor(request);
     course edited;
     int at_risk = 0;
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         edited = require_course(tx, id, "course");
         for (const auto& use : subscription_uses(load_media_catalog(tx, edited)))
             if (use.code == code && !use.kind.empty() && use.kind != kind)
@@ -254,17 +255,17 @@ async::task<http::response> subscription_type_form(gateway& g, http::request& re
     });
     if (at_risk <= confirmed)
         co_return http::response::redirect(path_of_subscription(id));
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     const access_loss_question question{at_risk, tr.text(say("Edit subscription type")),
         students_at_risk_text(tr, at_risk), tr.text(say("Save")), path_of_subscription(id)};
-    co_return confirm_access_loss(g, request, who, edited, f, question);
+    co_return confirm_access_loss(app, request, who, edited, f, question);
 }
 
-async::task<http::response> subscription_route(gateway& g, api_call& c)
+async::task<http::response> subscription_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    query_reader(c.request).reject_unread_fields();
-    const auto out = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto id = path_id(call.request, "course_id");
+    query_reader(call.request).reject_unread_fields();
+    const auto out = co_await app.db.snapshot([&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         const auto s = subscription_status_of(tx, id);
         return nlohmann::json{{"subscriptions_of_unknown_kind", s.subscriptions_of_unknown_kind},
@@ -274,26 +275,26 @@ async::task<http::response> subscription_route(gateway& g, api_call& c)
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> change_subscription_route(gateway& g, api_call& c)
+async::task<http::response> change_subscription_route(gateway& app, api_call& call)
 {
     change_request asked;
-    asked.course_id = path_id(c.request, "course_id");
-    body_reader body(c.request);
+    asked.course_id = path_id(call.request, "course_id");
+    body_reader body(call.request);
     asked.code = validate_subscription_code(body.text("subscription_code"), "subscription_code");
     asked.is_confirmed = body.optional_flag("confirmed").value_or(false);
     const bool dry_run = body.optional_flag("dry_run").value_or(false);
-    c.by.why = body.optional_reason();
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
-    const auto v = co_await look_up_subscription(g, asked);
+    const auto v = co_await look_up_subscription(app, asked);
     const auto change = plan_change(v.media, asked.code, asked.reported);
     nlohmann::json out;
     out["kind"] = change.kind.empty() ? nlohmann::json() : nlohmann::json(change.kind);
     out["missing_videos"] = change.missing ? nlohmann::json::array() : nlohmann::json();
     for (const auto& m : change.missing.value_or(std::vector<media_part>()))
         out["missing_videos"].push_back(json_of(m));
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         if (!dry_run)
-            change_subscription(tx, g, c.by, asked);
+            change_subscription(tx, app, call.by, asked);
         return json_response(200, out);
     });
 }

@@ -12,12 +12,12 @@
 namespace coursegate::web_gateway {
 
 // POST /admin/courses/{course_id}/subscription
-async::task<http::response> subscription_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> subscription_form(gateway& app, http::request& request, const visitor& who);
 // POST /admin/courses/{course_id}/subscription/type
-async::task<http::response> subscription_type_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> subscription_type_form(gateway& app, http::request& request, const visitor& who);
 // GET, PUT /v1/courses/{course_id}/subscription
-async::task<http::response> subscription_route(gateway& g, api_call& c);
-async::task<http::response> change_subscription_route(gateway& g, api_call& c);
+async::task<http::response> subscription_route(gateway& app, api_call& call);
+async::task<http::response> change_subscription_route(gateway& app, api_call& call);
 
 // What the Settings tab shows about the subscription.
 nlohmann::json subscription_card_json(db::transaction& tx, const page_translator& tr, const course& c);
@@ -28,6 +28,6 @@ std::string subscription_summary(const page_translator& tr, const subscription_s
 // Asks Boomstream which videos of a connected course would be missing if `keys.subscription` became its default.
 // Returns a sentence about each; none if Boomstream gives no readable list.
 async::task<std::vector<std::string>> videos_missing_from(
-    gateway& g, const page_translator& tr, const course_credentials& keys);
+    gateway& app, const page_translator& tr, const course_credentials& keys);
 
 } // namespace coursegate::web_gateway

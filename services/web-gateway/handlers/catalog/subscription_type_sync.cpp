@@ -8,18 +8,18 @@
 
 namespace coursegate::web_gateway {
 
-async::task<void> sync_subscription_types(gateway& g)
+async::task<void> sync_subscription_types(gateway& app)
 {
-    const auto v = co_await g.db.transact([&](db::transaction& tx) {
+    const auto v = co_await app.db.transact([&](db::transaction& tx) {
         const auto course_id = claim_due_type_check(tx);
-        return course_id ? read_media_view(tx, g, *course_id) : media_view();
+        return course_id ? read_media_view(tx, app, *course_id) : media_view();
     });
     if (!v.api_key)
         co_return;
-    const auto listed = co_await g.checks.boomstream.list_subscriptions(*v.api_key);
+    const auto listed = co_await app.checks.boomstream.list_subscriptions(*v.api_key);
     actor by;
     by.who = service_name;
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         for (const auto& one : listed.subscriptions)
             if (!one.type.empty() && v.media.kinds.contains(one.code) &&
                 v.media.kinds.at(one.code) != one.type)

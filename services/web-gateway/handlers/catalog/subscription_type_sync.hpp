@@ -8,6 +8,6 @@ namespace coursegate::web_gateway {
 
 // Handles one course, with one call that only reads. The next attempt is scheduled before the call, so a failure
 // or a crash only delays the result. The types and their events are stored in one transaction.
-async::task<void> sync_subscription_types(gateway& g);
+async::task<void> sync_subscription_types(gateway& app);
 
 } // namespace coursegate::web_gateway

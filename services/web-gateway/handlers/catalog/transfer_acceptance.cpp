@@ -62,9 +62,9 @@ media_catalog load_working_videos(db::transaction& tx, std::int64_t course_id)
 }
 
 // Sets `a.listed`. Does nothing without an offer, so that a repeated API call gets its stored response.
-async::task<void> verify_recipient_keys(gateway& g, transfer_acceptance& a)
+async::task<void> verify_recipient_keys(gateway& app, transfer_acceptance& a)
 {
-    const auto media = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto media = co_await app.db.snapshot([&](db::transaction& tx) {
         return find_transfer(tx, a.entered.id, a.recipient)
                    ? std::optional(load_working_videos(tx, a.entered.id))
                    : std::nullopt;
@@ -77,7 +77,7 @@ async::task<void> verify_recipient_keys(gateway& g, transfer_acceptance& a)
     keys.stepik.client_secret = *a.entered.stepik_client_secret;
     keys.boomstream_api_key = *a.entered.boomstream_api_key;
     keys.subscription = media->default_subscription;
-    const auto tried = co_await verify_credentials(g.checks, keys);
+    const auto tried = co_await verify_credentials(app.checks, keys);
     for (const auto problem : tried.problems)
         if (probe::severity_of(problem) != problem_severity::warning)
             throw validation_error("course_id", problem_message(problem));
@@ -88,11 +88,11 @@ async::task<void> verify_recipient_keys(gateway& g, transfer_acceptance& a)
     std::set<std::string> codes;
     for (const auto& m : media->existing)
         codes.insert(*subscription_of(*media, m));
-    a.listed = co_await fetch_subscriptions(g.checks, *keys.boomstream_api_key, std::move(codes));
+    a.listed = co_await fetch_subscriptions(app.checks, *keys.boomstream_api_key, std::move(codes));
 }
 
 // Compares under the course's lock, because a video may have been attached since Boomstream was asked.
-void accept_transfer(db::transaction& tx, const gateway& g, const actor& by, const transfer_acceptance& a)
+void accept_transfer(db::transaction& tx, const gateway& app, const actor& by, const transfer_acceptance& a)
 {
     lock_course(tx, a.entered.id);
     const auto offer = require_transfer(tx, a);
@@ -109,7 +109,7 @@ void accept_transfer(db::transaction& tx, const gateway& g, const actor& by, con
                 say("This key does not see the video {video}. Enter a key of the Boomstream project that has the course videos."),
                 {{"video", m.boom_media}});
     }
-    complete_transfer(tx, g.keys, by, offer, a.recipient, a.entered);
+    complete_transfer(tx, app.keys, by, offer, a.recipient, a.entered);
 }
 
 // The members who keep their permissions. Those of a seller end with the former author's role.
@@ -128,10 +128,10 @@ nlohmann::json remaining_team_json(
 }
 
 async::task<http::response> render_acceptance(
-    gateway& g, const visitor& who, std::int64_t course_id, std::string wrong)
+    gateway& app, const visitor& who, std::int64_t course_id, std::string wrong)
 {
-    const page_translator tr(g.pages, who);
-    const auto data = co_await g.db.snapshot([&](db::transaction& tx) {
+    const page_translator tr(app.pages, who);
+    const auto data = co_await app.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"wrong", wrong}, {"account", *tr.seen_by.name}};
         if (const auto offer = find_transfer(tx, course_id, who.user_id)) {
             const auto obstacle = transfer_obstacle(tx, course_id, offer->author_id);
@@ -144,7 +144,7 @@ async::task<http::response> render_acceptance(
         }
         return out;
     });
-    co_return g.pages.render("accept_transfer", data, tr.seen_by,
+    co_return app.pages.render("accept_transfer", data, tr.seen_by,
         !data.contains("offer") ? 404
         : wrong.empty()         ? 200
                                 : 422);
@@ -152,35 +152,36 @@ async::task<http::response> render_acceptance(
 
 } // namespace
 
-async::task<http::response> transfer_acceptance_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> transfer_acceptance_page(gateway& app, http::request& request, const visitor& who)
 {
-    co_return co_await render_acceptance(g, who, path_id(request, "course_id"), "");
+    co_return co_await render_acceptance(app, who, path_id(request, "course_id"), "");
 }
 
-async::task<http::response> accept_transfer_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> accept_transfer_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
-    auto elsewhere = co_await redirect_if_delegated_session(g, who, request.path);
+    auto elsewhere = co_await redirect_if_delegated_session(app, who, request.path);
     if (elsewhere)
         co_return std::move(*elsewhere);
     const auto by = who.as_actor(request);
     auto work = [&]() -> async::task<void> {
         auto asked = parse_acceptance(submitted_form(request), request, who.user_id);
-        co_await verify_recipient_keys(g, asked);
-        co_await g.db.transact([&](db::transaction& tx) { accept_transfer(tx, g, by, asked); });
+        co_await verify_recipient_keys(app, asked);
+        co_await app.db.transact([&](db::transaction& tx) { accept_transfer(tx, app, by, asked); });
     };
-    auto wrong = co_await catch_form_error_text(g.pages, who, work());
+    auto wrong = co_await catch_form_error_text(app.pages, who, work());
     if (wrong.empty())
         co_return http::response::redirect(path_of_course(id) + "?done=connected");
-    co_return co_await render_acceptance(g, who, id, std::move(wrong));
+    co_return co_await render_acceptance(app, who, id, std::move(wrong));
 }
 
-async::task<http::response> accept_transfer_route(gateway& g, api_call& c)
+async::task<http::response> accept_transfer_route(gateway& app, api_call& call)
 {
-    auto asked = parse_acceptance(body_reader(c.request), c.request, c.user_id.value_or(base::uuid{}));
-    co_await verify_recipient_keys(g, asked);
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        accept_transfer(tx, g, c.by, asked);
+    auto asked =
+        parse_acceptance(body_reader(call.request), call.request, call.user_id.value_or(base::uuid{}));
+    co_await verify_recipient_keys(app, asked);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        accept_transfer(tx, app, call.by, asked);
         return json_response(200, json_of(require_course(tx, asked.entered.id, "course_id")));
     });
 }

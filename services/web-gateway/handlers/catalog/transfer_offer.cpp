@@ -21,27 +21,27 @@ std::optional<base::uuid> offering_author(const visitor& who)
     return rights_of(who, right::owner).changes_all ? std::nullopt : std::optional(who.user_id);
 }
 
-std::string acceptance_url(const gateway& g, std::int64_t course_id)
+std::string acceptance_url(const gateway& app, std::int64_t course_id)
 {
-    return g.urls.site + "/course-transfers/" + std::to_string(course_id);
+    return app.urls.site + "/course-transfers/" + std::to_string(course_id);
 }
 
-nlohmann::json transfer_json(db::transaction& tx, const gateway& g, std::int64_t course_id)
+nlohmann::json transfer_json(db::transaction& tx, const gateway& app, std::int64_t course_id)
 {
     require_course(tx, course_id, "course_id");
     nlohmann::json out{{"offer", nullptr}};
     if (const auto offer = find_transfer(tx, course_id))
         out["offer"] = {{"email", offer->email}, {"expires_at", base::to_iso8601(offer->expires_at)},
-            {"link", acceptance_url(g, course_id)}};
+            {"link", acceptance_url(app, course_id)}};
     return out;
 }
 
 } // namespace
 
 nlohmann::json transfer_card_json(
-    db::transaction& tx, const gateway& g, const visitor& who, std::int64_t course_id)
+    db::transaction& tx, const gateway& app, const visitor& who, std::int64_t course_id)
 {
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     const auto obstacle = transfer_obstacle(tx, course_id, offering_author(who));
     nlohmann::json out{{"obstacle", obstacle.empty() ? "" : tr.text(obstacle)}};
     for (const auto& name : slices_with_obstacle(tx, course_id, obstacle))
@@ -52,11 +52,11 @@ nlohmann::json transfer_card_json(
                 out["remedies"].push_back({{"path", entry.path}, {"section", tr.text(entry.title)}});
     if (const auto offer = find_transfer(tx, course_id))
         out["offer"] = {{"recipient", offer->email}, {"day", tr.format_day(offer->expires_at)},
-            {"link", acceptance_url(g, course_id)}};
+            {"link", acceptance_url(app, course_id)}};
     return out;
 }
 
-async::task<http::response> transfer_offer_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> transfer_offer_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
@@ -67,7 +67,7 @@ async::task<http::response> transfer_offer_form(gateway& g, http::request& reque
     if (!cancels)
         require_fresh_sign_in(who);
     const auto by = who.as_actor(request);
-    auto wrong = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
+    auto wrong = co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
         if (cancels)
             cancel_transfer(tx, by, id);
         else
@@ -75,30 +75,31 @@ async::task<http::response> transfer_offer_form(gateway& g, http::request& reque
     }));
     if (wrong.empty())
         co_return http::response::redirect(course_settings_path(id) + "#transfer");
-    co_return co_await render_course_settings(g, who, id, std::move(wrong));
+    co_return co_await render_course_settings(app, who, id, std::move(wrong));
 }
 
-async::task<http::response> transfer_route(gateway& g, api_call& c)
+async::task<http::response> transfer_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    query_reader(c.request).reject_unread_fields();
-    const auto out = co_await g.db.snapshot([&](db::transaction& tx) { return transfer_json(tx, g, id); });
+    const auto id = path_id(call.request, "course_id");
+    query_reader(call.request).reject_unread_fields();
+    const auto out =
+        co_await app.db.snapshot([&](db::transaction& tx) { return transfer_json(tx, app, id); });
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> change_transfer_route(gateway& g, api_call& c)
+async::task<http::response> change_transfer_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    body_reader body(c.request);
-    const auto email = c.request.method == "PUT" ? validate_email(body.text("email"), "email") : "";
-    c.by.why = body.optional_reason();
+    const auto id = path_id(call.request, "course_id");
+    body_reader body(call.request);
+    const auto email = call.request.method == "PUT" ? validate_email(body.text("email"), "email") : "";
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         if (email.empty())
-            cancel_transfer(tx, c.by, id);
+            cancel_transfer(tx, call.by, id);
         else
-            offer_transfer(tx, c.by, id, std::nullopt, email);
-        return json_response(200, transfer_json(tx, g, id));
+            offer_transfer(tx, call.by, id, std::nullopt, email);
+        return json_response(200, transfer_json(tx, app, id));
     });
 }
 

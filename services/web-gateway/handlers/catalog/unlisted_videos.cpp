@@ -15,14 +15,14 @@ constexpr std::chrono::seconds max_time_for_videos{8};
 } // namespace
 
 async::task<unlisted_videos> find_unlisted_videos(
-    gateway& g, const media_view& v, const std::vector<media_part>& rows)
+    gateway& app, const media_view& v, const std::vector<media_part>& rows)
 {
     std::set<std::string> attached;
     for (const auto& video : v.media.existing)
         attached.insert(video.boom_media);
     auto added = rows;
     std::erase_if(added, [&](const media_part& row) { return attached.contains(row.boom_media); });
-    const auto lookup = co_await fetch_used_subscriptions(g, v, added);
+    const auto lookup = co_await fetch_used_subscriptions(app, v, added);
     std::erase_if(added,
         [&](const media_part& row) { return subscription_of(v.media, row) && !lookup.lacks(v.media, row); });
 
@@ -32,11 +32,11 @@ async::task<unlisted_videos> find_unlisted_videos(
     for (const auto& row : added)
         codes.push_back(row.boom_media);
     if (v.api_key)
-        out.titles = co_await g.checks.boomstream.fetch_titles(*v.api_key, std::move(codes), deadline);
+        out.titles = co_await app.checks.boomstream.fetch_titles(*v.api_key, std::move(codes), deadline);
     for (const auto& row : added) {
         bool is_missing = false;
         if (v.api_key && !out.titles.contains(row.boom_media) && std::chrono::steady_clock::now() < deadline)
-            is_missing = co_await g.checks.boomstream.lacks_video(*v.api_key, row.boom_media);
+            is_missing = co_await app.checks.boomstream.lacks_video(*v.api_key, row.boom_media);
         if (is_missing)
             out.missing.insert(row.boom_media);
         else
@@ -45,12 +45,12 @@ async::task<unlisted_videos> find_unlisted_videos(
     co_return out;
 }
 
-async::task<void> add_to_subscriptions(gateway& g, const media_view& v, const unlisted_videos& videos)
+async::task<void> add_to_subscriptions(gateway& app, const media_view& v, const unlisted_videos& videos)
 {
     const auto deadline = std::chrono::steady_clock::now() + max_time_for_videos;
     for (const auto& video : videos.addable)
         if (!video.second.empty() && std::chrono::steady_clock::now() < deadline)
-            co_await g.checks.boomstream.add_video(*v.api_key, video.second, video.first);
+            co_await app.checks.boomstream.add_video(*v.api_key, video.second, video.first);
 }
 
 std::string_view effect_of_adding(const media_catalog& media, const std::optional<std::string>& subscription)

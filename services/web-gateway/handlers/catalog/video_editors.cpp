@@ -79,11 +79,11 @@ nlohmann::json video_fields_json(
 }
 
 async::task<http::response> render_lesson_videos(
-    gateway& g, const visitor& who, const media_view& v, const edited_lesson& e)
+    gateway& app, const visitor& who, const media_view& v, const edited_lesson& e)
 {
     const auto& l = require_course_lesson(v, e.lesson_id);
-    const page_translator tr(g.pages, who);
-    auto data = lesson_header_json(g, v.course, v.summary, l, who);
+    const page_translator tr(app.pages, who);
+    auto data = lesson_header_json(app, v.course, v.summary, l, who);
     data["wrong"] = e.error;
     for (const auto& m : v.media.existing)
         if (m.lesson_id == l.id)
@@ -97,15 +97,15 @@ async::task<http::response> render_lesson_videos(
     data["has_targets"] = data.contains("targets");
     data["shows_move"] = data.contains("targets") || l.is_removed;
     if (!l.is_removed) {
-        data["link"] = g.urls.site + lesson_link_path(v.course.id, l.id);
+        data["link"] = app.urls.site + lesson_link_path(v.course.id, l.id);
         data["lesson_on_stepik"] = courses::stepik_step_url(l.id, {});
     }
     if (!l.is_removed && rights_of(who).can_edit(v.course.id)) {
-        const auto available = co_await fetch_project_videos(g, v);
+        const auto available = co_await fetch_project_videos(app, v);
         data["editing"] = video_fields_json(tr, v, e, available);
     }
     co_return render_admin_page(
-        g, who, courses_path, "course_lesson_video", std::move(data), e.error.empty() ? 200 : 422);
+        app, who, courses_path, "course_lesson_video", std::move(data), e.error.empty() ? 200 : 422);
 }
 
 // The form's content: the wanted code per part, empty to remove the part. Part 0 adds a new part.
@@ -131,7 +131,7 @@ void read_entered_videos(form& f, lesson_videos_input& w)
 }
 
 // Also marks the field that has the refused code.
-std::string record_refused_video(const gateway& g, const visitor& who, const media_view& v,
+std::string record_refused_video(const gateway& app, const visitor& who, const media_view& v,
     const lesson_videos_input& w, const std::string& code, const request_error& error)
 {
     for (const auto& [part, entered] : w.codes)
@@ -141,10 +141,10 @@ std::string record_refused_video(const gateway& g, const visitor& who, const med
         used != v.media.existing.end())
         for (const auto& l : v.media.structure)
             if (l.id == used->lesson_id && l.id != w.lesson_id)
-                return page_translator(g.pages, who)
+                return page_translator(app.pages, who)
                     .text(
                         say("This video is already used in the lesson “{lesson}”."), {{"lesson", l.name()}});
-    return translate_error(g.pages, who.language, row_error_message(error));
+    return translate_error(app.pages, who.language, row_error_message(error));
 }
 
 void validate_entered_codes(lesson_videos_input& w)
@@ -228,36 +228,39 @@ input::error_message row_error_message(const request_error& error)
 }
 
 http::response render_media_import(
-    gateway& g, const visitor& who, const media_view& v, const std::string& table, const std::string& error)
+    gateway& app, const visitor& who, const media_view& v, const std::string& table, const std::string& error)
 {
-    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
+    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
     data["media_path"] = path_of_media(v.course.id);
     data["wrong"] = error;
-    data["table"] = table.empty() ? media_table_text(page_translator(g.pages, who), v.media.existing) : table;
+    data["table"] =
+        table.empty() ? media_table_text(page_translator(app.pages, who), v.media.existing) : table;
     return render_admin_page(
-        g, who, courses_path, "media_import", std::move(data), error.empty() ? 200 : 422);
+        app, who, courses_path, "media_import", std::move(data), error.empty() ? 200 : 422);
 }
 
-async::task<http::response> media_import_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> media_import_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
-    co_return render_media_import(g, who, v, "", "");
+    const auto v =
+        co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
+    co_return render_media_import(app, who, v, "", "");
 }
 
-async::task<http::response> lesson_videos_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> lesson_videos_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
+    const auto v =
+        co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
     const edited_lesson edited{path_id(request, "lesson_id")};
-    co_return co_await render_lesson_videos(g, who, v, edited);
+    co_return co_await render_lesson_videos(app, who, v, edited);
 }
 
 // If Boomstream is down, the course's default subscription applies. Saving is one
 // transaction under the course's lock, as for the whole map. Sending the form twice changes nothing more.
-async::task<http::response> media_lesson_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> media_lesson_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
@@ -268,46 +271,47 @@ async::task<http::response> media_lesson_form(gateway& g, http::request& request
     const int confirmed = read_confirmed_loss(f);
     read_entered_videos(f, params);
     f.reject_unread_fields();
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
+    const auto v =
+        co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
     std::string wrong;
     int losing = 0;
     auto work = [&]() -> async::task<void> {
         validate_entered_codes(params);
-        const auto subscriptions = co_await find_video_subscriptions(g, v, params.codes);
+        const auto subscriptions = co_await find_video_subscriptions(app, v, params.codes);
         const auto wanted = desired_parts(v.media, params, subscriptions);
-        const auto unlisted = co_await find_unlisted_videos(g, v, wanted);
+        const auto unlisted = co_await find_unlisted_videos(app, v, wanted);
         const auto planned = plan_media_changes(v.media, wanted, params.lesson_id);
         if (unlisted.missing.empty() && !planned.first_refused()) {
             if (stops_video(v.media, planned, params.lesson_id, removes_previous))
-                losing = co_await g.db.snapshot(
+                losing = co_await app.db.snapshot(
                     [&](db::transaction& tx) { return count_video_holders(tx, id, {params.lesson_id}); });
             if (losing > confirmed)
                 co_return;
-            co_await add_to_subscriptions(g, v, unlisted);
+            co_await add_to_subscriptions(app, v, unlisted);
         }
         const auto by = who.as_actor(request);
-        co_await g.db.transact([&](db::transaction& tx) {
+        co_await app.db.transact([&](db::transaction& tx) {
             const auto c = require_course(tx, id, "course");
             lock_course(tx, id);
             const auto rows = desired_parts(load_media_catalog(tx, c), params, subscriptions);
             const auto plan = put_media(tx, by, c, rows, params.lesson_id, false, false, unlisted.missing);
             if (const auto bad = plan.first_refused())
                 wrong =
-                    record_refused_video(g, who, v, params, rows[*bad].boom_media, *plan.rows[*bad].reason);
+                    record_refused_video(app, who, v, params, rows[*bad].boom_media, *plan.rows[*bad].reason);
             else if (removes_previous)
                 remove_previous_videos(tx, by, id, params.lesson_id);
         });
     };
-    const auto error = co_await catch_form_error_text(g.pages, who, work());
+    const auto error = co_await catch_form_error_text(app.pages, who, work());
     if (losing > confirmed)
-        co_return confirm_access_loss(g, request, who, v.course, f,
-            video_removal_question(page_translator(g.pages, who), v, params.lesson_id, losing));
+        co_return confirm_access_loss(app, request, who, v.course, f,
+            video_removal_question(page_translator(app.pages, who), v, params.lesson_id, losing));
     if (wrong.empty())
         wrong = error;
     if (wrong.empty())
         co_return http::response::redirect(path_of_lesson_row(id, params.lesson_id, "videos"));
     const edited_lesson edited{params.lesson_id, wrong};
-    co_return co_await render_lesson_videos(g, who, v, edited);
+    co_return co_await render_lesson_videos(app, who, v, edited);
 }
 
 } // namespace coursegate::web_gateway

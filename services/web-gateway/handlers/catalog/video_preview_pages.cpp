@@ -53,7 +53,7 @@ http::response redirect_to_preview(std::int64_t course_id, std::optional<std::in
 
 } // namespace
 
-async::task<http::response> video_preview_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> video_preview_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
@@ -61,16 +61,16 @@ async::task<http::response> video_preview_page(gateway& g, http::request& reques
     std::map<std::string, video_preview> previews;
     player_status status{};
     bool needs_window_check = false;
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto v = co_await app.db.snapshot([&](db::transaction& tx) {
         status = load_player_status(tx, id);
         needs_window_check = have_all_left_for_window(tx, id);
         if (may_watch)
-            previews = load_video_previews(tx, g.keys, id);
-        return read_media_view(tx, g, id);
+            previews = load_video_previews(tx, app.keys, id);
+        return read_media_view(tx, app, id);
     });
     const auto& l = require_course_lesson(v, path_id(request, "lesson_id"));
-    const page_translator tr(g.pages, who);
-    auto data = lesson_header_json(g, v.course, v.summary, l, who);
+    const page_translator tr(app.pages, who);
+    auto data = lesson_header_json(app, v.course, v.summary, l, who);
     data["is_player_silent"] = status == player_status::silent;
     bool is_waiting = false;
     for (const auto& video : v.media.existing) {
@@ -86,50 +86,50 @@ async::task<http::response> video_preview_page(gateway& g, http::request& reques
         else if (preview->code.empty())
             part["is_waiting"] = is_waiting = true;
         else {
-            part["frame"] = g.urls.player_frame_json(
-                g.urls.player_url(video.boom_media, preview->code.expose()), part["caption"]);
+            part["frame"] = app.urls.player_frame_json(
+                app.urls.player_url(video.boom_media, preview->code.expose()), part["caption"]);
             part["frame"]["autoplay"] = !data.contains("parts");
             part["frame"]["needs_window_check"] = needs_window_check;
             part["frame"]["confirm_path"] = lesson_admin_path(id, l.id) + "/playback";
         }
         data["parts"].push_back(std::move(part));
     }
-    auto out = render_admin_page(g, who, courses_path, "course_lesson_preview", std::move(data));
-    g.urls.allow_player(out);
+    auto out = render_admin_page(app, who, courses_path, "course_lesson_preview", std::move(data));
+    app.urls.allow_player(out);
     if (is_waiting)
         out.headers.set("Refresh", "1"); // shows the player without a script
     co_return out;
 }
 
-async::task<http::response> video_preview_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> video_preview_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
     const auto lesson_id = path_id(request, "lesson_id");
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         if (require_course(tx, id, "course").has_boomstream_key)
             request_video_previews(tx, by, id, lesson_id);
     });
     co_return http::response::redirect(request.path);
 }
 
-async::task<http::response> course_preview_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> course_preview_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
     co_return redirect_to_preview(
-        id, co_await g.db.snapshot([&](db::transaction& tx) { return find_lesson_to_preview(tx, id); }));
+        id, co_await app.db.snapshot([&](db::transaction& tx) { return find_lesson_to_preview(tx, id); }));
 }
 
-async::task<http::response> course_preview_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> course_preview_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    const auto lesson_id = co_await g.db.transact([&](db::transaction& tx) {
+    const auto lesson_id = co_await app.db.transact([&](db::transaction& tx) {
         const auto found = find_lesson_to_preview(tx, id);
         if (require_course(tx, id, "course").has_boomstream_key && found)
             request_video_previews(tx, by, id, *found);
@@ -138,7 +138,7 @@ async::task<http::response> course_preview_form(gateway& g, http::request& reque
     co_return redirect_to_preview(id, lesson_id);
 }
 
-async::task<http::response> confirm_playback_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> confirm_playback_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
@@ -147,14 +147,14 @@ async::task<http::response> confirm_playback_form(gateway& g, http::request& req
     const auto witness = site::validate_one_of(f.text("witness"), "witness", {"player", "author", "window"});
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course");
         if (witness == "player")
-            record_report_of_preview(tx, g.keys, id);
+            record_report_of_preview(tx, app.keys, id);
         else if (witness == "window")
             record_working_window(tx, id);
         else if (load_player_status(tx, id) != player_status::silent) {
-            record_silent_player(tx, g.keys, id);
+            record_silent_player(tx, app.keys, id);
             write_audit(tx, by, "course.silent_player", "course/" + std::to_string(id), nullptr, nullptr);
         }
     });

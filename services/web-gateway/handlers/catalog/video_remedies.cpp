@@ -20,7 +20,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 // After a crash between the call and the commit, the video's next check finds it in the subscription.
-async::task<void> add_to_subscription(gateway& g, const actor& by, const media_view& v, std::string code)
+async::task<void> add_to_subscription(gateway& app, const actor& by, const media_view& v, std::string code)
 {
     const auto video = std::ranges::find(v.media.existing, code, &media_part::boom_media);
     if (video == v.media.existing.end())
@@ -29,10 +29,10 @@ async::task<void> add_to_subscription(gateway& g, const actor& by, const media_v
     std::optional problem =
         v.api_key ? credential_problem::subscription_not_found : credential_problem::wrong_api_key;
     if (v.api_key && subscription)
-        problem = co_await g.checks.boomstream.add_video(*v.api_key, *subscription, code);
+        problem = co_await app.checks.boomstream.add_video(*v.api_key, *subscription, code);
     if (problem)
         throw site::validation_error("video", problem_message(*problem));
-    co_await g.db.transact(
+    co_await app.db.transact(
         [&](db::transaction& tx) { record_added_to_subscription(tx, by, v.course.id, *video); });
 }
 
@@ -56,7 +56,7 @@ access_loss_question move_question(const page_translator& tr, int students, std:
 
 } // namespace
 
-async::task<http::response> video_remedy_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> video_remedy_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto course_id = path_id(request, "course_id");
     require_can_edit(who, course_id);
@@ -72,7 +72,7 @@ async::task<http::response> video_remedy_form(gateway& g, http::request& request
     f.reject_unread_fields();
 
     const auto v =
-        co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, course_id); });
+        co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, course_id); });
     const auto by = who.as_actor(request);
     int gaining = 0;
     auto save = [&](db::transaction& tx) {
@@ -83,13 +83,13 @@ async::task<http::response> video_remedy_form(gateway& g, http::request& request
             move_videos(tx, by, v.course, lesson_id, target_id);
     };
     auto error = co_await catch_form_error_text(
-        g.pages, who, adds ? add_to_subscription(g, by, v, video) : g.db.transact(save));
+        app.pages, who, adds ? add_to_subscription(app, by, v, video) : app.db.transact(save));
     if (!error.empty())
-        co_return co_await render_lessons_tab(g, request, who, std::move(error));
+        co_return co_await render_lessons_tab(app, request, who, std::move(error));
     if (gaining > confirmed)
-        co_return confirm_access_loss(g, request, who, v.course, f,
+        co_return confirm_access_loss(app, request, who, v.course, f,
             move_question(
-                page_translator(g.pages, who), gaining, "/admin/courses/" + std::to_string(course_id)));
+                page_translator(app.pages, who), gaining, "/admin/courses/" + std::to_string(course_id)));
     const auto shown = adds ? std::ranges::find(v.media.existing, video, &media_part::boom_media)->lesson_id
                        : moves ? target_id
                                : lesson_id;

@@ -114,15 +114,16 @@ std::optional<available_video> parse_selected_video(const std::string& value, co
 
 } // namespace
 
-async::task<http::response> media_choice_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> media_choice_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id); // Boomstream is asked with the author's key
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
-    const auto found = co_await fetch_project_videos(g, v);
+    const auto v =
+        co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
+    const auto found = co_await fetch_project_videos(app, v);
 
-    const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.course, v.summary, "lessons", who);
+    const page_translator tr(app.pages, who);
+    auto data = course_header_json(app, v.course, v.summary, "lessons", who);
     data["media_path"] = path_of_media(id);
     if (!v.api_key)
         data["wrong"] = tr.text(say("This course has no Boomstream API key yet."));
@@ -154,15 +155,16 @@ async::task<http::response> media_choice_page(gateway& g, http::request& request
     data["found"] = tr.text(say("Matched by title: {found} of {all}."),
         {{"found", std::to_string(all.matched_count())}, {"all", std::to_string(without)}});
     data["any_without"] = without > 0;
-    co_return render_admin_page(g, who, "/admin/courses", "video_selection", std::move(data));
+    co_return render_admin_page(app, who, "/admin/courses", "video_selection", std::move(data));
 }
 
-async::task<http::response> media_choice_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> media_choice_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
     auto f = submitted_form(request, form::signed_in_limits);
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, g, id); });
+    const auto v =
+        co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
     std::map<std::int64_t, std::optional<available_video>> choices;
     for (const auto& l : v.media.structure) {
         const auto field = lesson_field_name(l.id);
@@ -170,8 +172,8 @@ async::task<http::response> media_choice_form(gateway& g, http::request& request
             choices.emplace(l.id, parse_selected_video(*value, field));
     }
     f.reject_unread_fields();
-    auto text = media_table_text(page_translator(g.pages, who), apply_video_choices(v.media, choices));
-    co_return co_await preview_media_changes(g, who, id, std::move(text));
+    auto text = media_table_text(page_translator(app.pages, who), apply_video_choices(v.media, choices));
+    co_return co_await preview_media_changes(app, who, id, std::move(text));
 }
 
 } // namespace coursegate::web_gateway

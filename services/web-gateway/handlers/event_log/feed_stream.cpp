@@ -148,10 +148,10 @@ http::response sse_response()
     return out;
 }
 
-async::task<void> follow_feed(gateway& g, http::stream_writer& out, feed_filter filter, feed_cursor from,
+async::task<void> follow_feed(gateway& app, http::stream_writer& out, feed_filter filter, feed_cursor from,
     feed_formatter& formatter, std::chrono::milliseconds batch_window, log::logger log)
 {
-    client_stream w{g, out, std::move(filter), std::move(from), formatter, batch_window};
+    client_stream w{app, out, std::move(filter), std::move(from), formatter, batch_window};
     try {
         // Tells the client that the stream is open, and how soon to reconnect if it breaks.
         const auto opening = "retry: 1000\n: following the event log\n" + w.cursor_event();

@@ -42,7 +42,7 @@ http::response sse_response();
 
 // Runs until the client leaves or is too slow, or the server stops. Events that arrive within `batch_window` are
 // sent in one write.
-async::task<void> follow_feed(gateway& g, http::stream_writer& out, feed_filter filter, feed_cursor from,
+async::task<void> follow_feed(gateway& app, http::stream_writer& out, feed_filter filter, feed_cursor from,
     feed_formatter& formatter, std::chrono::milliseconds batch_window, log::logger log);
 
 } // namespace coursegate::web_gateway

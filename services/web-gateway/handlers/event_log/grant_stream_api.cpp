@@ -58,9 +58,9 @@ stream_params parse_stream_params(const http::request& request)
 class raw_event_formatter final : public feed_formatter
 {
 public:
-    raw_event_formatter(gateway& g, std::optional<std::string> api_key_hash,
+    raw_event_formatter(gateway& app, std::optional<std::string> api_key_hash,
         std::optional<base::uuid> user_id, feed_filter allowed)
-        : g_(g), api_key_hash_(std::move(api_key_hash)), user_id_(user_id), allowed_(std::move(allowed))
+        : g_(app), api_key_hash_(std::move(api_key_hash)), user_id_(user_id), allowed_(std::move(allowed))
     {}
 
     async::task<std::optional<std::string>> format_events(const std::vector<item_with_cursor>& items) override
@@ -107,13 +107,13 @@ private:
 
 } // namespace
 
-async::task<http::response> grant_stream_route(gateway& g, api_call& c)
+async::task<http::response> grant_stream_route(gateway& app, api_call& call)
 {
-    auto params = parse_stream_params(c.request);
-    params.filter.visible_courses = c.staff.rights.viewable_courses();
-    const auto from = co_await g.db.transact([&](db::transaction& tx) {
+    auto params = parse_stream_params(call.request);
+    params.filter.visible_courses = call.staff.rights.viewable_courses();
+    const auto from = co_await app.db.transact([&](db::transaction& tx) {
         if (params.filter.course_id) {
-            require_can_view(c.staff.rights, *params.filter.course_id);
+            require_can_view(call.staff.rights, *params.filter.course_id);
             require_course(tx, *params.filter.course_id, "course");
         }
         if (params.from)
@@ -122,10 +122,10 @@ async::task<http::response> grant_stream_route(gateway& g, api_call& c)
     });
 
     auto out = sse_response();
-    out.stream = [&g, filter = params.filter, from, key = c.api_key_hash, who = c.user_id,
-                     log = c.request.log](http::stream_writer& writer) -> async::task<void> {
-        raw_event_formatter formatter(g, key, who, filter);
-        co_await follow_feed(g, writer, filter, from, formatter, api_batch_window, log);
+    out.stream = [&app, filter = params.filter, from, key = call.api_key_hash, who = call.user_id,
+                     log = call.request.log](http::stream_writer& writer) -> async::task<void> {
+        raw_event_formatter formatter(app, key, who, filter);
+        co_await follow_feed(app, writer, filter, from, formatter, api_batch_window, log);
     };
     co_return out;
 }

@@ -6,6 +6,6 @@
 namespace coursegate::web_gateway {
 
 // GET /v1/grants/stream
-async::task<http::response> grant_stream_route(gateway& g, api_call& c);
+async::task<http::response> grant_stream_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

@@ -32,16 +32,16 @@ constexpr auto suggested_faq = std::to_array<std::pair<std::string_view, std::st
 });
 
 // `entered.entry_id` is the expanded entry; nil: none, or the form for a new entry if there is an error.
-async::task<http::response> render_faq(gateway& g, const visitor& who, faq_entry entered, std::string error)
+async::task<http::response> render_faq(gateway& app, const visitor& who, faq_entry entered, std::string error)
 {
     std::vector<faq_list> lists;
-    const auto entries = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto entries = co_await app.db.snapshot([&](db::transaction& tx) {
         lists = faq_lists_of(tx, staff_member_of(who));
         if (entered.list.empty() && !lists.empty())
             entered.list = lists.front().list;
         return faq_entries_of(tx, staff_member_of(who), entered.list);
     });
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     nlohmann::json data{
         {"list", entered.list}, {"has_lists", lists.size() > 1}, {"has_entries", !entries.empty()}};
     for (const auto& [list, title] : lists) {
@@ -70,7 +70,7 @@ async::task<http::response> render_faq(gateway& g, const visitor& who, faq_entry
             data["suggested"].push_back({{"question", tr.text(question)}, {"answer", tr.text(answer)}});
     const bool has_suggested = data.contains("suggested");
     data["has_suggested"] = has_suggested;
-    co_return render_admin_page(g, who, "/admin/faq", "faq", std::move(data), error.empty() ? 200 : 422);
+    co_return render_admin_page(app, who, "/admin/faq", "faq", std::move(data), error.empty() ? 200 : 422);
 }
 
 } // namespace
@@ -80,17 +80,17 @@ std::string path_of_faq(const std::string& list)
     return "/admin/faq?list=" + list;
 }
 
-async::task<http::response> faq_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> faq_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     faq_entry chosen;
     chosen.list = query.text("list").value_or("");
     chosen.entry_id = query.text("open", validate_uuid).value_or(base::uuid{});
-    return render_faq(g, who, std::move(chosen), {});
+    return render_faq(app, who, std::move(chosen), {});
 }
 
 // One transaction. Each of the four changes leaves the same list when its form is sent twice.
-async::task<http::response> faq_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> faq_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request, form::signed_in_limits);
     faq_entry entered;
@@ -106,17 +106,18 @@ async::task<http::response> faq_form(gateway& g, http::request& request, const v
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto editor = staff_member_of(who);
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
-        faq_entries_of(tx, editor, entered.list); // rejects a list that the redirect must not name
-        if (entered.entry_id.is_nil())
-            add_faq_entry(tx, by, editor, entered);
-        else if (removes)
-            remove_faq_entry(tx, by, editor, entered.entry_id);
-        else
-            change_faq_entry(tx, by, editor, entered.entry_id, change);
-    }));
+    const auto error =
+        co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
+            faq_entries_of(tx, editor, entered.list); // rejects a list that the redirect must not name
+            if (entered.entry_id.is_nil())
+                add_faq_entry(tx, by, editor, entered);
+            else if (removes)
+                remove_faq_entry(tx, by, editor, entered.entry_id);
+            else
+                change_faq_entry(tx, by, editor, entered.entry_id, change);
+        }));
     if (!error.empty())
-        co_return co_await render_faq(g, who, entered, error);
+        co_return co_await render_faq(app, who, entered, error);
     co_return http::response::redirect(
         path_of_faq(entered.list) + (change.position ? "&open=" + base::to_string(entered.entry_id) : ""));
 }

@@ -25,7 +25,7 @@ nlohmann::json question_json(const question_thread& q)
     return out;
 }
 
-async::task<http::response> list_questions(gateway& g, const http::request& request, question_search s)
+async::task<http::response> list_questions(gateway& app, const http::request& request, question_search s)
 {
     query_reader query(request);
     if (const auto state = query.choice<question_state>("state"))
@@ -34,7 +34,7 @@ async::task<http::response> list_questions(gateway& g, const http::request& requ
     s.limit = limit + 1;
     s.skipped = query.offset();
     query.reject_unread_fields();
-    auto found = co_await g.db.snapshot([&](db::transaction& tx) { return find_questions(tx, s); });
+    auto found = co_await app.db.snapshot([&](db::transaction& tx) { return find_questions(tx, s); });
     const auto cursor = [&](const question_thread&) { return std::to_string(s.skipped + limit); };
     co_return http::response::json(
         200, list_response("questions", std::move(found), limit, question_json, cursor));
@@ -55,98 +55,100 @@ stored_response create_question_response(db::transaction& tx, const new_question
     return json_response(201, question_json(load_own_question(tx, params.user_id, ask_question(tx, params))));
 }
 
-async::task<http::response> answer_or_close(gateway& g, api_call& c, bool has_text)
+async::task<http::response> answer_or_close(gateway& app, api_call& call, bool has_text)
 {
-    const auto id = path_uuid(c.request, "id");
-    body_reader body(c.request);
+    const auto id = path_uuid(call.request, "id");
+    body_reader body(call.request);
     const auto text = has_text ? std::optional(body.text("text")) : std::nullopt;
     const auto seen = body.optional_integer("read_message_count", 1, 1000);
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        answer_question(tx, c.by, c.staff, id, text, seen);
-        return json_response(has_text ? 201 : 200, question_json(question_for_staff(tx, c.staff.rights, id)));
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        answer_question(tx, call.by, call.staff, id, text, seen);
+        return json_response(
+            has_text ? 201 : 200, question_json(question_for_staff(tx, call.staff.rights, id)));
     });
 }
 
 } // namespace
 
-async::task<http::response> faq_route(gateway& g, api_call& c)
+async::task<http::response> faq_route(gateway& app, api_call& call)
 {
-    query_reader(c.request).reject_unread_fields();
-    const auto out = co_await g.db.snapshot([&](db::transaction& tx) {
+    query_reader(call.request).reject_unread_fields();
+    const auto out = co_await app.db.snapshot([&](db::transaction& tx) {
         auto lists = nlohmann::json::array();
-        for (const auto& [list, title] : faq_lists_of(tx, c.staff))
-            lists.push_back({{"list", list}, {"entries", site::json_of(faq_entries_of(tx, c.staff, list))}});
+        for (const auto& [list, title] : faq_lists_of(tx, call.staff))
+            lists.push_back(
+                {{"list", list}, {"entries", site::json_of(faq_entries_of(tx, call.staff, list))}});
         return nlohmann::json{{"lists", std::move(lists)}};
     });
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> add_faq_route(gateway& g, api_call& c)
+async::task<http::response> add_faq_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     faq_entry params;
     params.list = body.text("list");
     params.question = body.text("question");
     params.answer = body.text("answer");
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        return json_response(201, site::json_of(add_faq_entry(tx, c.by, c.staff, params)));
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        return json_response(201, site::json_of(add_faq_entry(tx, call.by, call.staff, params)));
     });
 }
 
-async::task<http::response> change_faq_route(gateway& g, api_call& c)
+async::task<http::response> change_faq_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    body_reader body(c.request);
+    const auto id = path_uuid(call.request, "id");
+    body_reader body(call.request);
     const faq_change params{body.optional_text("question"), body.optional_text("answer"),
         body.optional_integer("position", 1, max_faq_entries)};
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        return json_response(200, site::json_of(change_faq_entry(tx, c.by, c.staff, id, params)));
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        return json_response(200, site::json_of(change_faq_entry(tx, call.by, call.staff, id, params)));
     });
 }
 
-async::task<http::response> remove_faq_route(gateway& g, api_call& c)
+async::task<http::response> remove_faq_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    body_reader(c.request).reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        remove_faq_entry(tx, c.by, c.staff, id);
+    const auto id = path_uuid(call.request, "id");
+    body_reader(call.request).reject_unread_fields();
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        remove_faq_entry(tx, call.by, call.staff, id);
         return stored_response{204, ""};
     });
 }
 
-async::task<http::response> questions_route(gateway& g, api_call& c)
+async::task<http::response> questions_route(gateway& app, api_call& call)
 {
-    return list_questions(g, c.request, {.courses = c.staff.rights.viewable_courses()});
+    return list_questions(app, call.request, {.courses = call.staff.rights.viewable_courses()});
 }
 
-async::task<http::response> question_route(gateway& g, api_call& c)
+async::task<http::response> question_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    query_reader(c.request).reject_unread_fields();
-    const auto q = co_await g.db.snapshot(
-        [&](db::transaction& tx) { return question_for_staff(tx, c.staff.rights, id); });
+    const auto id = path_uuid(call.request, "id");
+    query_reader(call.request).reject_unread_fields();
+    const auto q = co_await app.db.snapshot(
+        [&](db::transaction& tx) { return question_for_staff(tx, call.staff.rights, id); });
     co_return http::response::json(200, question_json(q));
 }
 
-async::task<http::response> answer_question_route(gateway& g, api_call& c)
+async::task<http::response> answer_question_route(gateway& app, api_call& call)
 {
-    return answer_or_close(g, c, true);
+    return answer_or_close(app, call, true);
 }
 
-async::task<http::response> close_question_route(gateway& g, api_call& c)
+async::task<http::response> close_question_route(gateway& app, api_call& call)
 {
-    return answer_or_close(g, c, false);
+    return answer_or_close(app, call, false);
 }
 
-async::task<http::response> own_questions_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> own_questions_route(gateway& app, http::request& request, const visitor& who)
 {
-    return list_questions(g, request, {.asker = who.user_id});
+    return list_questions(app, request, {.asker = who.user_id});
 }
 
-async::task<http::response> ask_question_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> ask_question_route(gateway& app, http::request& request, const visitor& who)
 {
     body_reader body(request);
     auto params = parse_new_question(body);
@@ -154,12 +156,12 @@ async::task<http::response> ask_question_route(gateway& g, http::request& reques
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     co_return co_await write_idempotently(
-        g, request, by, [&](db::transaction& tx) { return create_question_response(tx, params); });
+        app, request, by, [&](db::transaction& tx) { return create_question_response(tx, params); });
 }
 
-async::task<http::response> ask_in_chat_route(gateway& g, api_call& c)
+async::task<http::response> ask_in_chat_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     auto params = parse_new_question(body);
     params.bot = validate_line(body.text("bot"), "bot", 64, 1);
     telegram_user person;
@@ -169,11 +171,11 @@ async::task<http::response> ask_in_chat_route(gateway& g, api_call& c)
     person.last_name = validate_line(body.optional_text("last_name").value_or(""), "last_name", 100);
     person.language = body.optional_text("language", validate_locale).value_or("ru");
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         const auto known = find_user_by_telegram_id(tx, person.id);
         params.user_id = known ? *known
-                               : create_provisional_account(tx, g.keys, c.by, person,
-                                     boomstream::placeholder_email_domain(g.urls.site));
+                               : create_provisional_account(tx, app.keys, call.by, person,
+                                     boomstream::placeholder_email_domain(app.urls.site));
         return create_question_response(tx, params);
     });
 }

@@ -6,20 +6,20 @@
 
 namespace coursegate::web_gateway {
 
-async::task<http::response> faq_route(gateway& g, api_call& c);
-async::task<http::response> add_faq_route(gateway& g, api_call& c);
-async::task<http::response> change_faq_route(gateway& g, api_call& c);
-async::task<http::response> remove_faq_route(gateway& g, api_call& c);
+async::task<http::response> faq_route(gateway& app, api_call& call);
+async::task<http::response> add_faq_route(gateway& app, api_call& call);
+async::task<http::response> change_faq_route(gateway& app, api_call& call);
+async::task<http::response> remove_faq_route(gateway& app, api_call& call);
 
-async::task<http::response> questions_route(gateway& g, api_call& c);
-async::task<http::response> question_route(gateway& g, api_call& c);
-async::task<http::response> answer_question_route(gateway& g, api_call& c);
-async::task<http::response> close_question_route(gateway& g, api_call& c);
+async::task<http::response> questions_route(gateway& app, api_call& call);
+async::task<http::response> question_route(gateway& app, api_call& call);
+async::task<http::response> answer_question_route(gateway& app, api_call& call);
+async::task<http::response> close_question_route(gateway& app, api_call& call);
 
-async::task<http::response> own_questions_route(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> ask_question_route(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> own_questions_route(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> ask_question_route(gateway& app, http::request& request, const visitor& who);
 
 // For the bot. A person without an account gets the provisional one that a launch of the Mini App would make.
-async::task<http::response> ask_in_chat_route(gateway& g, api_call& c);
+async::task<http::response> ask_in_chat_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

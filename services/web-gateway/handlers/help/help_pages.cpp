@@ -23,12 +23,12 @@ reader help_reader(const http::request& request, const visitor& who)
     return who.is_authenticated() ? reader_of(who) : reader_of(request);
 }
 
-http::response render_help(gateway& g, const http::request& request, const visitor& who,
+http::response render_help(gateway& app, const http::request& request, const visitor& who,
     std::string_view page, const nlohmann::json& data, int status = 200)
 {
     if (is_mini_app_request(request))
-        return http::response::html(status, g.pages.render_content(page, data, reader_of(who)).body);
-    return g.pages.render(page, data, help_reader(request, who), status);
+        return http::response::html(status, app.pages.render_content(page, data, reader_of(who)).body);
+    return app.pages.render(page, data, help_reader(request, who), status);
 }
 
 // What a form comes back with.
@@ -40,17 +40,17 @@ struct question_input
     std::string error{};
 };
 
-http::response render_question_form(gateway& g, const http::request& request, const visitor& who,
+http::response render_question_form(gateway& app, const http::request& request, const visitor& who,
     std::string_view page, nlohmann::json data, const question_input& entered)
 {
     data["text"] = entered.text;
     data["error"] = entered.error;
     data["once"] = base::to_string(base::new_uuid());
-    return render_help(g, request, who, page, data, entered.error.empty() ? 200 : 422);
+    return render_help(app, request, who, page, data, entered.error.empty() ? 200 : 422);
 }
 
 async::task<http::response> render_ask_page(
-    gateway& g, const http::request& request, const visitor& who, const question_input& entered)
+    gateway& app, const http::request& request, const visitor& who, const question_input& entered)
 {
     query_reader query(request);
     // The Mini App sends a form without the query of its URL.
@@ -58,7 +58,7 @@ async::task<http::response> render_ask_page(
     const auto lesson_id = entered.lesson ? entered.lesson : query.id("lesson");
     const auto homework = entered.homework ? entered.homework : query.id("homework");
     std::optional<std::string> lesson_title;
-    const auto courses = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto courses = co_await app.db.snapshot([&](db::transaction& tx) {
         if (lesson_id)
             lesson_title = find_own_lesson_title(tx, who.user_id, named, *lesson_id);
         return list_question_courses(tx, who.user_id, named);
@@ -73,22 +73,22 @@ async::task<http::response> render_ask_page(
         data["homework_number"] = *homework;
     data["has_subject"] = lesson_title || homework;
     data["action"] = named ? "/help/ask?course=" + std::to_string(*named) : "/help/ask";
-    co_return render_question_form(g, request, who, "ask_question", std::move(data), entered);
+    co_return render_question_form(app, request, who, "ask_question", std::move(data), entered);
 }
 
 async::task<http::response> render_own_question(
-    gateway& g, const http::request& request, const visitor& who, const question_input& entered)
+    gateway& app, const http::request& request, const visitor& who, const question_input& entered)
 {
     const auto id = path_uuid(request, "id");
     const auto q =
-        co_await g.db.snapshot([&](db::transaction& tx) { return load_own_question(tx, who.user_id, id); });
-    auto data = conversation_data(page_translator(g.pages, who), q);
-    data["asker"] = g.pages.text(who.language, say("You"));
-    co_return render_question_form(g, request, who, "own_question", std::move(data), entered);
+        co_await app.db.snapshot([&](db::transaction& tx) { return load_own_question(tx, who.user_id, id); });
+    auto data = conversation_data(page_translator(app.pages, who), q);
+    data["asker"] = app.pages.text(who.language, say("You"));
+    co_return render_question_form(app, request, who, "own_question", std::move(data), entered);
 }
 
 // Fills `entered`, and returns the question's page unless that has an error. A form that is sent twice is stored once.
-async::task<http::response> send_question(gateway& g, const http::request& request, const visitor& who,
+async::task<http::response> send_question(gateway& app, const http::request& request, const visitor& who,
     std::optional<base::uuid> follows, question_input& entered)
 {
     auto f = submitted_form(request, form::signed_in_limits);
@@ -104,9 +104,9 @@ async::task<http::response> send_question(gateway& g, const http::request& reque
     const new_question params{who.user_id, follows, entered.course == 0 ? std::nullopt : entered.course, "",
         entered.text, entered.lesson, entered.homework};
     std::string id;
-    entered.error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
+    entered.error = co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
         const auto ask = [&] { return stored_response{201, base::to_string(ask_question(tx, params))}; };
-        id = run_idempotent(tx, g.keys, once_only, ask).body;
+        id = run_idempotent(tx, app.keys, once_only, ask).body;
     }));
     // The app's script follows no redirect: it shows the page that Location names.
     auto out = http::response::redirect("/help/questions/" + id);
@@ -117,53 +117,53 @@ async::task<http::response> send_question(gateway& g, const http::request& reque
 
 } // namespace
 
-async::task<http::response> help_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> help_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto named = query_reader(request).id("course");
     std::vector<question_thread> own;
-    auto data = co_await g.db.snapshot([&](db::transaction& tx) {
+    auto data = co_await app.db.snapshot([&](db::transaction& tx) {
         if (who.is_authenticated())
             own = find_questions(tx, {.asker = who.user_id});
         return faq_data(tx, list_question_courses(tx, who.user_id, named), faq_on_help_page);
     });
-    const page_translator tr(g.pages, help_reader(request, who));
+    const page_translator tr(app.pages, help_reader(request, who));
     for (const auto& q : own)
         data["own"].push_back(conversation_data(tr, q));
-    data["has_stepik_sign_in"] = g.urls.has_stepik_sign_in;
+    data["has_stepik_sign_in"] = app.urls.has_stepik_sign_in;
     data["has_own"] = !own.empty();
     data["query"] = named ? "?course=" + std::to_string(*named) : "";
     data["here"] = "/help";
-    co_return render_help(g, request, who, "help", data);
+    co_return render_help(app, request, who, "help", data);
 }
 
-async::task<http::response> ask_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> ask_page(gateway& app, http::request& request, const visitor& who)
 {
     const question_input nothing;
-    co_return co_await render_ask_page(g, request, who, nothing);
+    co_return co_await render_ask_page(app, request, who, nothing);
 }
 
-async::task<http::response> ask_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> ask_form(gateway& app, http::request& request, const visitor& who)
 {
     question_input entered;
-    auto sent = co_await send_question(g, request, who, std::nullopt, entered);
+    auto sent = co_await send_question(app, request, who, std::nullopt, entered);
     if (entered.error.empty())
         co_return sent;
-    co_return co_await render_ask_page(g, request, who, entered);
+    co_return co_await render_ask_page(app, request, who, entered);
 }
 
-async::task<http::response> own_question_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> own_question_page(gateway& app, http::request& request, const visitor& who)
 {
     const question_input nothing;
-    co_return co_await render_own_question(g, request, who, nothing);
+    co_return co_await render_own_question(app, request, who, nothing);
 }
 
-async::task<http::response> follow_up_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> follow_up_form(gateway& app, http::request& request, const visitor& who)
 {
     question_input entered;
-    auto sent = co_await send_question(g, request, who, path_uuid(request, "id"), entered);
+    auto sent = co_await send_question(app, request, who, path_uuid(request, "id"), entered);
     if (entered.error.empty())
         co_return sent;
-    co_return co_await render_own_question(g, request, who, entered);
+    co_return co_await render_own_question(app, request, who, entered);
 }
 
 } // namespace coursegate::web_gateway

@@ -25,23 +25,25 @@ struct remedy_button
     std::map<std::string, std::string> fields{};
 };
 
-std::string failed_grant_path(const visible_lesson& l)
+std::string failed_grant_path(const visible_lesson& lesson)
 {
     std::string cause;
-    for (const auto& grant : l.t.grants)
+    for (const auto& grant : lesson.trail.grants)
         if (grant.state == courses::grant_state::failed)
             cause = grant.provider_reason.value_or("");
-    return "/admin/problems/failures?course=" + std::to_string(l.t.course.id) +
-           (l.at == stage::needs_author ? "&for=person" : "&for=itself") +
+    return "/admin/problems/failures?course=" + std::to_string(lesson.trail.course.id) +
+           (lesson.at == stage::needs_author ? "&for=person" : "&for=itself") +
            "&reason=" + base::percent_encode(cause);
 }
 
-remedy_button remedy_button_of(const texts::localizer& tr, const base::uuid& asker, const visible_lesson& l)
+remedy_button remedy_button_of(
+    const texts::localizer& tr, const base::uuid& asker, const visible_lesson& lesson)
 {
-    const auto course_id = std::to_string(l.t.course.id), lesson_id = std::to_string(l.t.lesson.id);
-    const auto student_url = student_page_path(asker), course_url = path_of_course(l.t.course.id);
+    const auto course_id = std::to_string(lesson.trail.course.id),
+               lesson_id = std::to_string(lesson.trail.lesson.id);
+    const auto student_url = student_page_path(asker), course_url = path_of_course(lesson.trail.course.id);
     const auto lesson_url = course_url + "/lessons/" + lesson_id;
-    switch (remedy_for(l.t, l.at)) {
+    switch (remedy_for(lesson.trail, lesson.at)) {
     case access_remedy::none:
         break;
     case access_remedy::preview:
@@ -64,7 +66,8 @@ remedy_button remedy_button_of(const texts::localizer& tr, const base::uuid& ask
     case access_remedy::replace_video:
         return {say("Replace"), right::course, lesson_url + "/video"};
     case access_remedy::add_to_subscription: // the lesson's row says what this does before it offers it
-        return {say("Add to subscription"), right::course, path_of_lesson_row(l.t.course.id, l.t.lesson.id)};
+        return {say("Add to subscription"), right::course,
+            path_of_lesson_row(lesson.trail.course.id, lesson.trail.lesson.id)};
     case access_remedy::edit_rule:
         return {say("Edit rule"), right::course, course_url + "/rules?place=lesson:" + lesson_id};
     case access_remedy::edit_settings:
@@ -72,18 +75,18 @@ remedy_button remedy_button_of(const texts::localizer& tr, const base::uuid& ask
     case access_remedy::resume_course:
         return {say("Resume course"), right::course, course_url + "/resume", true, {{"action", "resume"}}};
     case access_remedy::review_failure:
-        return {say("Fix"), right::students, failed_grant_path(l)};
+        return {say("Fix"), right::students, failed_grant_path(lesson)};
     }
     return {};
 }
 
 nlohmann::json lesson_diagnosis_json(
-    const texts::localizer& tr, const visitor& who, const base::uuid& asker, const visible_lesson& l)
+    const texts::localizer& tr, const visitor& who, const base::uuid& asker, const visible_lesson& lesson)
 {
     const auto day = [&](base::time_point at) { return tr.format_day(at); };
-    nlohmann::json out{{"sentence", courses::explain_access(tr, l.t, l.at, day).sentence}};
-    const auto button = remedy_button_of(tr, asker, l);
-    if (button.label.empty() || !rights_of(who, button.needs).can_edit(l.t.course.id))
+    nlohmann::json out{{"sentence", courses::explain_access(tr, lesson.trail, lesson.at, day).sentence}};
+    const auto button = remedy_button_of(tr, asker, lesson);
+    if (button.label.empty() || !rights_of(who, button.needs).can_edit(lesson.trail.course.id))
         return out;
     out["button"] = {{"label", tr.text(button.label)}, {"path", button.path}, {"is_form", button.is_form}};
     for (const auto& [name, value] : button.fields)
@@ -104,9 +107,9 @@ nlohmann::json question_diagnosis_json(
         if (c.course.id != question.course_id)
             continue;
         const auto lesson_id = courses::lesson_or_successor(*c.syllabus, *question.lesson_id);
-        const auto diagnose = [&](const visible_lesson& l) {
-            if (l.t.lesson.id == lesson_id)
-                out = lesson_diagnosis_json(tr, who, question.user_id, l);
+        const auto diagnose = [&](const visible_lesson& lesson) {
+            if (lesson.trail.lesson.id == lesson_id)
+                out = lesson_diagnosis_json(tr, who, question.user_id, lesson);
         };
         for_each_lesson(view, c, diagnose, lesson_id);
     }

@@ -36,13 +36,13 @@ nlohmann::json question_data(
 }
 
 async::task<http::response> render_question(
-    gateway& g, const http::request& request, const visitor& who, std::string text, std::string error)
+    gateway& app, const http::request& request, const visitor& who, std::string text, std::string error)
 {
     const auto id = path_uuid(request, "id");
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     site::contact_links links;
     nlohmann::json diagnosis;
-    const auto q = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto q = co_await app.db.snapshot([&](db::transaction& tx) {
         auto out = question_for_staff(tx, rights_of(who), id);
         links = {tx, who, {out.user_id}};
         if (!links.path(out.user_id).empty())
@@ -52,12 +52,12 @@ async::task<http::response> render_question(
     auto data = question_data(tr, who, q, links);
     data.update({{"text", text}, {"error", error}, {"is_first", true}, {"diagnosis", diagnosis}});
     co_return render_admin_page(
-        g, who, questions_path, "question", std::move(data), error.empty() ? 200 : 422);
+        app, who, questions_path, "question", std::move(data), error.empty() ? 200 : 422);
 }
 
 } // namespace
 
-async::task<http::response> questions_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> questions_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const auto answered = query.text("answered", validate_uuid);
@@ -65,9 +65,9 @@ async::task<http::response> questions_page(gateway& g, http::request& request, c
     const auto may = rights_of(who);
     std::optional<question_thread> just_answered;
     site::contact_links links;
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     std::map<base::uuid, nlohmann::json> diagnoses;
-    auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+    auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         if (answered)
             just_answered = question_for_staff(tx, may, *answered);
         auto out = find_questions(
@@ -91,16 +91,16 @@ async::task<http::response> questions_page(gateway& g, http::request& request, c
     data["has_earlier"] = !found.empty() && !found.back().waiting_since;
     if (just_answered)
         data["answered"] = question_data(tr, who, *just_answered, links);
-    co_return render_admin_page(g, who, questions_path, "questions", std::move(data));
+    co_return render_admin_page(app, who, questions_path, "questions", std::move(data));
 }
 
-async::task<http::response> question_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> question_page(gateway& app, http::request& request, const visitor& who)
 {
-    return render_question(g, request, who, {}, {});
+    return render_question(app, request, who, {}, {});
 }
 
 // A form that is sent twice is carried out once.
-async::task<http::response> answer_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> answer_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request, form::signed_in_limits);
@@ -110,20 +110,21 @@ async::task<http::response> answer_form(gateway& g, http::request& request, cons
     const auto once_only = form_idempotency_key(who, request, f);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
-        run_idempotent(tx, g.keys, once_only, [&] {
-            answer_question(tx, by, staff_member_of(who), id, text, seen);
-            return stored_response{204, ""};
-        });
-    }));
+    const auto error =
+        co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
+            run_idempotent(tx, app.keys, once_only, [&] {
+                answer_question(tx, by, staff_member_of(who), id, text, seen);
+                return stored_response{204, ""};
+            });
+        }));
     if (!error.empty())
-        co_return co_await render_question(g, request, who, entered, error);
+        co_return co_await render_question(app, request, who, entered, error);
     co_return http::response::redirect(
         std::string(questions_path) + (text ? "?answered=" + base::to_string(id) : ""));
 }
 
 // One transaction. A second click finds the entry that the first has made.
-async::task<http::response> question_to_faq_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> question_to_faq_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     submitted_form(request).reject_unread_fields();
@@ -131,16 +132,17 @@ async::task<http::response> question_to_faq_form(gateway& g, http::request& requ
     auto editor = staff_member_of(who);
     editor.rights = rights_of(who, right::course);
     faq_entry entry;
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
-        const auto q = question_for_staff(tx, rights_of(who), id);
-        const auto answer = std::ranges::find_if(q.messages, &question_message::is_answer);
-        entry.list = faq_list_of(q.course_id);
-        entry.question = excerpt_of(q.messages.front().text, max_faq_question_length);
-        entry.answer = answer == q.messages.end() ? "" : answer->text;
-        entry = add_faq_entry(tx, by, editor, entry);
-    }));
+    const auto error =
+        co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
+            const auto q = question_for_staff(tx, rights_of(who), id);
+            const auto answer = std::ranges::find_if(q.messages, &question_message::is_answer);
+            entry.list = faq_list_of(q.course_id);
+            entry.question = excerpt_of(q.messages.front().text, max_faq_question_length);
+            entry.answer = answer == q.messages.end() ? "" : answer->text;
+            entry = add_faq_entry(tx, by, editor, entry);
+        }));
     if (!error.empty())
-        co_return co_await render_question(g, request, who, "", error);
+        co_return co_await render_question(app, request, who, "", error);
     co_return http::response::redirect(path_of_faq(entry.list) + "&open=" + base::to_string(entry.entry_id));
 }
 

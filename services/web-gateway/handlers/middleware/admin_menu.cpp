@@ -71,22 +71,22 @@ struct menu_badge
     bool is_critical = false;
 };
 
-menu_badge badge_of(const gateway& g, const site::visitor& who, std::string_view path)
+menu_badge badge_of(const gateway& app, const site::visitor& who, std::string_view path)
 {
-    if (!g.menu || (path != questions_entry_path && path != health_path))
+    if (!app.menu || (path != questions_entry_path && path != health_path))
         return {};
     const auto may = rights_of(who, site::right::students);
     if (path == questions_entry_path)
-        return {count_agenda_items(*g.menu, questions_kind, may, true)};
+        return {count_agenda_items(*app.menu, questions_kind, may, true)};
     menu_badge out;
-    for (const auto& e : g.navigation)
+    for (const auto& e : app.navigation)
         if (e.place == menu_location::health && may_open_menu_entry(who, e))
             out.count += count_agenda_items(
-                *g.menu, e.only_with, rights_of(who, e.needs), e.open_to != audience::staff);
+                *app.menu, e.only_with, rights_of(who, e.needs), e.open_to != audience::staff);
     out.is_critical = out.count > 0;
     const auto readers = faults::readers_for_rights(may);
     std::vector<faults::fault> visible;
-    for (const auto& problem : g.menu->problems)
+    for (const auto& problem : app.menu->problems)
         if (faults::is_visible_to(problem, readers))
             visible.push_back(problem);
     for (const auto& problem : faults::merge_by_key(std::move(visible))) {
@@ -102,14 +102,14 @@ bool is_active_entry(std::string_view here, std::string_view path)
 }
 
 nlohmann::json entry_link(
-    const gateway& g, const site::visitor& who, const navigation_entry& e, const std::string& query)
+    const gateway& app, const site::visitor& who, const navigation_entry& e, const std::string& query)
 {
-    return {{"link_path", e.path + query}, {"link_title", g.pages.text(who.language, e.title)}};
+    return {{"link_path", e.path + query}, {"link_title", app.pages.text(who.language, e.title)}};
 }
 
 } // namespace
 
-std::vector<navigation_entry> all_menu_entries(const gateway& g)
+std::vector<navigation_entry> all_menu_entries(const gateway& app)
 {
     using site::right;
     using enum menu_location;
@@ -122,7 +122,7 @@ std::vector<navigation_entry> all_menu_entries(const gateway& g)
         builtin_entry("/admin/school", say("School"), right::owner, settings, audience::authors),
         builtin_entry("/admin/faq", say("FAQ"), right::course, settings, audience::authors),
         builtin_entry("/profile/api-keys", say("API keys"), right::owner, settings)};
-    out.insert(out.end(), g.navigation.begin(), g.navigation.end());
+    out.insert(out.end(), app.navigation.begin(), app.navigation.end());
     out.push_back(builtin_entry("/admin/audit-log", say("Audit log"), right::owner, settings));
     out.push_back(builtin_entry(health_path, say("Health"), right::students, today));
     return out;
@@ -142,23 +142,23 @@ bool may_open_menu_entry(const site::visitor& who, const navigation_entry& entry
     }
 }
 
-nlohmann::json admin_layout_data(const gateway& g, const site::visitor& who, std::string_view here)
+nlohmann::json admin_layout_data(const gateway& app, const site::visitor& who, std::string_view here)
 {
-    if (g.menu)
-        g.menu->was_shown = true;
+    if (app.menu)
+        app.menu->was_shown = true;
     std::map<menu_location, nlohmann::json> links;
     std::optional<menu_location> current_place;
-    for (const auto& e : all_menu_entries(g)) {
+    for (const auto& e : all_menu_entries(app)) {
         if (!may_open_menu_entry(who, e))
             continue;
-        const auto badge = badge_of(g, who, e.path);
+        const auto badge = badge_of(app, who, e.path);
         const bool is_alarm = e.path == health_path && badge.count > 0;
         const bool is_here = e.place != menu_location::create && e.place != menu_location::course &&
                              is_active_entry(here, e.path);
         if (is_here)
             current_place = e.place;
         links[e.place].push_back(
-            {{"path", e.path}, {"name", g.pages.text(who.language, e.title)}, {"chosen", is_here},
+            {{"path", e.path}, {"name", app.pages.text(who.language, e.title)}, {"chosen", is_here},
                 {"is_alarm", is_alarm}, {"count", badge.count > 0 ? std::to_string(badge.count) : ""},
                 {"tone", badge.is_critical ? "bad"
                          : is_alarm        ? "moving"
@@ -187,43 +187,43 @@ nlohmann::json admin_layout_data(const gateway& g, const site::visitor& who, std
     return out;
 }
 
-nlohmann::json course_tabs(const gateway& g, const site::visitor& who, std::int64_t course_id)
+nlohmann::json course_tabs(const gateway& app, const site::visitor& who, std::int64_t course_id)
 {
     auto out = nlohmann::json::array();
-    for (const auto& e : g.navigation) {
+    for (const auto& e : app.navigation) {
         if (e.place != menu_location::course || !may_open_menu_entry(who, e))
             continue;
         const auto permissions = rights_of(who, e.needs);
         if (e.open_to == audience::staff ? permissions.can_view(course_id) : permissions.can_edit(course_id))
-            out.push_back(entry_link(g, who, e, "?course=" + std::to_string(course_id)));
+            out.push_back(entry_link(app, who, e, "?course=" + std::to_string(course_id)));
     }
     return out;
 }
 
-const std::vector<faults::fault>* cached_problems(const gateway& g)
+const std::vector<faults::fault>* cached_problems(const gateway& app)
 {
-    return g.menu ? &g.menu->problems : nullptr;
+    return app.menu ? &app.menu->problems : nullptr;
 }
 
-async::task<void> refresh_menu_state(gateway& g)
+async::task<void> refresh_menu_state(gateway& app)
 {
     std::vector<std::string> kinds{std::string(questions_kind)};
-    for (const auto& e : g.navigation)
+    for (const auto& e : app.navigation)
         if (!e.only_with.empty())
             kinds.push_back(e.only_with);
-    auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+    auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         auto problems = faults::read_by_course(tx, faults::everybody);
         update_health_metrics(problems, faults::load_readiness(tx));
         return menu_state{std::move(problems), find_agenda_items(tx, site::all_rights(), kinds, {}, {})};
     });
-    g.menu = std::make_shared<const menu_state>(std::move(found));
+    app.menu = std::make_shared<const menu_state>(std::move(found));
 }
 
-async::task<void> refresh_menu_state_if_used(gateway& g)
+async::task<void> refresh_menu_state_if_used(gateway& app)
 {
     constexpr std::chrono::seconds max_age{30};
-    if (!g.menu || g.menu->was_shown || std::chrono::steady_clock::now() - g.menu->read_at >= max_age)
-        co_await refresh_menu_state(g);
+    if (!app.menu || app.menu->was_shown || std::chrono::steady_clock::now() - app.menu->read_at >= max_age)
+        co_await refresh_menu_state(app);
 }
 
 } // namespace coursegate::web_gateway

@@ -113,7 +113,7 @@ bool is_read_request(const http::request& request)
 }
 
 // Throws `request_error`. If the body or the query names a course, the handler must check that course.
-void authorize_call(const route_policy& n, const api_call& c, const std::optional<key_caller>& key)
+void authorize_call(const route_policy& n, const api_call& call, const std::optional<key_caller>& key)
 {
     if (!key)
         return;
@@ -128,17 +128,17 @@ void authorize_call(const route_policy& n, const api_call& c, const std::optiona
         throw forbidden("This API key is missing the scope \"" + std::string(n.scope) + "\".");
     if (n.access == access_level::any_user)
         return;
-    if (!c.staff.rights.is_staff())
-        throw forbidden(missing_permission_message(c.who));
+    if (!call.staff.rights.is_staff())
+        throw forbidden(missing_permission_message(call.who));
     if (n.access == access_level::any_staff)
         return;
-    const auto course_id = path_id(c.request, "course_id");
+    const auto course_id = path_id(call.request, "course_id");
     if (n.access == access_level::course_repair)
-        require_can_repair(c.staff.rights, course_id, "course_id");
-    else if (is_read_request(c.request))
-        require_can_view(c.staff.rights, course_id, "course_id");
+        require_can_repair(call.staff.rights, course_id, "course_id");
+    else if (is_read_request(call.request))
+        require_can_view(call.staff.rights, course_id, "course_id");
     else
-        require_can_edit(c.staff.rights, course_id, "course_id");
+        require_can_edit(call.staff.rights, course_id, "course_id");
 }
 
 request_error unauthorized_error(bool brought_something)
@@ -151,22 +151,22 @@ request_error unauthorized_error(bool brought_something)
 // Some handlers have their own, more detailed dry run. The others refuse the field "dry_run" before they do anything,
 // and then run again here without it.
 async::task<http::response> run_with_dry_run_support(
-    gateway& g, api_call& c, const route_policy& n, const api_handler& u)
+    gateway& app, api_call& call, const route_policy& n, const api_handler& u)
 {
     try {
-        co_return co_await u(g, c);
+        co_return co_await u(app, call);
     }
     catch (const request_error& error) {
         if (error.slug() != slug::unknown_field || error.field() != "dry_run" || n.has_external_effects)
             throw;
     }
-    auto body = nlohmann::json::parse(c.request.body);
+    auto body = nlohmann::json::parse(call.request.body);
     if (!body["dry_run"].is_boolean())
         throw request_error(error_kind::invalid, slug::wrong_type, "Must be true or false.", "dry_run");
-    c.is_dry_run = body["dry_run"].get<bool>();
+    call.is_dry_run = body["dry_run"].get<bool>();
     body.erase("dry_run");
-    c.request.body = body.dump();
-    co_return co_await u(g, c);
+    call.request.body = body.dump();
+    co_return co_await u(app, call);
 }
 
 // Thrown to roll the transaction back.
@@ -176,16 +176,16 @@ struct dry_run_rollback
 };
 
 async::task<http::response> dry_run_write(
-    gateway& g, const api_call& c, std::function<stored_response(db::transaction&)> work)
+    gateway& app, const api_call& call, std::function<stored_response(db::transaction&)> work)
 {
     nlohmann::json out{{"dry_run", true}};
     auto body = [&](db::transaction& tx) {
         const auto before = last_audit_id(tx);
         work(tx);
-        throw dry_run_rollback{audit_rows_since(tx, before, c.by.request_id)};
+        throw dry_run_rollback{audit_rows_since(tx, before, call.by.request_id)};
     };
     try {
-        co_await g.db.transact(body);
+        co_await app.db.transact(body);
     }
     catch (const dry_run_rollback& t) {
         out["changes"] = t.changes;
@@ -194,17 +194,17 @@ async::task<http::response> dry_run_write(
 }
 
 // Returns the handler's response, or rejects the caller. Sets `left` in both cases.
-async::task<http::response> authenticate_and_run(gateway& g, http::request& request, route_policy n,
+async::task<http::response> authenticate_and_run(gateway& app, http::request& request, route_policy n,
     const api_handler& u, std::optional<rate_limit_status>& left)
 {
     const auto bearer = bearer_token(request);
     std::optional<key_caller> key;
-    if (!bearer || !base::equal_in_constant_time(*bearer, g.admin_token.expose())) {
+    if (!bearer || !base::equal_in_constant_time(*bearer, app.admin_token.expose())) {
         if (bearer)
-            key = co_await find_key_caller(g, request);
+            key = co_await find_key_caller(app, request);
         if (!key) {
             if (bearer)
-                log_failed_sign_in(g, request, "api_key", "wrong", *bearer);
+                log_failed_sign_in(app, request, "api_key", "wrong", *bearer);
             throw unauthorized_error(request.headers.has("Authorization"));
         }
         left = key->quota;
@@ -214,26 +214,26 @@ async::task<http::response> authenticate_and_run(gateway& g, http::request& requ
     auto c = make_api_call(key, request, n.team_permission);
     add_caller_to_log(request, c.by.through ? c.by.who + " by " + *c.by.through : c.by.who);
     authorize_call(n, c, key);
-    const user_limits::work respond = [&] { return run_with_dry_run_support(g, c, n, u); };
+    const user_limits::work respond = [&] { return run_with_dry_run_support(app, c, n, u); };
     if (c.user_id)
-        co_return co_await g.user_limits.run_for_user(
+        co_return co_await app.user_limits.run_for_user(
             u.limit_key(caller_limit_key(c)), request, respond, u.is_long_poll());
     if (u.is_long_poll()) // its daemon limits how many wait
         co_return co_await respond();
-    co_return co_await g.user_limits.run_for_program(u.limit_key(c.by.who), respond);
+    co_return co_await app.user_limits.run_for_program(u.limit_key(c.by.who), respond);
 }
 
-async::task<std::optional<body_sender>> find_api_sender(gateway& g, http::request& request, route_policy n)
+async::task<std::optional<body_sender>> find_api_sender(gateway& app, http::request& request, route_policy n)
 {
     const auto bearer = bearer_token(request);
     if (!bearer)
         co_return std::nullopt;
     body_sender out;
     out.is_staff = n.access != access_level::any_user;
-    if (base::equal_in_constant_time(*bearer, g.admin_token.expose()))
+    if (base::equal_in_constant_time(*bearer, app.admin_token.expose()))
         co_return out;
     const api_work check = [&](std::optional<rate_limit_status>&) -> async::task<http::response> {
-        const auto key = co_await identify_key_caller(g, request);
+        const auto key = co_await identify_key_caller(app, request);
         if (key) {
             const auto c = make_api_call(key, request, n.team_permission);
             out.name = c.by.who;
@@ -248,7 +248,7 @@ async::task<std::optional<body_sender>> find_api_sender(gateway& g, http::reques
         out.refusal = std::move(response);
     }
     else if (out.name.empty()) {
-        log_failed_sign_in(g, request, "api_key", "wrong", *bearer);
+        log_failed_sign_in(app, request, "api_key", "wrong", *bearer);
         co_return std::nullopt;
     }
     co_return out;
@@ -256,43 +256,43 @@ async::task<std::optional<body_sender>> find_api_sender(gateway& g, http::reques
 
 } // namespace
 
-sender_lookup api_sender_lookup(gateway& g, route_policy n)
+sender_lookup api_sender_lookup(gateway& app, route_policy n)
 {
-    return [&g, n](http::request& request) { return find_api_sender(g, request, n); };
+    return [&app, n](http::request& request) { return find_api_sender(app, request, n); };
 }
 
-std::string caller_limit_key(const api_call& c)
+std::string caller_limit_key(const api_call& call)
 {
-    return c.user_id ? base::to_string(*c.user_id) : std::string();
+    return call.user_id ? base::to_string(*call.user_id) : std::string();
 }
 
-guarded_handler with_api_auth(gateway& g, route_policy n, api_handler u)
+guarded_handler with_api_auth(gateway& app, route_policy n, api_handler u)
 {
-    const auto serve = [&g, n, u](http::request& request) {
-        return run_api_call(request, [&g, &request, n, &u](std::optional<rate_limit_status>& left) {
-            return authenticate_and_run(g, request, n, u, left);
+    const auto serve = [&app, n, u](http::request& request) {
+        return run_api_call(request, [&app, &request, n, &u](std::optional<rate_limit_status>& left) {
+            return authenticate_and_run(app, request, n, u, left);
         });
     };
-    return {serve, api_sender_lookup(g, n)};
+    return {serve, api_sender_lookup(app, n)};
 }
 
-async::task<http::response> write_idempotently(gateway& g, const http::request& request, const actor& by,
+async::task<http::response> write_idempotently(gateway& app, const http::request& request, const actor& by,
     std::function<stored_response(db::transaction&)> work)
 {
     auto read = [&] { return idempotent_call_of(request, by); };
-    const auto once_only = co_await g.user_limits.parse_body(request, read);
-    const auto done = co_await g.db.transact([&](db::transaction& tx) {
+    const auto once_only = co_await app.user_limits.parse_body(request, read);
+    const auto done = co_await app.db.transact([&](db::transaction& tx) {
         const std::function<stored_response()> now = [&] { return work(tx); };
-        return run_idempotent(tx, g.keys, once_only, now);
+        return run_idempotent(tx, app.keys, once_only, now);
     });
     co_return to_response(done);
 }
 
 async::task<http::response> write_idempotently(
-    gateway& g, api_call& c, std::function<stored_response(db::transaction&)> work)
+    gateway& app, api_call& call, std::function<stored_response(db::transaction&)> work)
 {
-    return c.is_dry_run ? dry_run_write(g, c, std::move(work))
-                        : write_idempotently(g, c.request, c.by, std::move(work));
+    return call.is_dry_run ? dry_run_write(app, call, std::move(work))
+                           : write_idempotently(app, call.request, call.by, std::move(work));
 }
 
 } // namespace coursegate::web_gateway

@@ -30,7 +30,7 @@ struct api_call
 };
 
 // The caller's key for user_concurrency_limits.hpp; empty if the caller is not a person.
-std::string caller_limit_key(const api_call& c);
+std::string caller_limit_key(const api_call& call);
 
 // What a route requires of a caller that has an API key.
 enum class access_level
@@ -57,18 +57,18 @@ using api_handler = route_handler<gateway&, api_call&>;
 
 // Returns 401 without the admin token, a daemon's token or a key; 403 if the key's scopes or its owner's roles are not
 // enough; 429 if the key exceeds its rate limit. For the rest see run_api_call().
-guarded_handler with_api_auth(gateway& g, route_policy n, api_handler u);
+guarded_handler with_api_auth(gateway& app, route_policy n, api_handler u);
 // Its check of the caller before a body is read.
-sender_lookup api_sender_lookup(gateway& g, route_policy n);
+sender_lookup api_sender_lookup(gateway& app, route_policy n);
 
 // Runs `work` in one transaction and responds with its result. With an Idempotency-Key the work takes effect once (see
 // coursegate/site/idempotency.hpp). `work` may run more than once; if it throws `request_error`, the transaction rolls
 // back. With "dry_run": true in the body, any write of the API responds with the audit rows that it would write, and
 // rolls back.
 async::task<http::response> write_idempotently(
-    gateway& g, api_call& c, std::function<stored_response(db::transaction&)> work);
+    gateway& app, api_call& call, std::function<stored_response(db::transaction&)> work);
 // The same for callers that do not come through with_api_auth(). `by` and `request` must outlive the task.
-async::task<http::response> write_idempotently(gateway& g, const http::request& request, const actor& by,
+async::task<http::response> write_idempotently(gateway& app, const http::request& request, const actor& by,
     std::function<stored_response(db::transaction&)> work);
 
 } // namespace coursegate::web_gateway

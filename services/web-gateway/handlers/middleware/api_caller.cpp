@@ -37,33 +37,33 @@ std::optional<std::string> bearer_token(const http::request& request)
     return header->substr(bearer.size());
 }
 
-async::task<std::optional<key_caller>> identify_key_caller(gateway& g, const http::request& request)
+async::task<std::optional<key_caller>> identify_key_caller(gateway& app, const http::request& request)
 {
     const auto bearer = bearer_token(request).value_or("");
-    auto daemon = co_await find_daemon_caller(g, request, bearer);
+    auto daemon = co_await find_daemon_caller(app, request, bearer);
     if (daemon)
         co_return daemon;
     if (!is_api_key(bearer))
         co_return std::nullopt;
     key_caller out;
     out.key_hash = base::sha256(bearer);
-    auto owner = co_await look_up_api_key(g, request, out.key_hash);
+    auto owner = co_await look_up_api_key(app, request, out.key_hash);
     if (!owner)
         co_return std::nullopt;
     out.owner = std::move(*owner);
     co_return out;
 }
 
-async::task<std::optional<key_caller>> find_key_caller(gateway& g, const http::request& request)
+async::task<std::optional<key_caller>> find_key_caller(gateway& app, const http::request& request)
 {
-    auto caller = co_await identify_key_caller(g, request);
+    auto caller = co_await identify_key_caller(app, request);
     if (!caller || !caller->daemon.empty())
         co_return caller;
     auto out = std::move(*caller);
-    if (g.api_limits.is_enabled())
-        out.quota = g.api_limits.try_acquire(base::to_string(out.owner.key_id), rate_limiter::clock::now());
+    if (app.api_limits.is_enabled())
+        out.quota = app.api_limits.try_acquire(base::to_string(out.owner.key_id), rate_limiter::clock::now());
     if (out.owner.should_record_use) {
-        co_await g.db.transact([&](db::transaction& tx) { record_api_key_used(tx, out.owner.key_id); });
+        co_await app.db.transact([&](db::transaction& tx) { record_api_key_used(tx, out.owner.key_id); });
     }
     co_return out;
 }

@@ -34,9 +34,9 @@ struct key_caller
 // Identifies the caller by the bearer token of `request`. Returns nothing for an unknown or no longer valid token or
 // key. A key's last use is stored at most every five minutes; a crash before that loses only this timestamp. Throws
 // `request_error` as find_daemon_caller() does.
-async::task<std::optional<key_caller>> find_key_caller(gateway& g, const http::request& request);
+async::task<std::optional<key_caller>> find_key_caller(gateway& app, const http::request& request);
 // The same, but records no use and takes nothing from the key's rate limit.
-async::task<std::optional<key_caller>> identify_key_caller(gateway& g, const http::request& request);
+async::task<std::optional<key_caller>> identify_key_caller(gateway& app, const http::request& request);
 
 // 429 with Retry-After.
 http::response too_many_requests(const rate_limit_status& left);

@@ -14,6 +14,6 @@ namespace coursegate::web_gateway {
 
 // As find_api_key. Throws base::dependency_down and async::busy.
 async::task<std::optional<api_key_owner>> look_up_api_key(
-    gateway& g, const http::request& request, std::string key_hash);
+    gateway& app, const http::request& request, std::string key_hash);
 
 } // namespace coursegate::web_gateway

@@ -13,10 +13,10 @@ namespace coursegate::web_gateway {
 namespace {
 
 // Compares with all tokens, in constant time. An installation may have given one token to several daemons.
-std::vector<std::string> daemons_with_token(const gateway& g, const std::string& bearer)
+std::vector<std::string> daemons_with_token(const gateway& app, const std::string& bearer)
 {
     std::vector<std::string> out;
-    for (const auto& entry : g.daemons)
+    for (const auto& entry : app.daemons)
         if (base::equal_in_constant_time(bearer, entry.token.expose()))
             out.push_back(entry.daemon);
     return out;
@@ -60,13 +60,14 @@ std::optional<declared_call> find_declared_call(
     return std::nullopt;
 }
 
-bool may_act_for_user(const gateway& g, const slices::slice& daemon, const authenticated_user& person)
+bool may_act_for_user(const gateway& app, const slices::slice& daemon, const authenticated_user& person)
 {
     switch (daemon.acts_for) {
     case slices::represented::telegram_users:
         return person.has_telegram;
     case slices::represented::canary:
-        return !g.canary_student.empty() && base::to_lower(person.email) == base::to_lower(g.canary_student);
+        return !app.canary_student.empty() &&
+               base::to_lower(person.email) == base::to_lower(app.canary_student);
     case slices::represented::nobody:
         break;
     }
@@ -81,9 +82,9 @@ request_error daemon_forbidden_error(std::string why)
 } // namespace
 
 async::task<std::optional<key_caller>> find_daemon_caller(
-    gateway& g, const http::request& request, const std::string& bearer)
+    gateway& app, const http::request& request, const std::string& bearer)
 {
-    const auto daemons = daemons_with_token(g, bearer);
+    const auto daemons = daemons_with_token(app, bearer);
     if (daemons.empty())
         co_return std::nullopt;
     const auto declared = find_declared_call(daemons, request);
@@ -105,14 +106,14 @@ async::task<std::optional<key_caller>> find_daemon_caller(
     const auto id = base::parse_uuid(*actor);
     std::optional<authenticated_user> person;
     if (id.has_value()) {
-        const auto slot = co_await g.user_limits.key_lookups.acquire(base::to_string(*id));
+        const auto slot = co_await app.user_limits.key_lookups.acquire(base::to_string(*id));
         person =
-            co_await g.db.read_once([&](db::transaction& tx) { return find_authenticated_user(tx, *id); });
+            co_await app.db.read_once([&](db::transaction& tx) { return find_authenticated_user(tx, *id); });
     }
     if (!person)
         throw request_error(
             error_kind::unauthorized, slug::unauthorized, "X-Actor must be the ID of an existing user.");
-    if (!may_act_for_user(g, *declared->by, *person))
+    if (!may_act_for_user(app, *declared->by, *person))
         throw daemon_forbidden_error("This service cannot act on behalf of this user.");
     if (declared->as == slices::acting_as::student)
         person->clear_permissions();

@@ -10,6 +10,6 @@ namespace coursegate::web_gateway {
 // daemon does not declare, unauthorized if X-Actor names no account. `request` needs method, path, path parameters and
 // headers, and no body.
 async::task<std::optional<key_caller>> find_daemon_caller(
-    gateway& g, const http::request& request, const std::string& bearer);
+    gateway& app, const http::request& request, const std::string& bearer);
 
 } // namespace coursegate::web_gateway

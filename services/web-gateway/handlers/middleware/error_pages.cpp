@@ -46,24 +46,24 @@ std::vector<std::int64_t> teams_lacking_permission(const http::request& request,
 }
 
 async::task<http::response> error_page_with_contacts(
-    gateway& g, const http::request& request, const visitor& who, int status)
+    gateway& app, const http::request& request, const visitor& who, int status)
 {
     const bool is_staff = rights_of(who, right::member).is_staff();
     auto courses = teams_lacking_permission(request, who);
     // A handler returns 404 for a course that the visitor may not see. A member knows that the course exists.
     const bool is_forbidden =
         status == 403 || (!courses.empty() && request.path_parameters.contains("course_id"));
-    auto data = error_layout_data(g, request, who);
+    auto data = error_layout_data(app, request, who);
     data["is_forbidden"] = is_forbidden;
     data["in_team"] = !who.teams.empty();
     if (is_forbidden && !courses.empty() && who.route_needs != right::owner)
-        data["lacking"] = permissions_summary(page_translator(g.pages, who), {who.route_needs});
-    data["heading"] = g.pages.text(
+        data["lacking"] = permissions_summary(page_translator(app.pages, who), {who.route_needs});
+    data["heading"] = app.pages.text(
         who.language, is_forbidden ? say("You do not have access to this page") : say("Page not found"));
-    for (const auto& entry : g.navigation)
+    for (const auto& entry : app.navigation)
         if (is_forbidden && request.path == entry.path)
-            data["heading"] = g.pages.text(who.language, say("You do not have access to “{section}”"),
-                {{"section", g.pages.text(who.language, entry.title)}});
+            data["heading"] = app.pages.text(who.language, say("You do not have access to “{section}”"),
+                {{"section", app.pages.text(who.language, entry.title)}});
     if (courses.empty())
         for (const auto& team : who.teams)
             courses.push_back(team.first);
@@ -72,33 +72,34 @@ async::task<http::response> error_page_with_contacts(
         challenge_for_admin_area(who.auth, false) == auth_challenge::none)
     {
         data["to_ask"] =
-            co_await g.db.snapshot([&](db::transaction& tx) { return access_contacts_json(tx, courses); });
+            co_await app.db.snapshot([&](db::transaction& tx) { return access_contacts_json(tx, courses); });
     }
-    co_return g.pages.render("access_denied", data, reader_of(who), status);
+    co_return app.pages.render("access_denied", data, reader_of(who), status);
 }
 
 } // namespace
 
-nlohmann::json error_layout_data(const gateway& g, const http::request& request, const visitor& who)
+nlohmann::json error_layout_data(const gateway& app, const http::request& request, const visitor& who)
 {
     const bool is_inside = has_path_prefix(request, "/admin") && rights_of(who, right::member).is_staff();
-    return is_inside ? admin_layout_data(g, who, request.path) : nlohmann::json::object();
+    return is_inside ? admin_layout_data(app, who, request.path) : nlohmann::json::object();
 }
 
 http::response render_error_page(
-    const gateway& g, const http::request& request, const visitor& who, const request_error& error)
+    const gateway& app, const http::request& request, const visitor& who, const request_error& error)
 {
-    const auto why = make_error_view(error, g.pages, who, request);
-    return g.pages.wrap_in_layout(why.page, error_layout_data(g, request, who), reader_of(who), why.status);
+    const auto why = make_error_view(error, app.pages, who, request);
+    return app.pages.wrap_in_layout(
+        why.page, error_layout_data(app, request, who), reader_of(who), why.status);
 }
 
 async::task<http::response> enrich_error_page(
-    gateway& g, const http::request& request, const visitor& who, http::response response)
+    gateway& app, const http::request& request, const visitor& who, http::response response)
 {
     if (response.status < 400 || response.status >= 500)
         co_return response;
     if (is_generic_error_page(response) && has_path_prefix(request, "/admin"))
-        co_return co_await error_page_with_contacts(g, request, who, response.status);
+        co_return co_await error_page_with_contacts(app, request, who, response.status);
     if (!is_safe_method(request) &&
         response.headers.get("Content-Type").value_or("").starts_with("text/html"))
     {
@@ -106,28 +107,28 @@ async::task<http::response> enrich_error_page(
             return site::refill_form(response.body, site::read_submitted_fields(request), who.refused_field);
         };
         response.body =
-            co_await g.user_limits.offload_if_large(request.body.size() + response.body.size(), refill);
+            co_await app.user_limits.offload_if_large(request.body.size() + response.body.size(), refill);
     }
     co_return response;
 }
 
-async::task<void> personalize_not_found_page(gateway& g, http::request& request, http::response& response)
+async::task<void> personalize_not_found_page(gateway& app, http::request& request, http::response& response)
 {
     // The Mini App and the player have no layout.
     if (!is_generic_error_page(response) || !accepts_html(request) || has_path_prefix(request, "/app") ||
         has_path_prefix(request, "/play"))
         co_return;
     try {
-        const auto who = co_await find_visitor(g, request);
+        const auto who = co_await find_visitor(app, request);
         if (!who)
             co_return;
         const user_limits::work render = [&] {
-            return enrich_error_page(g, request, *who, g.pages.error_page(404, reader_of(*who)));
+            return enrich_error_page(app, request, *who, app.pages.error_page(404, reader_of(*who)));
         };
-        response = co_await g.user_limits.run_in_share_of(base::to_string(who->user_id), render);
+        response = co_await app.user_limits.run_in_share_of(base::to_string(who->user_id), render);
     }
-    catch (const std::exception& e) {
-        request.log.warning("rendering the 404 page without the site layout", {{"detail", e.what()}});
+    catch (const std::exception& error) {
+        request.log.warning("rendering the 404 page without the site layout", {{"detail", error.what()}});
     }
 }
 

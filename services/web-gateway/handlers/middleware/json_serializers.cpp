@@ -121,23 +121,23 @@ nlohmann::json json_of(const boomstream_audit& a)
         {"started_at", json_of(a.started_at)}};
 }
 
-nlohmann::json progress_json(const access_trail& t)
+nlohmann::json progress_json(const access_trail& trail)
 {
     nlohmann::json out;
-    out["enrolled"] = t.enrollment && t.enrollment->is_student();
-    out["date_joined"] = t.enrollment ? json_of(t.enrollment->date_joined) : nlohmann::json();
-    out["left_at"] = t.enrollment ? json_of(t.enrollment->left_at) : nlohmann::json();
-    out["teaches"] = t.enrollment && t.enrollment->is_teacher;
-    const auto p = t.progress.value_or(trail_progress{});
-    out["known"] = t.progress.has_value();
+    out["enrolled"] = trail.enrollment && trail.enrollment->is_student();
+    out["date_joined"] = trail.enrollment ? json_of(trail.enrollment->date_joined) : nlohmann::json();
+    out["left_at"] = trail.enrollment ? json_of(trail.enrollment->left_at) : nlohmann::json();
+    out["teaches"] = trail.enrollment && trail.enrollment->is_teacher;
+    const auto p = trail.progress.value_or(trail_progress{});
+    out["known"] = trail.progress.has_value();
     out["passed"] = p.passed;
     out["steps_passed"] = p.steps_passed;
-    out["steps_total"] = t.progress ? p.steps_total : t.lesson.gradable_steps;
+    out["steps_total"] = trail.progress ? p.steps_total : trail.lesson.gradable_steps;
     out["missing_steps"] = nlohmann::json::array();
     for (const auto& step : p.missing) {
         out["missing_steps"].push_back({{"step_id", step.step_id}, {"position", json_of(step.position)},
-            {"state", base::name_of(task_state_of(step, t.lesson, t.now))},
-            {"link", stepik_step_url(t.lesson.id, step.position)}});
+            {"state", base::name_of(task_state_of(step, trail.lesson, trail.now))},
+            {"link", stepik_step_url(trail.lesson.id, step.position)}});
     }
     out["earliest_passed_at"] = json_of(p.earliest_passed_at);
     out["latest_passed_at"] = json_of(p.latest_passed_at);

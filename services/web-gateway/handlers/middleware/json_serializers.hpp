@@ -37,6 +37,6 @@ nlohmann::json json_of(const std::optional<provider_health>& h, const course& c)
 nlohmann::json json_of(const trail_grant& g);
 nlohmann::json json_of(const sync_estimate& e);
 nlohmann::json json_of(const boomstream_audit& a); // without its findings
-nlohmann::json progress_json(const access_trail& t);
+nlohmann::json progress_json(const access_trail& trail);
 
 } // namespace coursegate::web_gateway

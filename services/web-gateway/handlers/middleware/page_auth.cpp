@@ -78,36 +78,36 @@ struct page_audience
     }
 };
 
-async::task<http::response> authorize_and_render(gateway& g, http::request& request, const page_handler& u,
+async::task<http::response> authorize_and_render(gateway& app, http::request& request, const page_handler& u,
     const request_session& session, const page_audience& of)
 {
     if (!of.admits(session.who))
         co_return co_await enrich_error_page(
-            g, request, session.who, g.pages.error_page(403, reader_of(session.who)));
+            app, request, session.who, app.pages.error_page(403, reader_of(session.who)));
     auto load = [&] { return has_valid_csrf(request, session.who.csrf); };
-    const bool is_ours = co_await g.user_limits.parse_body(request, load);
+    const bool is_ours = co_await app.user_limits.parse_body(request, load);
     if (!is_ours)
-        co_return g.pages.wrap_in_layout(g.pages.error_content(403, reader_of(session.who)),
-            error_layout_data(g, request, session.who), reader_of(session.who), 403);
+        co_return app.pages.wrap_in_layout(app.pages.error_content(403, reader_of(session.who)),
+            error_layout_data(app, request, session.who), reader_of(session.who), 403);
     if (const auto what = of.pending_challenge(session.who); what != auth_challenge::none)
-        co_return redirect_to_reauth(g, request, session.who, reauth_required(what));
+        co_return redirect_to_reauth(app, request, session.who, reauth_required(what));
     http::response out;
     try {
-        out = co_await run_with_session(g, request, u, session);
+        out = co_await run_with_session(app, request, u, session);
     }
     catch (const reauth_required& required) {
-        out = redirect_to_reauth(g, request, session.who, required);
+        out = redirect_to_reauth(app, request, session.who, required);
     }
     catch (const request_error& error) {
-        out = render_error_page(g, request, session.who, error);
+        out = render_error_page(app, request, session.who, error);
     }
-    co_return co_await enrich_error_page(g, request, session.who, std::move(out));
+    co_return co_await enrich_error_page(app, request, session.who, std::move(out));
 }
 
 // Throws base::dependency_down.
-async::task<std::optional<visitor>> load_signed_in_visitor(gateway& g, const http::request& request)
+async::task<std::optional<visitor>> load_signed_in_visitor(gateway& app, const http::request& request)
 {
-    auto session = co_await authenticate_session(g, session_token_of(request));
+    auto session = co_await authenticate_session(app, session_token_of(request));
     if (!session || challenge_for_page(session->who.auth) != auth_challenge::none)
         co_return std::nullopt;
     session->who.path = request.path;
@@ -116,12 +116,12 @@ async::task<std::optional<visitor>> load_signed_in_visitor(gateway& g, const htt
 
 // The page sets its own Cache-Control, except for signed-in people. If the session can't be looked up, no
 // page is shown: the anonymous page would tell a buyer to sign in first.
-async::task<http::response> serve_public_page(gateway& g, http::request& request, const page_handler& u)
+async::task<http::response> serve_public_page(gateway& app, http::request& request, const page_handler& u)
 {
-    auto who = co_await load_signed_in_visitor(g, request);
+    auto who = co_await load_signed_in_visitor(app, request);
     if (who) {
         auto load = [&] { return has_valid_csrf(request, who->csrf); };
-        const bool is_ours = co_await g.user_limits.parse_body(request, load);
+        const bool is_ours = co_await app.user_limits.parse_body(request, load);
         if (!is_ours)
             who.reset();
     }
@@ -129,39 +129,40 @@ async::task<http::response> serve_public_page(gateway& g, http::request& request
         visitor anonymous;
         anonymous.language = reader_of(request).language;
         anonymous.time_zone = browser_time_zone(request);
-        const user_limits::work open_page = [&] { return u(g, request, anonymous); };
-        co_return co_await g.user_limits.run_for_anonymous(
+        const user_limits::work open_page = [&] { return u(app, request, anonymous); };
+        co_return co_await app.user_limits.run_for_anonymous(
             u.daemon(), caller_network(request), request, open_page);
     }
     add_caller_to_log(request, who->name());
-    const user_limits::work page = [&] { return u(g, request, *who); };
-    auto out = co_await g.user_limits.run_for_user(u.limit_key(base::to_string(who->user_id)), request, page);
+    const user_limits::work page = [&] { return u(app, request, *who); };
+    auto out =
+        co_await app.user_limits.run_for_user(u.limit_key(base::to_string(who->user_id)), request, page);
     out.headers.remove("Cache-Control");
     co_return out;
 }
 
 async::task<http::response> serve_page(
-    gateway& g, http::request& request, const page_handler& u, const page_audience& of)
+    gateway& app, http::request& request, const page_handler& u, const page_audience& of)
 {
     auto seen_by = reader_of(request);
     std::optional<request_session> session;
     try {
         if (of.allows_anonymous)
-            co_return co_await serve_public_page(g, request, u);
-        session = co_await authenticate_session(g, session_token_of(request));
+            co_return co_await serve_public_page(app, request, u);
+        session = co_await authenticate_session(app, session_token_of(request));
         if (!session)
             co_return redirect_to_login(request);
         session->who.route_needs = of.needs;
         session->who.path = request.path;
         seen_by = reader_of(session->who);
         add_caller_to_log(request, audit_user_name(session->who.user_id));
-        const user_limits::work page = [&] { return authorize_and_render(g, request, u, *session, of); };
-        co_return co_await g.user_limits.run_for_user(
+        const user_limits::work page = [&] { return authorize_and_render(app, request, u, *session, of); };
+        co_return co_await app.user_limits.run_for_user(
             u.limit_key(base::to_string(session->who.user_id)), request, page);
     }
     catch (const request_error& error) {
-        const auto why = make_error_view(error, g.pages, seen_by);
-        co_return g.pages.wrap_in_layout(why.page, {}, seen_by, why.status);
+        const auto why = make_error_view(error, app.pages, seen_by);
+        co_return app.pages.wrap_in_layout(why.page, {}, seen_by, why.status);
     }
     catch (const base::dependency_down& e) {
         request.log.warning("page request failed: dependency unavailable", {{"detail", e.what()}});
@@ -169,15 +170,15 @@ async::task<http::response> serve_page(
     catch (const async::busy& e) {
         request.log.warning("page request failed: dependency overloaded", {{"detail", e.what()}});
     }
-    auto away = g.pages.error_page(503, seen_by);
+    auto away = app.pages.error_page(503, seen_by);
     away.headers.set("Retry-After", "5");
     co_return away;
 }
 
 async::task<std::optional<body_sender>> find_page_sender(
-    gateway& g, http::request& request, const page_handler& u, const page_audience& of)
+    gateway& app, http::request& request, const page_handler& u, const page_audience& of)
 {
-    auto session = co_await authenticate_session(g, session_token_of(request));
+    auto session = co_await authenticate_session(app, session_token_of(request));
     if (!session)
         co_return std::nullopt;
     auto& who = session->who;
@@ -186,15 +187,15 @@ async::task<std::optional<body_sender>> find_page_sender(
     body_sender out;
     try {
         if (!of.admits(who))
-            out.refusal = g.pages.error_page(403, reader_of(who));
+            out.refusal = app.pages.error_page(403, reader_of(who));
         else if (const auto what = of.pending_challenge(who); what != auth_challenge::none)
             out.refusal = redirect_to_reauth(
-                g, request, who, reauth_required(what, std::string(default_redirect_path)));
+                app, request, who, reauth_required(what, std::string(default_redirect_path)));
         else
-            out = co_await check_upload(g, request, who, u);
+            out = co_await check_upload(app, request, who, u);
     }
     catch (const request_error& error) {
-        out.refusal = render_error_page(g, request, who, error);
+        out.refusal = render_error_page(app, request, who, error);
     }
     if (out.refusal)
         add_caller_to_log(request, audit_user_name(who.user_id));
@@ -202,43 +203,44 @@ async::task<std::optional<body_sender>> find_page_sender(
     co_return out;
 }
 
-guarded_handler make_page_handler(gateway& g, page_audience of, page_handler u)
+guarded_handler make_page_handler(gateway& app, page_audience of, page_handler u)
 {
-    const auto serve = [&g, u, of](http::request& request) -> async::task<http::response> {
-        auto out = co_await serve_page(g, request, u, of);
+    const auto serve = [&app, u, of](http::request& request) -> async::task<http::response> {
+        auto out = co_await serve_page(app, request, u, of);
         if (!of.allows_anonymous || !out.headers.has("Cache-Control"))
             out.headers.set("Cache-Control", "no-store");
         co_return out;
     };
-    return {serve, [&g, u, of](http::request& request) { return find_page_sender(g, request, u, of); }};
+    return {serve, [&app, u, of](http::request& request) { return find_page_sender(app, request, u, of); }};
 }
 
 } // namespace
 
-guarded_handler with_role_auth(gateway& g, std::vector<std::string_view> roles, page_handler u, right needed)
+guarded_handler with_role_auth(
+    gateway& app, std::vector<std::string_view> roles, page_handler u, right needed)
 {
-    return make_page_handler(g, {std::move(roles), false, false, needed}, u);
+    return make_page_handler(app, {std::move(roles), false, false, needed}, u);
 }
 
-guarded_handler with_session_auth(gateway& g, page_handler u)
+guarded_handler with_session_auth(gateway& app, page_handler u)
 {
-    return make_page_handler(g, {}, u);
+    return make_page_handler(app, {}, u);
 }
 
-guarded_handler with_optional_auth(gateway& g, page_handler u)
+guarded_handler with_optional_auth(gateway& app, page_handler u)
 {
-    return make_page_handler(g, {{}, false, true}, u);
+    return make_page_handler(app, {{}, false, true}, u);
 }
 
-guarded_handler with_first_factor_auth(gateway& g, page_handler u)
+guarded_handler with_first_factor_auth(gateway& app, page_handler u)
 {
-    return make_page_handler(g, {{}, true}, u);
+    return make_page_handler(app, {{}, true}, u);
 }
 
-async::task<std::optional<visitor>> find_visitor(gateway& g, http::request& request)
+async::task<std::optional<visitor>> find_visitor(gateway& app, http::request& request)
 {
     try {
-        co_return co_await load_signed_in_visitor(g, request);
+        co_return co_await load_signed_in_visitor(app, request);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");

@@ -25,12 +25,12 @@ const std::string& compressed_asset(const std::string& name, const std::string& 
 
 } // namespace
 
-async::task<http::response> asset_route(gateway& g, http::request& request)
+async::task<http::response> asset_route(gateway& app, http::request& request)
 {
     const auto& name = request.path_parameters.at("file");
-    auto found = g.pages.find_asset(name);
+    auto found = app.pages.find_asset(name);
     if (!found)
-        co_return g.pages.error_page(404, reader_of(request));
+        co_return app.pages.error_page(404, reader_of(request));
     found->headers.set("Vary", "Accept-Encoding");
     const auto encodings = request.headers.get("Accept-Encoding");
     if (http::accepts_gzip(encodings.value_or(""))) {
@@ -51,12 +51,12 @@ http::response gzip_if_accepted(const http::request& request, http::response res
     return response;
 }
 
-async::task<http::response> api_description_route(gateway& g, http::request&)
+async::task<http::response> api_description_route(gateway& app, http::request&)
 {
-    co_return http::response::redirect(g.pages.asset_path("openapi.yaml"));
+    co_return http::response::redirect(app.pages.asset_path("openapi.yaml"));
 }
 
-async::task<http::response> language_route(gateway& g, http::request& request)
+async::task<http::response> language_route(gateway& app, http::request& request)
 {
     std::string chosen;
     std::string back;
@@ -68,10 +68,10 @@ async::task<http::response> language_route(gateway& g, http::request& request)
     catch (const request_error&) { // none of our pages sends such a form
     }
     if (std::find(languages.begin(), languages.end(), chosen) == languages.end())
-        co_return g.pages.error_page(404, reader_of(request));
+        co_return app.pages.error_page(404, reader_of(request));
     auto out = http::response::redirect(safe_local_path(std::move(back)));
     // The cookie holds no secret, so it is also set where the site has no TLS.
-    const bool has_tls = g.urls.site.starts_with("https://");
+    const bool has_tls = app.urls.site.starts_with("https://");
     out.headers.set("Set-Cookie", "lang=" + chosen + "; Path=/; Max-Age=31536000; HttpOnly; SameSite=Lax" +
                                       (has_tls ? "; Secure" : ""));
     out.headers.set("Cache-Control", "no-store");
@@ -111,8 +111,8 @@ void render_server_error(const pages& site, const http::request& request, http::
                 page.headers.set(name, *value);
         response = std::move(page);
     }
-    catch (const std::exception& e) {
-        request.log.error("could not render the error page", {{"detail", e.what()}});
+    catch (const std::exception& error) {
+        request.log.error("could not render the error page", {{"detail", error.what()}});
     }
 }
 

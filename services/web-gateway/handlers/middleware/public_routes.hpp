@@ -9,11 +9,11 @@
 namespace coursegate::web_gateway {
 
 // GET /assets/{file}
-async::task<http::response> asset_route(gateway& g, http::request& request);
+async::task<http::response> asset_route(gateway& app, http::request& request);
 // GET /openapi.yaml: the merged API description of all daemons.
-async::task<http::response> api_description_route(gateway& g, http::request& request);
+async::task<http::response> api_description_route(gateway& app, http::request& request);
 // POST /language: stores an anonymous visitor's choice in the cookie `lang`.
-async::task<http::response> language_route(gateway& g, http::request& request);
+async::task<http::response> language_route(gateway& app, http::request& request);
 
 // Compresses `response` with gzip if the browser accepts it: the list of a course's lessons gets eight times
 // smaller. Do not use it for a response that echoes request input beside a secret: an eavesdropper could

@@ -16,16 +16,16 @@ namespace {
 constexpr std::chrono::milliseconds refused_file_delay{250};
 
 // Our pages show large forms only to people who are signed in, so a browser's session has ended meanwhile.
-http::response body_too_large_response(const gateway& g, const http::request& request)
+http::response body_too_large_response(const gateway& app, const http::request& request)
 {
     if (accepts_html(request)) {
         const auto seen_by = reader_of(request);
-        const auto part = g.pages.message_page(
-            g.pages.text(seen_by.language, say("Your session has expired")),
-            g.pages.text(seen_by.language,
+        const auto part = app.pages.message_page(
+            app.pages.text(seen_by.language, say("Your session has expired")),
+            app.pages.text(seen_by.language,
                 say("Your changes were not saved. Go back and copy your text, then sign in and submit it again.")),
             "/login", seen_by);
-        return g.pages.wrap_in_layout(part, {}, seen_by, 413);
+        return app.pages.wrap_in_layout(part, {}, seen_by, 413);
     }
     auto out = http::response::error(413, "body_too_large",
         "Request body too large. The limit is 4 KB without a valid API key, token, or session.");
@@ -33,18 +33,18 @@ http::response body_too_large_response(const gateway& g, const http::request& re
     return out;
 }
 
-http::response server_busy_response(const gateway& g, const http::request& request)
+http::response server_busy_response(const gateway& app, const http::request& request)
 {
     auto out = http::response::error(503, std::string(slug::unavailable),
         "The server is too busy to accept this request body. Nothing was changed. Try again in a few "
         "seconds.");
     out.headers.set("Retry-After", "5");
-    render_server_error(g.pages, request, out);
+    render_server_error(app.pages, request, out);
     return out;
 }
 
 async::task<http::admission> decide_admission(
-    gateway& g, const sender_lookup& find, http::request& request, std::size_t bytes)
+    gateway& app, const sender_lookup& find, http::request& request, std::size_t bytes)
 {
     http::admission out;
     try {
@@ -52,22 +52,22 @@ async::task<http::admission> decide_admission(
         if (find)
             sender = co_await find(request);
         if (sender && !sender->refusal) {
-            auto& budget = sender->is_staff ? g.user_limits.staff_bodies : g.user_limits.bodies;
+            auto& budget = sender->is_staff ? app.user_limits.staff_bodies : app.user_limits.bodies;
             out.held = co_await budget.reserve(sender->name, caller_network(request), bytes);
             co_return out;
         }
         if (sender && bytes > max_form_bytes)
             co_await async::sleep_for(refused_file_delay);
-        out.refusal = sender ? std::move(*sender->refusal) : body_too_large_response(g, request);
+        out.refusal = sender ? std::move(*sender->refusal) : body_too_large_response(app, request);
     }
     catch (const base::dependency_down& e) {
         request.log.warning(
             "could not authenticate the sender of a large request body", {{"detail", e.what()}});
-        out.refusal = server_busy_response(g, request);
+        out.refusal = server_busy_response(app, request);
     }
     catch (const async::busy& e) {
         request.log.warning("no buffer space for a large request body", {{"detail", e.what()}});
-        out.refusal = server_busy_response(g, request);
+        out.refusal = server_busy_response(app, request);
     }
     out.refusal->headers.set("Cache-Control", "no-store");
     co_return out;
@@ -75,23 +75,23 @@ async::task<http::admission> decide_admission(
 
 } // namespace
 
-http::body_check body_check_for_senders(gateway& g, sender_lookup find)
+http::body_check body_check_for_senders(gateway& app, sender_lookup find)
 {
-    return [&g, find = std::move(find)](http::request& request, std::size_t bytes) {
-        return decide_admission(g, find, request, bytes);
+    return [&app, find = std::move(find)](http::request& request, std::size_t bytes) {
+        return decide_admission(app, find, request, bytes);
     };
 }
 
 async::task<body_sender> check_upload(
-    gateway& g, http::request& request, const visitor& who, const page_handler& u)
+    gateway& app, http::request& request, const visitor& who, const page_handler& u)
 {
     body_sender out{base::to_string(who.user_id)};
     if (!u.upload_check())
         co_return out;
     http::request as_read; // the check takes nothing from the user's quota of writes
     as_read.method = "GET";
-    const user_limits::work ask = [&] { return u.upload_check()(g, request, who); };
-    auto response = co_await g.user_limits.run_for_user(u.limit_key(out.name), as_read, ask);
+    const user_limits::work ask = [&] { return u.upload_check()(app, request, who); };
+    auto response = co_await app.user_limits.run_for_user(u.limit_key(out.name), as_read, ask);
     if (response.status != 204)
         out.refusal = std::move(response);
     co_return out;

@@ -33,7 +33,7 @@ visitor visitor_of(authenticated_user p)
     return out;
 }
 
-request_session to_request_session(const gateway& g, active_session s, const std::string& token)
+request_session to_request_session(const gateway& app, active_session s, const std::string& token)
 {
     request_session out;
     out.token = token;
@@ -45,19 +45,19 @@ request_session to_request_session(const gateway& g, active_session s, const std
     out.who.auth = shown;
     // Forms of other sessions, or without a session, can't know this value, and it reveals nothing about the
     // token.
-    out.who.csrf = base::to_hex(g.keys.hmac("session_csrf", token));
+    out.who.csrf = base::to_hex(app.keys.hmac("session_csrf", token));
     return out;
 }
 
 async::task<std::optional<request_session>> authenticate_session(
-    gateway& g, std::optional<std::string> token, token_source how)
+    gateway& app, std::optional<std::string> token, token_source how)
 {
     if (!token)
         co_return std::nullopt;
-    auto found = co_await g.students.sessions.find(base::sha256(*token));
+    auto found = co_await app.students.sessions.find(base::sha256(*token));
     if (!found || !matches_token_source(how, *found))
         co_return std::nullopt;
-    co_return to_request_session(g, std::move(*found), *token);
+    co_return to_request_session(app, std::move(*found), *token);
 }
 
 bool is_safe_method(const http::request& request)
@@ -68,17 +68,17 @@ bool is_safe_method(const http::request& request)
 // After a crash between touch_session and the response, the cookie expires up to an hour before its session. The
 // first page after that hour renews both.
 async::task<http::response> run_with_session(
-    gateway& g, http::request& request, const page_handler& u, const request_session& session)
+    gateway& app, http::request& request, const page_handler& u, const request_session& session)
 {
     const bool renews = session.needs_touch && is_safe_method(request);
     if (renews) {
         const auto zone = browser_time_zone(request);
-        co_await g.db.transact([&](db::transaction& tx) {
+        co_await app.db.transact([&](db::transaction& tx) {
             touch_session(tx, session.who.session_id);
             set_time_zone_if_missing(tx, session.who.session_id, zone);
         });
     }
-    auto out = co_await u(g, request, session.who);
+    auto out = co_await u(app, request, session.who);
     if (renews)
         out.headers.add("Set-Cookie", format_set_cookie(session_cookie, session.token, session_ttl));
     co_return out;

@@ -13,19 +13,19 @@ namespace {
 // Enough bytes to tell accounts apart and to find the lines about one account.
 constexpr std::size_t logged_hmac_length = 8;
 
-std::string account_fingerprint(const gateway& g, std::string_view account)
+std::string account_fingerprint(const gateway& app, std::string_view account)
 {
     if (account.empty())
         return {};
     const auto email = input::parse_email(account);
-    const auto hmac = g.keys.hmac(
+    const auto hmac = app.keys.hmac(
         "tried_account", base::to_lower(email.value ? *email.value : input::normalize_ascii(account)));
     return base::to_hex(std::string_view(hmac).substr(0, logged_hmac_length));
 }
 
 } // namespace
 
-void log_failed_sign_in(const gateway& g, const http::request& request, std::string_view method,
+void log_failed_sign_in(const gateway& app, const http::request& request, std::string_view method,
     std::string_view outcome, std::string_view account, std::string_view detail)
 {
     metrics::get_counter("coursegate_sign_ins_total", "Website sign-in attempts, by outcome",
@@ -33,9 +33,9 @@ void log_failed_sign_in(const gateway& g, const http::request& request, std::str
         .increment();
     const auto network = http::anonymize_address(request.remote_address);
     const auto kind = network + " " + std::string(method) + " " + std::string(outcome);
-    g.failed_sign_ins->write(kind, request.log, log::level::warning, "sign-in failed",
+    app.failed_sign_ins->write(kind, request.log, log::level::warning, "sign-in failed",
         {{"method", method}, {"outcome", outcome}, {"network", network},
-            {"account", account_fingerprint(g, account)}, {"detail", detail}});
+            {"account", account_fingerprint(app, account)}, {"detail", detail}});
 }
 
 void add_caller_to_log(http::request& request, const std::string& who)

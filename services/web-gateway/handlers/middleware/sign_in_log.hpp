@@ -15,7 +15,7 @@ namespace coursegate::web_gateway {
 // "second_factor" …; `outcome`: "wrong", "must_wait", "refused", "unknown", "not_verified". Both are metric labels, so
 // never pass user input. `account`: the target, such as the email as typed or any other identifier. The line shows its
 // HMAC, which is the same for one account across all methods. `detail` must hold no secret.
-void log_failed_sign_in(const gateway& g, const http::request& request, std::string_view method,
+void log_failed_sign_in(const gateway& app, const http::request& request, std::string_view method,
     std::string_view outcome, std::string_view account = {}, std::string_view detail = {});
 
 // Adds the caller ("user/<id>", "admin-token") to all later log lines of the request, including the access

@@ -11,14 +11,14 @@
 
 namespace coursegate::web_gateway {
 
-guarded_handler with_staff_auth(gateway& g, page_handler u)
+guarded_handler with_staff_auth(gateway& app, page_handler u)
 {
-    return with_staff_auth(g, right::owner, u);
+    return with_staff_auth(app, right::owner, u);
 }
 
-guarded_handler with_staff_auth(gateway& g, right needed, page_handler u)
+guarded_handler with_staff_auth(gateway& app, right needed, page_handler u)
 {
-    return with_role_auth(g, {role::author, role::support, role::ops, role::admin}, u, needed);
+    return with_role_auth(app, {role::author, role::support, role::ops, role::admin}, u, needed);
 }
 
 staff_member staff_member_of(const visitor& who)
@@ -57,11 +57,11 @@ std::string student_page_path(const base::uuid& id)
     return "/admin/students/" + base::to_string(id);
 }
 
-http::response render_admin_page(gateway& g, const visitor& who, std::string_view here, std::string_view page,
-    nlohmann::json data, int status)
+http::response render_admin_page(gateway& app, const visitor& who, std::string_view here,
+    std::string_view page, nlohmann::json data, int status)
 {
-    data.update(admin_layout_data(g, who, here));
-    return g.pages.render(page, data, reader_of(who), status);
+    data.update(admin_layout_data(app, who, here));
+    return app.pages.render(page, data, reader_of(who), status);
 }
 
 } // namespace coursegate::web_gateway

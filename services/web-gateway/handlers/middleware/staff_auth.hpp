@@ -17,9 +17,9 @@
 namespace coursegate::web_gateway {
 
 // As with_session_auth, for people with any right of staff; 403 page for everybody else.
-guarded_handler with_staff_auth(gateway& g, page_handler u);
+guarded_handler with_staff_auth(gateway& app, page_handler u);
 // The same for a page that members of a team may use where they hold the permission `needed`.
-guarded_handler with_staff_auth(gateway& g, right needed, page_handler u);
+guarded_handler with_staff_auth(gateway& app, right needed, page_handler u);
 
 staff_member staff_member_of(const visitor& who);
 
@@ -37,7 +37,7 @@ nlohmann::json course_filter_options(
 
 // Renders templates/<page>.html in the admin area's wide layout. The navigation marks `here`, the path of a section
 // such as "/admin/problems".
-http::response render_admin_page(gateway& g, const visitor& who, std::string_view here, std::string_view page,
-    nlohmann::json data, int status = 200);
+http::response render_admin_page(gateway& app, const visitor& who, std::string_view here,
+    std::string_view page, nlohmann::json data, int status = 200);
 
 } // namespace coursegate::web_gateway

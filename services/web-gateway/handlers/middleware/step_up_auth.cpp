@@ -21,13 +21,13 @@ constexpr char awaits_sign_in =
 constexpr std::size_t max_saved_request_bytes = 2600; // encrypted and in base64, it still fits a cookie
 
 // The ciphertext is bound to the user id, so the next person who signs in with this browser can't open it.
-std::string encrypt_saved_request(const gateway& g, const visitor& who, const std::string& saved_request)
+std::string encrypt_saved_request(const gateway& app, const visitor& who, const std::string& saved_request)
 {
     const auto owner = base::to_string(who.user_id);
-    return base::to_base64(g.keys.encrypt({"cookie", resume_cookie, owner}, base::secret(saved_request)));
+    return base::to_base64(app.keys.encrypt({"cookie", resume_cookie, owner}, base::secret(saved_request)));
 }
 
-std::string decrypt_saved_request(const gateway& g, const http::request& request, const visitor& who)
+std::string decrypt_saved_request(const gateway& app, const http::request& request, const visitor& who)
 {
     const auto header = request.headers.get("Cookie");
     const auto cookie = find_cookie(header.value_or(""), resume_cookie);
@@ -35,7 +35,7 @@ std::string decrypt_saved_request(const gateway& g, const http::request& request
     if (!box.has_value())
         return {};
     const auto owner = base::to_string(who.user_id);
-    const auto saved_request = g.keys.decrypt({"cookie", resume_cookie, owner}, *box);
+    const auto saved_request = app.keys.decrypt({"cookie", resume_cookie, owner}, *box);
     return saved_request.has_value() ? saved_request->expose() : std::string();
 }
 
@@ -90,7 +90,7 @@ void require_fresh_second_factor(const visitor& who)
 }
 
 http::response redirect_to_reauth(
-    const gateway& g, const http::request& request, const visitor& who, const reauth_required& required)
+    const gateway& app, const http::request& request, const visitor& who, const reauth_required& required)
 {
     auto out = http::response::redirect(std::string(challenge_path(required.challenge)));
     auto saved_request = serialize_request(request, required.restart_path);
@@ -101,7 +101,7 @@ http::response redirect_to_reauth(
         request.target == staff_factor_setup_path && !pending_resume_path(request).empty();
     if (saved_request.size() <= max_saved_request_bytes && !is_in_progress)
         out.headers.add("Set-Cookie", format_set_cookie(resume_cookie,
-                                          encrypt_saved_request(g, who, saved_request), resume_cookie_ttl));
+                                          encrypt_saved_request(app, who, saved_request), resume_cookie_ttl));
     return out;
 }
 
@@ -111,9 +111,9 @@ std::string pending_resume_path(const http::request& request)
     return find_cookie(header.value_or(""), resume_cookie) ? resume_path : std::string();
 }
 
-async::task<http::response> resume_after_reauth_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> resume_after_reauth_page(gateway& app, http::request& request, const visitor& who)
 {
-    auto saved_request = decrypt_saved_request(g, request, who);
+    auto saved_request = decrypt_saved_request(app, request, who);
     if (saved_request.starts_with(awaits_sign_in)) {
         if (needs_fresh_sign_in(who)) // the saved request stays in its cookie for the next try
             co_return http::response::redirect("/login/reauthenticate?failed=late");
@@ -130,7 +130,7 @@ async::task<http::response> resume_after_reauth_page(gateway& g, http::request& 
         for (const auto& [name, value] : form.all())
             if (name != "csrf")
                 data["filled_in"].push_back({{"name", name}, {"value", value}});
-        out = g.pages.render("resubmit_form", data, reader_of(who));
+        out = app.pages.render("resubmit_form", data, reader_of(who));
     }
     out.headers.add("Set-Cookie", format_expired_cookie(resume_cookie));
     co_return out;

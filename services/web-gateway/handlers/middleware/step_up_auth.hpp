@@ -36,7 +36,7 @@ public:
 
 // Redirects to the page for the missing authentication step.
 http::response redirect_to_reauth(
-    const gateway& g, const http::request& request, const visitor& who, const reauth_required& required);
+    const gateway& app, const http::request& request, const visitor& who, const reauth_required& required);
 
 // Every re-authentication ends at this path.
 inline constexpr const char* resume_path = "/login/resume";
@@ -46,6 +46,7 @@ std::string pending_resume_path(const http::request& request);
 
 // GET /login/resume: redirects to the page that the person wanted, or shows a button that sends their form. If the
 // new sign-in has not happened, leads to the page that says so.
-async::task<http::response> resume_after_reauth_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> resume_after_reauth_page(
+    gateway& app, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -14,11 +14,11 @@ namespace {
 
 // Serves a program with a person's key, or a daemon that acts for a person. Throws `request_error`.
 async::task<http::response> serve_with_api_key(
-    gateway& g, http::request& request, const page_handler& u, std::optional<rate_limit_status>& left)
+    gateway& app, http::request& request, const page_handler& u, std::optional<rate_limit_status>& left)
 {
-    auto key = co_await find_key_caller(g, request);
+    auto key = co_await find_key_caller(app, request);
     if (!key) {
-        log_failed_sign_in(g, request, "api_key", "wrong", bearer_token(request).value_or(""));
+        log_failed_sign_in(app, request, "api_key", "wrong", bearer_token(request).value_or(""));
         throw request_error(error_kind::unauthorized, slug::unauthorized, "Invalid or expired API key.");
     }
     left = key->quota;
@@ -37,34 +37,35 @@ async::task<http::response> serve_with_api_key(
         who.api_key_id = key->owner.key_id;
     else
         who.through = std::move(key->daemon);
-    const user_limits::work respond = [&] { return u(g, request, who); };
-    co_return co_await g.user_limits.run_for_user(base::to_string(who.user_id), request, respond);
+    const user_limits::work respond = [&] { return u(app, request, who); };
+    co_return co_await app.user_limits.run_for_user(base::to_string(who.user_id), request, respond);
 }
 
 // As above, but a read may also use the session.
 async::task<http::response> serve_with_key_or_session(
-    gateway& g, http::request& request, const page_handler& u, std::optional<rate_limit_status>& left)
+    gateway& app, http::request& request, const page_handler& u, std::optional<rate_limit_status>& left)
 {
     if (bearer_token(request))
-        co_return co_await serve_with_api_key(g, request, u, left);
+        co_return co_await serve_with_api_key(app, request, u, left);
     if (!is_safe_method(request))
         throw request_error(error_kind::unauthorized, slug::unauthorized,
             "Write requests require an API key with the scope \"me\". A session cookie is not enough.");
-    const auto session = co_await authenticate_session(g, session_token_of(request));
+    const auto session = co_await authenticate_session(app, session_token_of(request));
     if (!session)
         throw request_error(error_kind::unauthorized, slug::unauthorized,
             "A session cookie or an API key with the scope \"me\" is required.");
     if (challenge_for_page(session->who.auth) != auth_challenge::none)
         throw request_error(error_kind::forbidden, slug::forbidden, "Two-factor authentication is required.");
     add_caller_to_log(request, audit_user_name(session->who.user_id));
-    const user_limits::work respond = [&] { return run_with_session(g, request, u, *session); };
-    co_return co_await g.user_limits.run_for_user(base::to_string(session->who.user_id), request, respond);
+    const user_limits::work respond = [&] { return run_with_session(app, request, u, *session); };
+    co_return co_await app.user_limits.run_for_user(base::to_string(session->who.user_id), request, respond);
 }
 
-async::task<http::response> serve_user_api_request(gateway& g, http::request& request, const page_handler& u)
+async::task<http::response> serve_user_api_request(
+    gateway& app, http::request& request, const page_handler& u)
 {
     const api_work work = [&](std::optional<rate_limit_status>& left) {
-        return serve_with_key_or_session(g, request, u, left);
+        return serve_with_key_or_session(app, request, u, left);
     };
     auto out = co_await run_api_call(request, work);
     if (out.status == 401 && is_safe_method(request) && !bearer_token(request))
@@ -74,10 +75,10 @@ async::task<http::response> serve_user_api_request(gateway& g, http::request& re
 
 } // namespace
 
-guarded_handler with_user_api_auth(gateway& g, page_handler u)
+guarded_handler with_user_api_auth(gateway& app, page_handler u)
 {
-    return {[&g, u](http::request& request) { return serve_user_api_request(g, request, u); },
-        api_sender_lookup(g, {api_scope::me, access_level::any_user})};
+    return {[&app, u](http::request& request) { return serve_user_api_request(app, request, u); },
+        api_sender_lookup(app, {api_scope::me, access_level::any_user})};
 }
 
 } // namespace coursegate::web_gateway

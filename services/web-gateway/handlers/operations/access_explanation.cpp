@@ -58,172 +58,173 @@ course resolve_lesson_course(
 }
 
 // Finds the lesson and its predecessor in the course, skipping vanished lessons.
-void set_trail_lesson(const std::vector<lesson>& structure, std::int64_t lesson_id, access_trail& t)
+void set_trail_lesson(const std::vector<lesson>& structure, std::int64_t lesson_id, access_trail& trail)
 {
     const auto found =
         std::find_if(structure.begin(), structure.end(), [&](const lesson& l) { return l.id == lesson_id; });
     if (found == structure.end())
         throw request_error(error_kind::not_found, slug::lesson_not_found,
             "The course has no lesson " + std::to_string(lesson_id) + ".", "lesson");
-    t.lesson = *found;
+    trail.lesson = *found;
     for (auto before = found; before != structure.begin();)
         if (--before; !before->is_removed) {
-            t.previous = *before;
+            trail.previous = *before;
             return;
         }
 }
 
-trail_health translate_health(const texts::localizer& v, bool ok, const std::vector<texts::phrase>& problems)
+trail_health translate_health(
+    const texts::localizer& localizer, bool ok, const std::vector<texts::phrase>& problems)
 {
     trail_health out;
     out.ok = ok;
     for (const auto& p : problems) {
-        auto& sentence = out.problems.emplace_back(translate(v, p));
+        auto& sentence = out.problems.emplace_back(translate(localizer, p));
         // The provider's own words are in English, and `coursegate-ctl` has no other way to show them.
         if (const auto raw = p.values.find("response");
-            raw != p.values.end() && !raw->second.empty() && v.language() == "en")
+            raw != p.values.end() && !raw->second.empty() && localizer.language() == "en")
             sentence += " (" + raw->second + ")";
     }
     return out;
 }
 
 // `to_staff` localizes the problems of the course's connections.
-void load_access_facts(db::transaction& tx, const texts::localizer& to_staff, access_trail& t)
+void load_access_facts(db::transaction& tx, const texts::localizer& to_staff, access_trail& trail)
 {
-    const auto media = load_media_catalog(tx, t.course);
-    require_structure(tx, media, t.course, "course");
-    set_trail_lesson(media.structure, t.lesson.id, t);
-    t.rule = rule_for(t.lesson, load_access_rules(tx, t.course.id));
-    std::copy_if(media.existing.begin(), media.existing.end(), std::back_inserter(t.media),
-        [&](const media_part& m) { return m.lesson_id == t.lesson.id; });
-    if (t.student.user_id && !stepik_id_applies_to_course(tx, *t.student.user_id, t.course.id))
-        t.student.stepik_user_id.reset(); // an unverified Stepik ID that does not apply in this course
-    if (t.student.stepik_user_id) {
-        t.enrollment = enrollment_of(tx, t.course.id, *t.student.stepik_user_id);
-        t.progress = progress_of(tx, t.course.id, *t.student.stepik_user_id, t.lesson.id);
+    const auto media = load_media_catalog(tx, trail.course);
+    require_structure(tx, media, trail.course, "course");
+    set_trail_lesson(media.structure, trail.lesson.id, trail);
+    trail.rule = rule_for(trail.lesson, load_access_rules(tx, trail.course.id));
+    std::copy_if(media.existing.begin(), media.existing.end(), std::back_inserter(trail.media),
+        [&](const media_part& m) { return m.lesson_id == trail.lesson.id; });
+    if (trail.student.user_id && !stepik_id_applies_to_course(tx, *trail.student.user_id, trail.course.id))
+        trail.student.stepik_user_id.reset(); // an unverified Stepik ID that does not apply in this course
+    if (trail.student.stepik_user_id) {
+        trail.enrollment = enrollment_of(tx, trail.course.id, *trail.student.stepik_user_id);
+        trail.progress = progress_of(tx, trail.course.id, *trail.student.stepik_user_id, trail.lesson.id);
     }
-    if (t.student.user_id) {
-        t.decision = find_access_decision(tx, *t.student.user_id, t.course.id, t.lesson.id);
-        t.grants = grants_of_lesson(tx, *t.student.user_id, t.course.id, t.lesson.id);
-        mark_device_limit_reached(tx, *t.student.user_id, t.course.id, {&t.grants});
+    if (trail.student.user_id) {
+        trail.decision = find_access_decision(tx, *trail.student.user_id, trail.course.id, trail.lesson.id);
+        trail.grants = grants_of_lesson(tx, *trail.student.user_id, trail.course.id, trail.lesson.id);
+        mark_device_limit_reached(tx, *trail.student.user_id, trail.course.id, {&trail.grants});
     }
-    evaluate_lesson_access(tx, t);
-    if (const auto h = health_of_course(tx, t.course.id))
-        t.reading = translate_health(to_staff, h->ok, h->problems);
-    if (const auto h = provider_health_of(tx, t.course.id))
-        t.provider = translate_health(to_staff, h->ok, h->problems);
+    evaluate_lesson_access(tx, trail);
+    if (const auto h = health_of_course(tx, trail.course.id))
+        trail.reading = translate_health(to_staff, h->ok, h->problems);
+    if (const auto h = provider_health_of(tx, trail.course.id))
+        trail.provider = translate_health(to_staff, h->ok, h->problems);
     if (const auto pause = find_write_pause(tx)) {
-        t.provider = t.provider ? t.provider : trail_health();
-        t.provider->is_paused = true;
-        t.provider->problems.push_back(
+        trail.provider = trail.provider ? trail.provider : trail_health();
+        trail.provider->is_paused = true;
+        trail.provider->problems.push_back(
             to_staff.text(texts::say("Boomstream updates were paused by {who} ({when}): {why}"),
                 {{"when", to_staff.format_time(pause->since)}, {"who", pause->by}, {"why", pause->reason}}));
     }
-    t.events = recent_student_events(
-        tx, t.course.id, t.lesson.id, t.student.stepik_user_id, t.student.user_id, max_events);
+    trail.events = recent_student_events(tx, trail.course.id, trail.lesson.id, trail.student.stepik_user_id,
+        trail.student.user_id, max_events);
 }
 
-nlohmann::json trail_json(const access_trail& t)
+nlohmann::json trail_json(const access_trail& trail)
 {
     nlohmann::json out;
-    out["rule"] = json_of(t.rule);
-    out["progress"] = progress_json(t);
+    out["rule"] = json_of(trail.rule);
+    out["progress"] = progress_json(trail);
     nlohmann::json stepik;
-    stepik["last_viewed"] = t.enrollment ? json_of(t.enrollment->last_viewed) : nlohmann::json();
-    stepik["last_read_at"] = t.enrollment ? json_of(t.enrollment->last_read_at) : nlohmann::json();
+    stepik["last_viewed"] = trail.enrollment ? json_of(trail.enrollment->last_viewed) : nlohmann::json();
+    stepik["last_read_at"] = trail.enrollment ? json_of(trail.enrollment->last_read_at) : nlohmann::json();
     out["stepik"] = std::move(stepik);
     out["media"] = nlohmann::json::array();
-    for (const auto& m : t.media) {
+    for (const auto& m : trail.media) {
         auto entry = json_of(m);
-        entry["subscription_code"] = json_of(subscription_of(t, m));
+        entry["subscription_code"] = json_of(subscription_of(trail, m));
         out["media"].push_back(std::move(entry));
     }
-    out["opens_on"] = json_of(unlock_date(t));
-    out["unlock_not_before"] = json_of(t.current_verdict.not_before);
-    out["access_until"] = json_of(t.current_verdict.ends_at);
+    out["opens_on"] = json_of(unlock_date(trail));
+    out["unlock_not_before"] = json_of(trail.current_verdict.not_before);
+    out["access_until"] = json_of(trail.current_verdict.ends_at);
     out["entitlement"] = nullptr;
-    if (t.entitlement)
-        out["entitlement"] = {{"slice", t.entitlement->slice}, {"source", t.entitlement->source},
-            {"cause", t.entitlement->cause}, {"since", json_of(std::optional(t.entitlement->since))},
-            {"until", json_of(t.entitlement->until)}};
-    if (t.decision) {
+    if (trail.entitlement)
+        out["entitlement"] = {{"slice", trail.entitlement->slice}, {"source", trail.entitlement->source},
+            {"cause", trail.entitlement->cause}, {"since", json_of(std::optional(trail.entitlement->since))},
+            {"until", json_of(trail.entitlement->until)}};
+    if (trail.decision) {
         nlohmann::json decision;
-        decision["open"] = t.decision->open;
-        decision["reason"] = t.decision->reason;
-        decision["detail"] = describe_decision(t, *t.decision);
-        decision["by"] = json_of(t.decision->by);
-        decision["staff_reason"] = json_of(t.decision->because);
-        decision["message_to_student"] = json_of(t.decision->message_to_student);
-        decision["decided_at"] = json_of(t.decision->decided_at);
+        decision["open"] = trail.decision->open;
+        decision["reason"] = trail.decision->reason;
+        decision["detail"] = describe_decision(trail, *trail.decision);
+        decision["by"] = json_of(trail.decision->by);
+        decision["staff_reason"] = json_of(trail.decision->because);
+        decision["message_to_student"] = json_of(trail.decision->message_to_student);
+        decision["decided_at"] = json_of(trail.decision->decided_at);
         out["decision"] = std::move(decision);
     }
     else
         out["decision"] = nullptr;
     out["grants"] = nlohmann::json::array();
-    for (const auto& grant : t.grants)
+    for (const auto& grant : trail.grants)
         out["grants"].push_back(json_of(grant));
     return out;
 }
 
-nlohmann::json operator_advice_json(const access_trail& t, stage s)
+nlohmann::json operator_advice_json(const access_trail& trail, stage s)
 {
     nlohmann::json out;
     out["queues"] = queues_for_stage(s);
     out["events"] = nlohmann::json::array();
-    for (const auto& e : t.events) {
+    for (const auto& e : trail.events) {
         out["events"].push_back({{"event_id", base::to_string(e.event_id)}, {"type", e.type},
             {"recorded_at", base::to_iso8601(e.recorded_at)}});
     }
-    out["course_problems"] = t.reading ? t.reading->problems : std::vector<std::string>{};
-    out["provider_problems"] = t.provider ? t.provider->problems : std::vector<std::string>{};
+    out["course_problems"] = trail.reading ? trail.reading->problems : std::vector<std::string>{};
+    out["provider_problems"] = trail.provider ? trail.provider->problems : std::vector<std::string>{};
     return out;
 }
 
-nlohmann::json explanation_json(const access_trail& t, const texts::localizer& tr,
+nlohmann::json explanation_json(const access_trail& trail, const texts::localizer& tr,
     const reader& student_reads, const std::string& link_stepik)
 {
-    const auto s = stage_of(t);
+    const auto s = stage_of(trail);
     nlohmann::json out;
     nlohmann::json student;
     const auto day = [&](base::time_point at) {
         return format_iso_date(at, student_reads);
     }; // as on the student's pages
-    const auto explanation = explain_access(tr, t, s, day, link_stepik);
+    const auto explanation = explain_access(tr, trail, s, day, link_stepik);
     student["sentence"] = explanation.sentence;
     student["action"] = explanation.action;
     student["link"] = json_of(explanation.link);
     student["language"] = tr.language();
 
     nlohmann::json who;
-    who["user_id"] = json_of(t.student.user_id);
-    who["email"] = t.student.user_id ? nlohmann::json(t.student.email) : nlohmann::json();
-    who["stepik_user_id"] = json_of(t.student.stepik_user_id);
+    who["user_id"] = json_of(trail.student.user_id);
+    who["email"] = trail.student.user_id ? nlohmann::json(trail.student.email) : nlohmann::json();
+    who["stepik_user_id"] = json_of(trail.student.stepik_user_id);
 
     nlohmann::json course;
-    course["course_id"] = t.course.id;
-    course["title"] = t.course.title;
-    course["state"] = json_of(t.course.state);
+    course["course_id"] = trail.course.id;
+    course["title"] = trail.course.title;
+    course["state"] = json_of(trail.course.state);
 
-    auto lesson = json_of(t.lesson);
-    lesson["module_title"] = t.lesson.module_title;
+    auto lesson = json_of(trail.lesson);
+    lesson["module_title"] = trail.lesson.module_title;
 
-    out["sentence"] = explain_access_to_staff(tr, t, s);
+    out["sentence"] = explain_access_to_staff(tr, trail, s);
     out["open"] = s == stage::open;
     out["stage"] = to_string(s);
     out["user"] = std::move(who);
     out["course"] = std::move(course);
     out["lesson"] = std::move(lesson);
-    out["trail"] = trail_json(t);
+    out["trail"] = trail_json(trail);
     out["student"] = std::move(student);
-    out["ops"] = operator_advice_json(t, s);
+    out["ops"] = operator_advice_json(trail, s);
     return out;
 }
 
 } // namespace
 
-async::task<http::response> explain_access_route(gateway& g, api_call& c)
+async::task<http::response> explain_access_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     const auto who = query.text("user");
     const auto stepik_user_id = query.id("stepik_user");
     const auto course_id = query.id("course");
@@ -237,11 +238,11 @@ async::task<http::response> explain_access_route(gateway& g, api_call& c)
             error_kind::invalid, slug::missing_field, "Specify user (ID or email) or stepik_user.", "user");
 
     reader student_reads;
-    const auto t = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto t = co_await app.db.snapshot([&](db::transaction& tx) {
         access_trail out;
         out.now = base::now();
         out.lesson.id = lesson_id;
-        const auto scope = scope_of(c.staff);
+        const auto scope = scope_of(call.staff);
         const auto known =
             stepik_user_id ? find_user_by_stepik_id(tx, *stepik_user_id) : std::optional<user>();
         if (who)
@@ -250,16 +251,16 @@ async::task<http::response> explain_access_route(gateway& g, api_call& c)
             out.student = to_trail_student(*known);
         else
             out.student.stepik_user_id = stepik_user_id;
-        out.course = resolve_lesson_course(tx, c.staff.rights, course_id, lesson_id);
+        out.course = resolve_lesson_course(tx, call.staff.rights, course_id, lesson_id);
         load_access_facts(
-            tx, texts::localizer(g.pages.translations(), {requested_language.value_or("en")}), out);
+            tx, texts::localizer(app.pages.translations(), {requested_language.value_or("en")}), out);
         if (const auto profile = out.student.user_id ? load_profile(tx, *out.student.user_id) : std::nullopt)
             student_reads.time_zone = profile->time_zone;
         return out;
     });
-    const auto language = response_language(c.request, requested_language, t.student.locale);
-    const texts::localizer tr(g.pages.translations(), {language, student_reads.time_zone});
-    co_return http::response::json(200, explanation_json(t, tr, student_reads, g.urls.link_stepik_url()));
+    const auto language = response_language(call.request, requested_language, t.student.locale);
+    const texts::localizer tr(app.pages.translations(), {language, student_reads.time_zone});
+    co_return http::response::json(200, explanation_json(t, tr, student_reads, app.urls.link_stepik_url()));
 }
 
 } // namespace coursegate::web_gateway

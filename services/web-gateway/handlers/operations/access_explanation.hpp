@@ -6,6 +6,6 @@
 namespace coursegate::web_gateway {
 
 // GET /v1/access-explanation
-async::task<http::response> explain_access_route(gateway& g, api_call& c);
+async::task<http::response> explain_access_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

@@ -33,9 +33,9 @@ constexpr int analytics_rows_per_page = 100;
 constexpr int analytics_rows_per_chunk = 1000; // of a file
 
 async::task<void> audit_csv_export(
-    gateway& g, const actor& by, std::int64_t course_id, const std::string& table)
+    gateway& app, const actor& by, std::int64_t course_id, const std::string& table)
 {
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         audit_download(tx, by, "course.download", "course/" + std::to_string(course_id), {{"table", table}});
     });
 }
@@ -247,7 +247,7 @@ std::string format_optional_time(const std::optional<base::time_point>& t, const
 
 } // namespace
 
-async::task<http::response> analytics_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> analytics_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const auto course_id = query.id("course");
@@ -255,10 +255,10 @@ async::task<http::response> analytics_page(gateway& g, http::request& request, c
     query.reject_unread_fields();
     if (course_id)
         require_can_view(who, *course_id);
-    const analytics_builder builder(g.pages, who);
+    const analytics_builder builder(app.pages, who);
     const site::report_period period(days, builder.now(), builder.seen_by);
     const auto may = rights_of(who);
-    const auto found = co_await g.db.snapshot(
+    const auto found = co_await app.db.snapshot(
         [&](db::transaction& tx) { return load_analytics_view(tx, may, course_id, period); });
     auto data = nlohmann::json::object();
     if (found.chosen) {
@@ -269,7 +269,7 @@ async::task<http::response> analytics_page(gateway& g, http::request& request, c
         data["drop_off"] = drop_off_json(builder, id, found.stats.lessons, found.furthest);
         if (may.sees_all)
             data["latency"] =
-                unlock_latency_json(g.pages, builder, period, found.latency, found.previous_latency);
+                unlock_latency_json(app.pages, builder, period, found.latency, found.previous_latency);
         data["unlocks"] = builder.unlocks_chart_json(id, period, found.unlocks, found.previous_unlocks);
         data["may_message"] = may.can_edit(id);
     }
@@ -278,10 +278,10 @@ async::task<http::response> analytics_page(gateway& g, http::request& request, c
     data["courses"] =
         course_filter_options(found.courses, found.chosen ? std::optional(found.chosen->id) : std::nullopt);
     data["several"] = found.courses.size() > 1;
-    co_return render_admin_page(g, who, analytics_path, "analytics", std::move(data));
+    co_return render_admin_page(app, who, analytics_path, "analytics", std::move(data));
 }
 
-async::task<http::response> analytics_csv(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> analytics_csv(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const auto course_id = query.required_id("course");
@@ -289,11 +289,11 @@ async::task<http::response> analytics_csv(gateway& g, http::request& request, co
     const auto day_count = site::read_period_days(query);
     query.reject_unread_fields();
     require_can_view(who, course_id);
-    const analytics_builder builder(g.pages, who);
+    const analytics_builder builder(app.pages, who);
     const auto days = recent_day_starts(base::now(), day_count, builder.seen_by);
     course_stats stats;
     std::vector<int> unlocks;
-    co_await g.db.snapshot([&](db::transaction& tx) {
+    co_await app.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
         if (table == "days")
             unlocks = count_unlocks(tx, course_id, days);
@@ -317,18 +317,18 @@ async::task<http::response> analytics_csv(gateway& g, http::request& request, co
                 l.is_unwatched() ? builder.unwatched_text(l) : ""});
     }
     const auto by = who.as_actor(request);
-    co_await audit_csv_export(g, by, course_id, table);
+    co_await audit_csv_export(app, by, course_id, table);
     co_return csv_response("course-" + std::to_string(course_id) + "-" + table + ".csv", std::move(out));
 }
 
-async::task<http::response> segment_students_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> segment_students_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto params = parse_segment_params(request, who);
-    const analytics_builder builder(g.pages, who);
+    const analytics_builder builder(app.pages, who);
     std::vector<lesson> lessons;
     course of;
     nlohmann::json actions;
-    auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+    auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         if (const auto terms = segment_audience(params); !terms.empty())
             actions = site::audience_actions(tx, who, terms, params.course_id);
         of = require_course(tx, params.course_id, "course");
@@ -362,14 +362,14 @@ async::task<http::response> segment_students_page(gateway& g, http::request& req
     if (more)
         data["further"] = std::string(analytics_path) + "/students" + segment_query_string(params) +
                           "&after=" + std::to_string(found.back().stepik_user_id);
-    co_return render_admin_page(g, who, analytics_path, "analytics_students", std::move(data));
+    co_return render_admin_page(app, who, analytics_path, "analytics_students", std::move(data));
 }
 
-async::task<http::response> segment_students_csv(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> segment_students_csv(gateway& app, http::request& request, const visitor& who)
 {
     const auto params = parse_segment_params(request, who);
     site::require_can_export(who, right::students, {params.course_id});
-    const analytics_builder builder(g.pages, who);
+    const analytics_builder builder(app.pages, who);
     const bool of_lesson = params.segment == student_segment::passed;
     const csv_writer csv(builder.seen_by.language);
     std::vector<std::string> head{builder.text(say("Stepik ID")), builder.text(say("Email")),
@@ -378,8 +378,8 @@ async::task<http::response> segment_students_csv(gateway& g, http::request& requ
         head.push_back(builder.text(say("Date passed (at the latest)")));
 
     auto at = std::make_shared<segment_params>(params);
-    auto more = [&g, at, csv, of_lesson, seen_by = builder.seen_by]() -> async::task<csv_chunk> {
-        const auto rows = co_await g.db.transact([&](db::transaction& tx) {
+    auto more = [&app, at, csv, of_lesson, seen_by = builder.seen_by]() -> async::task<csv_chunk> {
+        const auto rows = co_await app.db.transact([&](db::transaction& tx) {
             return list_segment_students(
                 tx, at->course_id, at->segment, at->lesson_id, at->after, analytics_rows_per_chunk);
         });
@@ -397,20 +397,20 @@ async::task<http::response> segment_students_csv(gateway& g, http::request& requ
         co_return out;
     };
     const auto by = who.as_actor(request);
-    co_await audit_csv_export(g, by, params.course_id, params.show);
+    co_await audit_csv_export(app, by, params.course_id, params.show);
     co_return csv_stream("course-" + std::to_string(params.course_id) + "-" + params.show + ".csv",
         csv.format_row(head), more);
 }
 
-async::task<http::response> analytics_route(gateway& g, api_call& c)
+async::task<http::response> analytics_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    query_reader query(c.request);
+    const auto course_id = path_id(call.request, "course_id");
+    query_reader query(call.request);
     query.reject_unread_fields();
     const reader in_utc;
     const auto days = recent_day_starts(base::now(), site::default_period_days, in_utc);
     std::vector<int> unlocks;
-    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         unlocks = count_unlocks(tx, course_id, days);
         return load_course_stats(tx, course_id);
@@ -436,10 +436,10 @@ async::task<http::response> analytics_route(gateway& g, api_call& c)
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> segment_students_route(gateway& g, api_call& c)
+async::task<http::response> segment_students_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    query_reader query(c.request);
+    const auto course_id = path_id(call.request, "course_id");
+    query_reader query(call.request);
     const auto which =
         site::validate_choice<student_segment>(query.text("show").value_or("enrolled"), "show");
     const auto lesson_id =
@@ -447,12 +447,12 @@ async::task<http::response> segment_students_route(gateway& g, api_call& c)
     const auto after = query.id("cursor"); // the last Stepik id
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         return list_segment_students(tx, course_id, which, lesson_id, after, limit + 1);
     });
     const std::string table = which == student_segment::passed ? "passed" : "students";
-    co_await audit_csv_export(g, c.by, course_id, table);
+    co_await audit_csv_export(app, call.by, course_id, table);
     co_return http::response::json(
         200, list_response("students", found, limit, &segment_student::stepik_user_id));
 }

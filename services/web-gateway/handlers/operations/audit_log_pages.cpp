@@ -158,10 +158,10 @@ nlohmann::json row_json(const audit_row& r)
 
 } // namespace
 
-async::task<http::response> audit_log_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> audit_log_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto params = parse_audit_log_params(request, who);
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     const auto may = rights_of(who);
     std::vector<course> courses;
     site::contact_links actors, targets;
@@ -175,8 +175,8 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
         targets = {tx, who, out, &audit_row::target_id};
         return out;
     };
-    const auto alone = co_await g.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
-    auto rows = co_await g.db.snapshot(body);
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
+    auto rows = co_await app.db.snapshot(body);
     const bool more = drop_extra_row(rows, audit_rows_per_page);
     nlohmann::json data;
     data["courses"] = course_filter_options(courses, params.filter.course_id);
@@ -210,34 +210,34 @@ async::task<http::response> audit_log_page(gateway& g, http::request& request, c
     data["csv"] = std::string(audit_log_path) + "/csv" + (query.empty() ? "" : "?" + query.substr(1));
     if (more)
         data["older"] = std::string(audit_log_path) + "?before=" + std::to_string(rows.back().id) + query;
-    co_return render_admin_page(g, who, audit_log_path, "audit_log", std::move(data));
+    co_return render_admin_page(app, who, audit_log_path, "audit_log", std::move(data));
 }
 
-async::task<http::response> audit_log_csv(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> audit_log_csv(gateway& app, http::request& request, const visitor& who)
 {
     const auto params = parse_audit_log_params(request, who);
     const auto by = who.as_actor(request);
     std::vector<std::int64_t> course_ids;
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         course_ids = audited_course_ids(list_visible_courses(tx, rights_of(who)));
         audit_download(tx, by, "audit_log.download", "audit_log", {{"asked", params.query_string()}});
     });
     const auto seen_by = reader_of(who);
-    const auto text = [&](std::string_view msgid) { return g.pages.text(seen_by.language, msgid); };
+    const auto text = [&](std::string_view msgid) { return app.pages.text(seen_by.language, msgid); };
     const csv_writer csv(seen_by.language);
     const auto top = csv.format_row({text(say("Date and time")), text(say("Who")), text(say("Description")),
         text(say("Action")), text(say("Target")), text(say("Reason")), text(say("IP address")),
         text(say("Old value")), text(say("New value")), text(say("Request ID")), text(say("Recorded by"))});
 
     auto at = std::make_shared<audit_log_params>(params);
-    auto more = [&g, at, csv, seen_by, course_ids]() -> async::task<csv_chunk> {
+    auto more = [&app, at, csv, seen_by, course_ids]() -> async::task<csv_chunk> {
         audit_titles titles;
-        const auto rows = co_await g.db.transact([&](db::transaction& tx) {
+        const auto rows = co_await app.db.transact([&](db::transaction& tx) {
             auto found = find_audit_rows(tx, at->filter, at->before, audit_rows_per_chunk);
             titles = load_audit_titles(tx, found, course_ids);
             return found;
         });
-        const page_translator tr(g.pages, seen_by);
+        const page_translator tr(app.pages, seen_by);
         csv_chunk out;
         for (const auto& r : rows)
             out.rows += csv.format_row(
@@ -252,9 +252,9 @@ async::task<http::response> audit_log_csv(gateway& g, http::request& request, co
     co_return csv_stream("audit-log.csv", top, more);
 }
 
-async::task<http::response> audit_log_route(gateway& g, api_call& c)
+async::task<http::response> audit_log_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     audit_filter filter;
     filter.person = query.text("person");
     filter.action = query.text("action");
@@ -266,20 +266,20 @@ async::task<http::response> audit_log_route(gateway& g, api_call& c)
     const auto before = query.id("cursor"); // the last row's
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    filter.visible_courses = c.staff.rights.viewable_courses();
-    filter.own = c.staff.name;
+    filter.visible_courses = call.staff.rights.viewable_courses();
+    filter.own = call.staff.name;
 
     auto body = [&](db::transaction& tx) {
         if (filter.course_id) {
-            require_can_view(c.staff.rights, *filter.course_id);
+            require_can_view(call.staff.rights, *filter.course_id);
             require_course(tx, *filter.course_id, "course");
         }
         return find_audit_rows(tx, filter, before, limit + 1);
     };
-    const auto alone = co_await g.user_limits.acquire_heavy_slot(caller_limit_key(c));
-    const auto rows = co_await g.db.snapshot(body);
-    co_await g.db.transact([&](db::transaction& tx) {
-        audit_download(tx, c.by, "audit_log.download", "audit_log", {{"asked", "by the API"}});
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(caller_limit_key(call));
+    const auto rows = co_await app.db.snapshot(body);
+    co_await app.db.transact([&](db::transaction& tx) {
+        audit_download(tx, call.by, "audit_log.download", "audit_log", {{"asked", "by the API"}});
     });
     const auto cursor = [](const audit_row& r) { return std::to_string(r.id); };
     co_return http::response::json(200, list_response("rows", rows, limit, row_json, cursor));

@@ -7,12 +7,12 @@
 namespace coursegate::web_gateway {
 
 // GET /admin/audit-log, /admin/audit-log/csv
-async::task<http::response> audit_log_page(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> audit_log_csv(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> audit_log_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> audit_log_csv(gateway& app, http::request& request, const visitor& who);
 
 // ---- For API clients ----
 
 // GET /v1/audit-log
-async::task<http::response> audit_log_route(gateway& g, api_call& c);
+async::task<http::response> audit_log_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

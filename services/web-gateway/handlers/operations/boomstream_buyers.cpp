@@ -102,7 +102,7 @@ nlohmann::json refusals_view(const page_translator& tr, const std::vector<unfini
 } // namespace
 
 // As import_or_ignore_buyers.
-async::task<http::response> add_devices_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> add_devices_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const auto course_id = f.id("course");
@@ -110,7 +110,7 @@ async::task<http::response> add_devices_form(gateway& g, http::request& request,
     f.reject_unread_fields();
     require_can_repair(who, course_id);
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
         const auto student = require_student(tx, scope_of(staff_member_of(who)), user_id);
         request_more_devices(tx, by, student.user.id, course_id);
@@ -118,7 +118,7 @@ async::task<http::response> add_devices_form(gateway& g, http::request& request,
     co_return http::response::redirect(std::string(health_path) + "?done=devices");
 }
 
-async::task<http::response> external_buyers_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> external_buyers_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const auto course_id = query.required_id("course");
@@ -129,13 +129,13 @@ async::task<http::response> external_buyers_page(gateway& g, http::request& requ
     std::string title;
     external_buyer_counts count;
     std::vector<unfinished_import> imports;
-    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         imports = unfinished_imports_of(tx, scope, course_id, max_imported);
         title = require_course(tx, course_id, "course").name();
         count = count_external_buyers(tx, scope, course_id);
         return external_buyers_of(tx, scope, course_id, 0, max_buyers_shown);
     });
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     nlohmann::json data;
     data["course_id"] = course_id;
     data["course_title"] = title;
@@ -175,13 +175,13 @@ async::task<http::response> external_buyers_page(gateway& g, http::request& requ
         data["rows"].push_back(std::move(one));
     }
     data["more"] = count.all > max_buyers_shown;
-    auto out = render_admin_page(g, who, health_path, "external_buyers", std::move(data));
+    auto out = render_admin_page(app, who, health_path, "external_buyers", std::move(data));
     if (is_importing)
         out.headers.set("Refresh", "2"); // shows the result without a script
     co_return out;
 }
 
-async::task<http::response> external_buyers_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> external_buyers_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const auto course_id = f.id("course");
@@ -198,7 +198,7 @@ async::task<http::response> external_buyers_form(gateway& g, http::request& requ
     f.reject_unread_fields();
     require_can_edit(who, course_id);
     const auto scope = scope_of(staff_member_of(who));
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
         import_or_ignore_buyers(tx, by, scope, course_id, d);
     });
@@ -208,16 +208,16 @@ async::task<http::response> external_buyers_form(gateway& g, http::request& requ
                              : "/external-buyers?done=import&course=" + std::to_string(course_id)));
 }
 
-async::task<http::response> list_external_buyers_route(gateway& g, api_call& c)
+async::task<http::response> list_external_buyers_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    query_reader query(c.request);
+    const auto course_id = path_id(call.request, "course_id");
+    query_reader query(call.request);
     const auto skip = query.offset();
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    const auto scope = scope_of(c.staff);
+    const auto scope = scope_of(call.staff);
     external_buyer_counts count;
-    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         count = count_external_buyers(tx, scope, course_id);
         return external_buyers_of(tx, scope, course_id, skip, limit + 1);
@@ -235,21 +235,21 @@ async::task<http::response> list_external_buyers_route(gateway& g, api_call& c)
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> buyer_decision_route(gateway& g, api_call& c)
+async::task<http::response> buyer_decision_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    body_reader body(c.request);
+    const auto course_id = path_id(call.request, "course_id");
+    body_reader body(call.request);
     buyer_decision d;
     d.action = validate_buyer_action(body.text("resolution"));
     d.buyer = body.optional_text("buyer", validate_uuid);
-    c.by.why = body.reason();
+    call.by.why = body.reason();
     body.reject_unread_fields();
-    const auto scope = scope_of(c.staff);
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    const auto scope = scope_of(call.staff);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         nlohmann::json out;
         out["requests"] = nlohmann::json::array();
-        for (const auto& t : import_or_ignore_buyers(tx, c.by, scope, course_id, d))
+        for (const auto& t : import_or_ignore_buyers(tx, call.by, scope, course_id, d))
             out["requests"].push_back({{"buyer_id", json_of(t.buyer_id)}, {"user_id", json_of(t.user_id)},
                 {"request_id", base::to_string(t.request_id)}});
         return json_response(202, out);

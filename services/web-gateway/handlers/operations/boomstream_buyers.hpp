@@ -8,16 +8,16 @@
 namespace coursegate::web_gateway {
 
 // POST /admin/problems/devices: the button beside a student on the Health page
-async::task<http::response> add_devices_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> add_devices_form(gateway& app, http::request& request, const visitor& who);
 
 // GET /admin/problems/external-buyers?course=: the external buyers, and what importing them would mean
-async::task<http::response> external_buyers_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> external_buyers_page(gateway& app, http::request& request, const visitor& who);
 // POST /admin/problems/external-buyers
-async::task<http::response> external_buyers_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> external_buyers_form(gateway& app, http::request& request, const visitor& who);
 
 // GET /v1/courses/{course_id}/external-buyers
-async::task<http::response> list_external_buyers_route(gateway& g, api_call& c);
+async::task<http::response> list_external_buyers_route(gateway& app, api_call& call);
 // POST /v1/courses/{course_id}/external-buyers/resolve
-async::task<http::response> buyer_decision_route(gateway& g, api_call& c);
+async::task<http::response> buyer_decision_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

@@ -69,7 +69,7 @@ nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, 
 }
 
 // A crash before COMMIT changes nothing; after COMMIT the switch holds for all daemons.
-async::task<http::response> write_pause_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> write_pause_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const auto what = f.text("what");
@@ -77,29 +77,29 @@ async::task<http::response> write_pause_form(gateway& g, http::request& request,
     f.reject_unread_fields();
     require_operator(rights_of(who));
     site::validate_one_of(what, "what", {"pause", "resume"});
-    co_await g.db.transact([&](db::transaction& tx) { set_writes_paused(tx, by, what == "pause"); });
+    co_await app.db.transact([&](db::transaction& tx) { set_writes_paused(tx, by, what == "pause"); });
     co_return http::response::redirect("/admin/problems?done=writes");
 }
 
-async::task<http::response> write_pause_route(gateway& g, api_call& c)
+async::task<http::response> write_pause_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     query.reject_unread_fields();
-    const auto out =
-        co_await g.db.snapshot([&](db::transaction& tx) { return pause_status_json(tx, c.staff.rights); });
+    const auto out = co_await app.db.snapshot(
+        [&](db::transaction& tx) { return pause_status_json(tx, call.staff.rights); });
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> set_write_pause_route(gateway& g, api_call& c)
+async::task<http::response> set_write_pause_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     const auto paused = body.flag("paused");
-    c.by.why = body.reason();
+    call.by.why = body.reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        require_operator(c.staff.rights);
-        set_writes_paused(tx, c.by, paused);
-        return json_response(200, pause_status_json(tx, c.staff.rights));
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        require_operator(call.staff.rights);
+        set_writes_paused(tx, call.by, paused);
+        return json_response(200, pause_status_json(tx, call.staff.rights));
     });
 }
 

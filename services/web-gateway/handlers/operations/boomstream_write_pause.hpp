@@ -15,11 +15,11 @@ namespace coursegate::web_gateway {
 nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, const staff_rights& may);
 
 // POST /admin/problems/write-pause
-async::task<http::response> write_pause_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> write_pause_form(gateway& app, http::request& request, const visitor& who);
 
 // GET /v1/boomstream/write-pause
-async::task<http::response> write_pause_route(gateway& g, api_call& c);
+async::task<http::response> write_pause_route(gateway& app, api_call& call);
 // PUT /v1/boomstream/write-pause
-async::task<http::response> set_write_pause_route(gateway& g, api_call& c);
+async::task<http::response> set_write_pause_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

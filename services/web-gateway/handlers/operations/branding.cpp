@@ -43,12 +43,12 @@ void apply_branding(const school_branding& s)
 }
 
 // Pages recommend the shop once it sells anything, and the footer has legal links once a seller has terms.
-async::task<void> update_shop_links(gateway& g)
+async::task<void> update_shop_links(gateway& app)
 {
     const auto shop = slices::find_page_by_role(slices::page_role::shop);
     const bool sells_anything =
-        co_await g.db.read_once([&](db::transaction& tx) { return module_has_content(tx, shop.service); });
-    auto terms = co_await g.db.read_once(list_seller_terms_paths);
+        co_await app.db.read_once([&](db::transaction& tx) { return module_has_content(tx, shop.service); });
+    auto terms = co_await app.db.read_once(list_seller_terms_paths);
     auto now = site::current_school();
     now.sells_anything = sells_anything;
     now.terms = std::move(terms);
@@ -87,19 +87,21 @@ nlohmann::json branding_json(const school_branding& s)
 }
 
 http::response render_branding_page(
-    gateway& g, const visitor& who, const school_branding& s, const std::string& error = {})
+    gateway& app, const visitor& who, const school_branding& s, const std::string& error = {})
 {
     nlohmann::json data;
     data["school_name"] = s.name;
     data["chosen_accent"] = s.accent.empty() ? std::string(default_accent) : s.accent;
     data["shown_logo"] = logo_path(s);
     data["error"] = error;
-    return render_admin_page(g, who, "/admin/school", "branding", std::move(data), error.empty() ? 200 : 422);
+    return render_admin_page(
+        app, who, "/admin/school", "branding", std::move(data), error.empty() ? 200 : 422);
 }
 
-async::task<bool> may_brand(gateway& g, const visitor& who)
+async::task<bool> may_brand(gateway& app, const visitor& who)
 {
-    co_return co_await g.db.read_once([&](db::transaction& tx) { return may_brand_school(tx, who.user_id); });
+    co_return co_await app.db.read_once(
+        [&](db::transaction& tx) { return may_brand_school(tx, who.user_id); });
 }
 
 request_error branding_forbidden()
@@ -110,9 +112,9 @@ request_error branding_forbidden()
 
 // A crash before COMMIT changes nothing. After COMMIT the other gateways show the change, and so does this
 // one after its restart.
-async::task<school_branding> update_branding(gateway& g, const actor& by, const branding_input& params)
+async::task<school_branding> update_branding(gateway& app, const actor& by, const branding_input& params)
 {
-    co_return co_await g.db.transact([&](db::transaction& tx) {
+    co_return co_await app.db.transact([&](db::transaction& tx) {
         save_branding(tx, by, params);
         return load_branding(tx);
     });
@@ -120,28 +122,28 @@ async::task<school_branding> update_branding(gateway& g, const actor& by, const 
 
 } // namespace
 
-async::task<http::response> branding_page(gateway& g, http::request&, const visitor& who)
+async::task<http::response> branding_page(gateway& app, http::request&, const visitor& who)
 {
     if (!rights_of(who).can_edit_any())
         throw branding_forbidden();
-    if (const bool is_allowed = co_await may_brand(g, who); !is_allowed) {
+    if (const bool is_allowed = co_await may_brand(app, who); !is_allowed) {
         const nlohmann::json data{{"is_shared", true}};
-        co_return render_admin_page(g, who, "/admin/school", "branding", data);
+        co_return render_admin_page(app, who, "/admin/school", "branding", data);
     }
-    const auto now = co_await g.db.read_once(load_branding);
-    co_return render_branding_page(g, who, now);
+    const auto now = co_await app.db.read_once(load_branding);
+    co_return render_branding_page(app, who, now);
 }
 
-async::task<http::response> check_may_brand(gateway& g, http::request&, const visitor& who)
+async::task<http::response> check_may_brand(gateway& app, http::request&, const visitor& who)
 {
-    if (const bool is_allowed = co_await may_brand(g, who); !is_allowed)
+    if (const bool is_allowed = co_await may_brand(app, who); !is_allowed)
         throw branding_forbidden();
     co_return http::response::text(204, "");
 }
 
-async::task<http::response> branding_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> branding_form(gateway& app, http::request& request, const visitor& who)
 {
-    co_await check_may_brand(g, request, who);
+    co_await check_may_brand(app, request, who);
     std::string error;
     branding_input params;
     try {
@@ -150,29 +152,29 @@ async::task<http::response> branding_form(gateway& g, http::request& request, co
     catch (const request_error& rejection) {
         if (rejection.field().empty())
             throw;
-        error = record_form_error(g.pages, who, rejection).sentence;
+        error = record_form_error(app.pages, who, rejection).sentence;
     }
     if (!error.empty()) {
-        const auto now = co_await g.db.read_once(load_branding);
-        co_return render_branding_page(g, who, now, error);
+        const auto now = co_await app.db.read_once(load_branding);
+        co_return render_branding_page(app, who, now, error);
     }
     const auto by = who.as_actor(request);
-    const auto now = co_await update_branding(g, by, params);
+    const auto now = co_await update_branding(app, by, params);
     apply_branding(now);
     co_return http::response::redirect("/admin/school");
 }
 
-async::task<http::response> branding_route(gateway& g, api_call& c)
+async::task<http::response> branding_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     query.reject_unread_fields();
-    const auto now = co_await g.db.read_once(load_branding);
+    const auto now = co_await app.db.read_once(load_branding);
     co_return http::response::json(200, branding_json(now));
 }
 
-async::task<http::response> put_branding_route(gateway& g, api_call& c)
+async::task<http::response> put_branding_route(gateway& app, api_call& call)
 {
-    auto [body, file] = co_await site::read_image_body(any_admin, c.request, logo_field.name);
+    auto [body, file] = co_await site::read_image_body(any_admin, call.request, logo_field.name);
     const auto text = [&](const char* name) {
         return body.nullable_text(name).value_or(std::nullopt).value_or("");
     };
@@ -184,14 +186,14 @@ async::task<http::response> put_branding_route(gateway& g, api_call& c)
         file = co_await site::reencode_image(any_admin, logo_field, std::move(*file));
     params.logo = std::move(file);
     school_branding now;
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        save_branding(tx, c.by, params);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        save_branding(tx, call.by, params);
         now = load_branding(tx);
         return json_response(200, branding_json(now));
     });
 }
 
-async::task<http::response> branding_asset_route(gateway& g, http::request& request)
+async::task<http::response> branding_asset_route(gateway& app, http::request& request)
 {
     const auto& file = request.path_parameters.at("file");
     const auto dot = file.find('.');
@@ -204,19 +206,19 @@ async::task<http::response> branding_asset_route(gateway& g, http::request& requ
     }
     else if (const auto id = base::parse_uuid(name); ending == ".png" && id) {
         auto body = [&](db::transaction& tx) { return find_school_logo(tx, *id); };
-        if (auto png = co_await g.db.read_once(body))
+        if (auto png = co_await app.db.read_once(body))
             out = http::response::text(200, std::move(*png), "image/png");
     }
     if (!out)
-        co_return g.pages.error_page(404, reader_of(request));
+        co_return app.pages.error_page(404, reader_of(request));
     out->headers.set("Cache-Control", "public, max-age=31536000, immutable");
     co_return std::move(*out);
 }
 
-async::task<void> refresh_branding(gateway& g)
+async::task<void> refresh_branding(gateway& app)
 {
-    apply_branding(co_await g.db.read_once(load_branding));
-    co_await update_shop_links(g);
+    apply_branding(co_await app.db.read_once(load_branding));
+    co_await update_shop_links(app);
 }
 
 } // namespace coursegate::web_gateway

@@ -55,7 +55,7 @@ std::string path_with_filter(search_fields w, const std::string& name, const std
     return out;
 }
 
-async::task<dead_letter_filter> build_dead_letter_filter(gateway& g, const visitor& who, search_fields w)
+async::task<dead_letter_filter> build_dead_letter_filter(gateway& app, const visitor& who, search_fields w)
 {
     if (!rights_of(who).repairs)
         throw request_error(error_kind::not_found, slug::not_found, "Page not found.");
@@ -81,7 +81,7 @@ async::task<dead_letter_filter> build_dead_letter_filter(gateway& g, const visit
         out.to = std::min(out.to.value_or(seen), seen);
     }
     if (w.contains("student")) {
-        auto people = co_await find_matching_people(g, scope_of(staff_member_of(who)), w["student"]);
+        auto people = co_await find_matching_people(app, scope_of(staff_member_of(who)), w["student"]);
         out.people = std::move(people);
     }
     co_return out;
@@ -203,18 +203,18 @@ nlohmann::json dead_letter_group_json(
 
 } // namespace
 
-async::task<http::response> dead_letters_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> dead_letters_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const auto w = read_search_fields([&](const char* name) { return query.text(name); });
     query.reject_unread_fields();
-    const auto which = co_await build_dead_letter_filter(g, who, w);
+    const auto which = co_await build_dead_letter_filter(app, who, w);
     std::vector<std::pair<std::string, std::size_t>> queues{{search_field(w, "queue"), 0}};
     if (queues[0].first.empty())
-        queues = co_await g.dead_letters.list();
+        queues = co_await app.dead_letters.list();
     std::map<std::string, dead_letter_matches> found;
     for (const auto& [queue, count] : queues) {
-        auto in_it = co_await search_dead_letters(g, queue, which);
+        auto in_it = co_await search_dead_letters(app, queue, which);
         if (!in_it.messages.empty())
             found.emplace(queue, std::move(in_it));
     }
@@ -229,12 +229,12 @@ async::task<http::response> dead_letters_page(gateway& g, http::request& request
     const auto may = rights_of(who);
     std::vector<subject_names> names;
     std::vector<course> courses;
-    co_await g.db.snapshot([&](db::transaction& tx) {
+    co_await app.db.snapshot([&](db::transaction& tx) {
         names = load_subject_names(tx, scope_of(staff_member_of(who)), shown);
         courses = list_visible_courses(tx, may);
     });
 
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     nlohmann::json data;
     for (const auto* const name : {"cause", "student", "from", "to"})
         data["asked"][name] = search_field(w, name);
@@ -265,47 +265,47 @@ async::task<http::response> dead_letters_page(gateway& g, http::request& request
         data["plan"] = redrive_preview_json(tr, w, found.begin()->first, found.begin()->second);
     data["more"] =
         is_cut || std::any_of(found.begin(), found.end(), [](const auto& f) { return f.second.more; });
-    co_return render_admin_page(g, who, dead_letters_section, "dead_letters", std::move(data));
+    co_return render_admin_page(app, who, dead_letters_section, "dead_letters", std::move(data));
 }
 
-async::task<http::response> dead_letters_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> dead_letters_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const auto w = read_search_fields([&](const char* name) { return f.text_if_sent(name); });
     const bool forgets = f.text_or("do", "") == "discard";
     const auto by = actor_with_reason(who, request, f);
     f.reject_unread_fields();
-    const auto which = co_await build_dead_letter_filter(g, who, w);
+    const auto which = co_await build_dead_letter_filter(app, who, w);
     const auto queue = search_field(w, "queue");
     if (queue.empty())
         throw request_error(error_kind::not_found, slug::not_found, "Queue not found.", "queue");
-    const auto found = co_await search_dead_letters(g, queue, which);
+    const auto found = co_await search_dead_letters(app, queue, which);
     if (found.messages.empty()) // pressed twice
         co_return http::response::redirect(std::string(dead_letters_path));
     if (forgets) {
-        co_await discard_dead_letters(g, by, queue, which, found);
+        co_await discard_dead_letters(app, by, queue, which, found);
         co_return http::response::redirect(std::string(dead_letters_section) + "?done=discarded");
     }
-    const auto id = co_await g.db.transact(
+    const auto id = co_await app.db.transact(
         [&](db::transaction& tx) { return record_redrive(tx, by, queue, which, found); });
-    co_await execute_redrive(g, id);
+    co_await execute_redrive(app, id);
     co_return http::response::redirect(
         std::string(dead_letters_section) + "/redrives/" + base::to_string(id));
 }
 
-async::task<http::response> redrive_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> redrive_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "redrive_id");
-    const auto asked = co_await g.db.transact([&](db::transaction& tx) { return find_redrive(tx, id); });
+    const auto asked = co_await app.db.transact([&](db::transaction& tx) { return find_redrive(tx, id); });
     if (!asked || !rights_of(who).repairs)
-        co_return g.pages.error_page(404, reader_of(who));
-    const auto r = co_await load_redrive_result(g, *asked);
+        co_return app.pages.error_page(404, reader_of(who));
+    const auto r = co_await load_redrive_result(app, *asked);
 
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     std::vector<failed_message> shown;
     std::vector<std::string> outcomes;
     std::vector<subject_names> names;
-    co_await g.db.snapshot([&](db::transaction& tx) {
+    co_await app.db.snapshot([&](db::transaction& tx) {
         shown = r.failed_again;
         shown.resize(std::min(shown.size(), max_result_rows));
         outcomes.assign(shown.size(), tr.text(say("failed again")));
@@ -349,7 +349,7 @@ async::task<http::response> redrive_page(gateway& g, http::request& request, con
     }
     data["cut"] = total + asked->previously_processed.size() > shown.size();
     const bool auto_refreshes = over < total && tr.now() - asked->at < auto_refresh_period;
-    auto out = render_admin_page(g, who, dead_letters_section, "redrive", std::move(data));
+    auto out = render_admin_page(app, who, dead_letters_section, "redrive", std::move(data));
     if (auto_refreshes)
         out.headers.set("Refresh", "1"); // shows the progress without a script
     co_return out;

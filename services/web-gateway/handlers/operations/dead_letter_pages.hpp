@@ -8,17 +8,17 @@
 namespace coursegate::web_gateway {
 
 // GET, POST /admin/problems/dead-letters
-async::task<http::response> dead_letters_page(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> dead_letters_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> dead_letters_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> dead_letters_form(gateway& app, http::request& request, const visitor& who);
 // GET /admin/problems/redrives/{redrive_id}
-async::task<http::response> redrive_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> redrive_page(gateway& app, http::request& request, const visitor& who);
 
 // GET /v1/dead-letters
-async::task<http::response> list_dead_letters_route(gateway& g, api_call& c);
+async::task<http::response> list_dead_letters_route(gateway& app, api_call& call);
 // GET, POST /v1/dead-letters/{queue}
-async::task<http::response> preview_dead_letters_route(gateway& g, api_call& c);
-async::task<http::response> redrive_route(gateway& g, api_call& c);
+async::task<http::response> preview_dead_letters_route(gateway& app, api_call& call);
+async::task<http::response> redrive_route(gateway& app, api_call& call);
 // GET /v1/redrives/{redrive_id}
-async::task<http::response> redrive_result_route(gateway& g, api_call& c);
+async::task<http::response> redrive_result_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

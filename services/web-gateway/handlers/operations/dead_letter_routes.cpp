@@ -16,9 +16,9 @@ namespace {
 
 constexpr int max_dead_letters = 20'000; // of one response
 
-void require_ops_or_admin(const api_call& c)
+void require_ops_or_admin(const api_call& call)
 {
-    if (!c.staff.rights.repairs)
+    if (!call.staff.rights.repairs)
         throw request_error(
             error_kind::forbidden, slug::forbidden, "Only operators and admins can manage failed messages.");
 }
@@ -55,9 +55,10 @@ dead_letter_filter read_dead_letter_filter(std::optional<std::string> (Reader::*
 
 // As find_matching_people, but throws `request_error` if nobody matches: an unknown person would otherwise just seem to
 // have no messages.
-async::task<std::set<std::string>> require_matching_people(gateway& g, const api_call& c, std::string text)
+async::task<std::set<std::string>> require_matching_people(
+    gateway& app, const api_call& call, std::string text)
 {
-    auto out = co_await find_matching_people(g, scope_of(c.staff), text);
+    auto out = co_await find_matching_people(app, scope_of(call.staff), text);
     const bool is_id =
         text.find_first_not_of("0123456789") == text.npos || base::parse_uuid(text).has_value();
     if (out.size() == 1 && !is_id)
@@ -86,11 +87,11 @@ nlohmann::json failure_causes_json(const std::vector<failed_message>& messages)
 
 } // namespace
 
-async::task<http::response> list_dead_letters_route(gateway& g, api_call& c)
+async::task<http::response> list_dead_letters_route(gateway& app, api_call& call)
 {
-    require_ops_or_admin(c);
-    query_reader(c.request).reject_unread_fields();
-    const auto found = co_await g.dead_letters.list();
+    require_ops_or_admin(call);
+    query_reader(call.request).reject_unread_fields();
+    const auto found = co_await app.dead_letters.list();
     nlohmann::json out;
     out["queues"] = nlohmann::json::array();
     for (const auto& [queue, count] : found)
@@ -98,18 +99,18 @@ async::task<http::response> list_dead_letters_route(gateway& g, api_call& c)
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> preview_dead_letters_route(gateway& g, api_call& c)
+async::task<http::response> preview_dead_letters_route(gateway& app, api_call& call)
 {
-    require_ops_or_admin(c);
-    const auto queue = queue_from_path(c.request);
-    query_reader query(c.request);
+    require_ops_or_admin(call);
+    const auto queue = queue_from_path(call.request);
+    query_reader query(call.request);
     std::optional<std::string> student;
     auto which = read_dead_letter_filter(&query_reader::text, query, query.id("course"), student);
     const auto limit = static_cast<std::size_t>(query.limit(50, max_dead_letters));
     query.reject_unread_fields();
     if (student)
-        which.people = co_await require_matching_people(g, c, *student);
-    const auto found = co_await search_dead_letters(g, queue, which);
+        which.people = co_await require_matching_people(app, call, *student);
+    const auto found = co_await search_dead_letters(app, queue, which);
     const auto& all = found.messages;
     nlohmann::json out;
     out["found"] = all.size();
@@ -124,49 +125,49 @@ async::task<http::response> preview_dead_letters_route(gateway& g, api_call& c)
 
 // A retry with the same Idempotency-Key stores the redrive only once, and sends back the messages that are still
 // there. That completes the work after a crash between the two steps.
-async::task<http::response> redrive_route(gateway& g, api_call& c)
+async::task<http::response> redrive_route(gateway& app, api_call& call)
 {
-    require_ops_or_admin(c);
-    const auto queue = queue_from_path(c.request);
-    body_reader body(c.request);
+    require_ops_or_admin(call);
+    const auto queue = queue_from_path(call.request);
+    body_reader body(call.request);
     std::optional<std::string> student;
     auto which =
         read_dead_letter_filter(&body_reader::optional_text, body, body.optional_integer("course"), student);
     const bool forgets = body.optional_flag("discard").value_or(false);
     const bool is_dry = body.optional_flag("dry_run").value_or(false);
-    c.by.why = body.reason();
+    call.by.why = body.reason();
     body.reject_unread_fields();
     if (student)
-        which.people = co_await require_matching_people(g, c, *student);
-    const auto found = co_await search_dead_letters(g, queue, which);
+        which.people = co_await require_matching_people(app, call, *student);
+    const auto found = co_await search_dead_letters(app, queue, which);
     if (is_dry)
         co_return http::response::json(200, {{"discarded", 0}, {"has_more", found.more}});
     if (forgets) {
-        co_await discard_dead_letters(g, c.by, queue, which, found);
+        co_await discard_dead_letters(app, call.by, queue, which, found);
         co_return http::response::json(200, {{"discarded", found.messages.size()}, {"has_more", found.more}});
     }
-    auto out = co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        const auto id = base::to_string(record_redrive(tx, c.by, queue, which, found));
+    auto out = co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        const auto id = base::to_string(record_redrive(tx, call.by, queue, which, found));
         return json_response(
             202, {{"redrive_id", id}, {"poll_path", "/v1/redrives/" + id}, {"has_more", found.more}});
     });
     const auto id = nlohmann::json::parse(out.body).at("redrive_id").get<std::string>();
-    co_await execute_redrive(g, base::parse_uuid(id).value());
+    co_await execute_redrive(app, base::parse_uuid(id).value());
     co_return out;
 }
 
-async::task<http::response> redrive_result_route(gateway& g, api_call& c)
+async::task<http::response> redrive_result_route(gateway& app, api_call& call)
 {
-    require_ops_or_admin(c);
-    const auto id = path_uuid(c.request, "redrive_id");
-    query_reader query(c.request);
+    require_ops_or_admin(call);
+    const auto id = path_uuid(call.request, "redrive_id");
+    query_reader query(call.request);
     const auto limit = static_cast<std::size_t>(query.limit(max_dead_letters, max_dead_letters));
     query.reject_unread_fields();
-    const auto asked = co_await g.db.transact([&](db::transaction& tx) { return find_redrive(tx, id); });
+    const auto asked = co_await app.db.transact([&](db::transaction& tx) { return find_redrive(tx, id); });
     if (!asked)
         throw request_error(
             error_kind::not_found, slug::not_found, "No redrive found with this ID.", "redrive_id");
-    const auto r = co_await load_redrive_result(g, *asked);
+    const auto r = co_await load_redrive_result(app, *asked);
     nlohmann::json out{{"queue", asked->queue}, {"requested_at", base::to_iso8601(asked->at)},
         {"done", r.done.size()}, {"previously_processed", asked->previously_processed.size()},
         {"failed_again", r.failed_again.size()}, {"in_queue", r.pending.size()}};

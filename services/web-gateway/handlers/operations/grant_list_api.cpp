@@ -50,9 +50,9 @@ nlohmann::json grant_json(const listed_grant& l)
 
 } // namespace
 
-async::task<http::response> list_grants_route(gateway& g, api_call& c)
+async::task<http::response> list_grants_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     grant_filter filter;
     filter.course_id = query.id("course");
     const auto who = query.text("user");
@@ -68,13 +68,13 @@ async::task<http::response> list_grants_route(gateway& g, api_call& c)
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
 
-    filter.visible_courses = c.staff.rights.viewable_courses();
+    filter.visible_courses = call.staff.rights.viewable_courses();
     filter.limit = limit + 1;
-    const auto grants = co_await g.db.transact([&](db::transaction& tx) {
-        require_course_and_lesson(tx, c.staff.rights, filter);
+    const auto grants = co_await app.db.transact([&](db::transaction& tx) {
+        require_course_and_lesson(tx, call.staff.rights, filter);
         auto wanted = filter;
         if (who)
-            wanted.user_id = require_student(tx, scope_of(c.staff), *who, "user").id;
+            wanted.user_id = require_student(tx, scope_of(call.staff), *who, "user").id;
         return list_grants(tx, wanted);
     });
     const auto cursor = [](const listed_grant& l) { return cursor_after(l.grant.id); };

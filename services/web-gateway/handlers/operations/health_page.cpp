@@ -180,12 +180,12 @@ nlohmann::json course_health_json(
 }
 
 // Adds an alert about dead letters. Returns whether the operator has to look at them or at the broker.
-async::task<bool> add_dead_letters(gateway& g, const page_translator& tr, std::vector<site::alert>& alerts)
+async::task<bool> add_dead_letters(gateway& app, const page_translator& tr, std::vector<site::alert>& alerts)
 {
     std::vector<std::pair<std::string, std::size_t>> queues;
     bool is_away = false;
     try {
-        queues = co_await g.dead_letters.list();
+        queues = co_await app.dead_letters.list();
     }
     catch (const base::dependency_down&) {
         is_away = true;
@@ -293,14 +293,14 @@ site::alert missing_mail_alert(const page_translator& tr)
 
 } // namespace
 
-async::task<http::response> health_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> health_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto may = rights_of(who);
     health_view found;
     site::contact_links links;
     nlohmann::json data;
-    const page_translator tr(g.pages, who);
-    co_await g.db.snapshot([&](db::transaction& tx) {
+    const page_translator tr(app.pages, who);
+    co_await app.db.snapshot([&](db::transaction& tx) {
         found = {list_visible_courses(tx, may), list_staff_problems(tx, may, max_shown),
             failures_by_cause(tx, may.viewable_courses(), 0, max_shown),
             recent_boomstream_audits(tx, may.viewable_courses()),
@@ -322,7 +322,7 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
     if (const auto done = request.query.get("done"))
         data["done"] = tr.text(confirmation_message(*done));
 
-    const auto sections = co_await fetch_health_sections(g, request, who);
+    const auto sections = co_await fetch_health_sections(app, request, who);
     const bool has_outage = add_health_sections(sections, found, data);
     auto alerts = health_alerts(tr, found, who, links);
     bool needs_attention =
@@ -330,7 +330,7 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
             return !f.cause.needs_action && !faults::is_temporary(f.cause.reason);
         });
     if (may.repairs)
-        needs_attention |= co_await add_dead_letters(g, tr, alerts);
+        needs_attention |= co_await add_dead_letters(app, tr, alerts);
     if (found.lacks_mail)
         alerts.push_back(missing_mail_alert(tr));
     const bool is_paused = data["writes"].contains("paused");
@@ -350,10 +350,10 @@ async::task<http::response> health_page(gateway& g, http::request& request, cons
             {"may_preview", rights_of(who, right::course).can_edit(unconfirmed->course_id)}};
     data["summary"] =
         summary_json(tr, found.readiness, needs_attention || is_paused || !data["failures"].empty());
-    co_return render_admin_page(g, who, health_path, "health", std::move(data));
+    co_return render_admin_page(app, who, health_path, "health", std::move(data));
 }
 
-async::task<http::response> failures_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> failures_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     failure_cause cause;
@@ -363,12 +363,12 @@ async::task<http::response> failures_page(gateway& g, http::request& request, co
     query.reject_unread_fields();
     require_can_view(who, cause.course_id);
     site::contact_links links;
-    auto found = co_await g.db.transact([&](db::transaction& tx) {
+    auto found = co_await app.db.transact([&](db::transaction& tx) {
         auto out = list_failed_grants(tx, cause, max_shown + 1);
         links = {tx, who, out, &failed_grant::user_id};
         return out;
     });
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     nlohmann::json data;
     data["more"] = found.size() > static_cast<std::size_t>(max_shown);
     found.resize(std::min(found.size(), static_cast<std::size_t>(max_shown)));
@@ -386,13 +386,13 @@ async::task<http::response> failures_page(gateway& g, http::request& request, co
     data["course_id"] = cause.course_id;
     data["for"] = cause.needs_action ? "person" : "itself";
     data["raw_reason"] = cause.reason;
-    co_return render_admin_page(g, who, health_path, "failures", std::move(data));
+    co_return render_admin_page(app, who, health_path, "failures", std::move(data));
 }
 
 // All requests, their audit rows and events are one transaction: a crash before COMMIT requests nothing, and
 // after COMMIT boomstream-grant gets the requests. If the button is pressed twice, the second request for an
 // open grant changes nothing.
-async::task<http::response> retry_failed_grants_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> retry_failed_grants_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     failure_cause cause;
@@ -402,12 +402,12 @@ async::task<http::response> retry_failed_grants_form(gateway& g, http::request& 
     const auto by = actor_with_reason(who, request, f);
     f.reject_unread_fields();
     require_can_repair(who, cause.course_id);
-    co_await g.db.transact([&](db::transaction& tx) { return retry_failed_grants(tx, by, cause); });
+    co_await app.db.transact([&](db::transaction& tx) { return retry_failed_grants(tx, by, cause); });
     co_return http::response::redirect(std::string(health_path) + "?done=retried");
 }
 
 // As above.
-async::task<http::response> reconcile_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> reconcile_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const auto course_id = f.id("course");
@@ -418,25 +418,25 @@ async::task<http::response> reconcile_form(gateway& g, http::request& request, c
     f.reject_unread_fields();
     require_can_repair(who, course_id);
     constexpr int budget = 1000; // repairs; a larger difference should be reviewed before a second request
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
         request_boomstream_audit(tx, by, course_id, !repairs, budget);
     });
     co_return http::response::redirect(std::string(health_path) + "?done=audit");
 }
 
-async::task<http::response> list_problems_route(gateway& g, api_call& c)
+async::task<http::response> list_problems_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     const auto skip = query.offset();
     const auto limit = query.limit(50, 500);
     const auto requested_language = query.language();
     query.reject_unread_fields();
-    auto all = co_await g.db.snapshot(
-        [&](db::transaction& tx) { return list_staff_problems(tx, c.staff.rights, skip + limit + 1); });
+    auto all = co_await app.db.snapshot(
+        [&](db::transaction& tx) { return list_staff_problems(tx, call.staff.rights, skip + limit + 1); });
     all.erase(all.begin(), all.begin() + std::min<std::ptrdiff_t>(skip, std::ssize(all)));
     const texts::localizer tr(
-        g.pages.translations(), {response_language(c.request, requested_language, "en")});
+        app.pages.translations(), {response_language(call.request, requested_language, "en")});
     const auto shape = [&](const staff_problem& f) -> nlohmann::json {
         return {{"kind", f.kind->name}, {"course_id", json_of(f.course_id)},
             {"sentence", problem_summary(tr, f)}, {"detail", translate(tr, f.explanation())},
@@ -449,14 +449,14 @@ async::task<http::response> list_problems_route(gateway& g, api_call& c)
     co_return http::response::json(200, list_response("problems", std::move(all), limit, shape, cursor));
 }
 
-async::task<http::response> list_failures_route(gateway& g, api_call& c)
+async::task<http::response> list_failures_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     const auto skip = query.offset();
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    const auto found = co_await g.db.transact([&](db::transaction& tx) {
-        return failures_by_cause(tx, c.staff.rights.viewable_courses(), skip, limit + 1);
+    const auto found = co_await app.db.transact([&](db::transaction& tx) {
+        return failures_by_cause(tx, call.staff.rights.viewable_courses(), skip, limit + 1);
     });
     const auto shape = [](const failure_group& f) -> nlohmann::json {
         return {{"course_id", f.cause.course_id}, {"provider_reason", f.cause.reason},
@@ -468,21 +468,21 @@ async::task<http::response> list_failures_route(gateway& g, api_call& c)
 }
 
 // As retry_failed_grants_form.
-async::task<http::response> retry_failed_grants_route(gateway& g, api_call& c)
+async::task<http::response> retry_failed_grants_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     failure_cause cause;
     cause.course_id = validate_id(body.integer("course"), "course");
     cause.reason = body.text("provider_reason");
     cause.needs_action = body.flag("needs_manual_action");
-    c.by.why = body.reason();
+    call.by.why = body.reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        require_can_repair(c.staff.rights, cause.course_id);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        require_can_repair(call.staff.rights, cause.course_id);
         require_course(tx, cause.course_id, "course");
         nlohmann::json out;
         out["requests"] = nlohmann::json::array();
-        for (const auto& o : retry_failed_grants(tx, c.by, cause)) {
+        for (const auto& o : retry_failed_grants(tx, call.by, cause)) {
             out["requests"].push_back({{"user_id", base::to_string(o.user_id)}, {"lesson_id", o.lesson_id},
                 {"request_id", base::to_string(o.request_id)}});
         }

@@ -8,21 +8,22 @@
 namespace coursegate::web_gateway {
 
 // GET /admin/problems
-async::task<http::response> health_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> health_page(gateway& app, http::request& request, const visitor& who);
 // GET /admin/problems/failures?course=&for=person|itself&reason=
-async::task<http::response> failures_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> failures_page(gateway& app, http::request& request, const visitor& who);
 // POST /admin/problems/failures: the grants are asked for again, each once
-async::task<http::response> retry_failed_grants_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> retry_failed_grants_form(
+    gateway& app, http::request& request, const visitor& who);
 // POST /admin/problems/audits
-async::task<http::response> reconcile_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> reconcile_form(gateway& app, http::request& request, const visitor& who);
 
 // ---- For API clients ----
 
 // GET /v1/problems: the same list as on the page
-async::task<http::response> list_problems_route(gateway& g, api_call& c);
+async::task<http::response> list_problems_route(gateway& app, api_call& call);
 // GET /v1/failures
-async::task<http::response> list_failures_route(gateway& g, api_call& c);
+async::task<http::response> list_failures_route(gateway& app, api_call& call);
 // POST /v1/failures/retry
-async::task<http::response> retry_failed_grants_route(gateway& g, api_call& c);
+async::task<http::response> retry_failed_grants_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

@@ -294,8 +294,9 @@ affected_grants grants_affected_by(const std::vector<item_with_cursor>& items)
 class grant_row_formatter final : public feed_formatter
 {
 public:
-    grant_row_formatter(gateway& g, std::string token_hash, grant_list_params w, const visitor& who)
-        : g_(g), token_hash_(std::move(token_hash)), params_(std::move(w)), who_(who), builder_(g.pages, who)
+    grant_row_formatter(gateway& app, std::string token_hash, grant_list_params w, const visitor& who)
+        : g_(app), token_hash_(std::move(token_hash)), params_(std::move(w)), who_(who),
+          builder_(app.pages, who)
     {}
 
     async::task<std::optional<std::string>> format_events(const std::vector<item_with_cursor>& items) override
@@ -374,22 +375,22 @@ private:
 
 } // namespace
 
-async::task<http::response> live_grants_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> live_grants_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto params = parse_grant_list_params(request, who);
     const auto now = base::now();
-    const grant_table_builder builder(g.pages, who);
+    const grant_table_builder builder(app.pages, who);
     const auto hours = hours_of_today(now, builder.seen_by);
     const auto may = rights_of(who);
     auto body = [&](db::transaction& tx) { return load_grants_view(tx, who, params, hours); };
     const auto searcher = params.filter.student ? base::to_string(who.user_id) : std::string();
-    const auto alone = co_await g.user_limits.acquire_heavy_slot(searcher);
-    auto found = co_await g.db.snapshot(body);
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(searcher);
+    auto found = co_await app.db.snapshot(body);
     const bool more = found.grants.size() > static_cast<std::size_t>(grants_per_page);
     if (more)
         found.grants.pop_back();
 
-    auto data = todays_unlock_latency_json(g.pages, builder, found.times);
+    auto data = todays_unlock_latency_json(app.pages, builder, found.times);
     data["rows"] = builder.rows_json(found.grants, found.links, now);
     data["none"] = found.grants.empty();
     data["in_detail"] = may.sees_all; // percentiles and stages are for those who run the site
@@ -416,10 +417,10 @@ async::task<http::response> live_grants_page(gateway& g, http::request& request,
             builder.text(say("Connection lost. Reconnecting automatically; no updates will be missed."));
         data["say_over"] = builder.text(say("Live updates have stopped. Reload the page."));
     }
-    co_return render_admin_page(g, who, grants_path, "grants", std::move(data));
+    co_return render_admin_page(app, who, grants_path, "grants", std::move(data));
 }
 
-async::task<http::response> live_grants_stream(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> live_grants_stream(gateway& app, http::request& request, const visitor& who)
 {
     const auto params = parse_grant_list_params(request, who);
     auto from = last_event_cursor(request);
@@ -430,7 +431,7 @@ async::task<http::response> live_grants_stream(gateway& g, http::request& reques
         from = *cursor;
     }
     if (!from) {
-        from = co_await g.db.transact([](db::transaction& tx) { return feed_end_cursor(tx); });
+        from = co_await app.db.transact([](db::transaction& tx) { return feed_end_cursor(tx); });
     }
     feed_filter filter;
     filter.visible_courses = params.filter.visible_courses;
@@ -439,10 +440,10 @@ async::task<http::response> live_grants_stream(gateway& g, http::request& reques
 
     auto out = sse_response();
     const auto token = session_token_of(request);
-    out.stream = [&g, params, filter, from = *from, who, token_hash = base::sha256(token.value_or("")),
+    out.stream = [&app, params, filter, from = *from, who, token_hash = base::sha256(token.value_or("")),
                      log = request.log](http::stream_writer& to) -> async::task<void> {
-        grant_row_formatter formatter(g, token_hash, params, who);
-        co_await follow_feed(g, to, filter, from, formatter, batch_window, log);
+        grant_row_formatter formatter(app, token_hash, params, who);
+        co_await follow_feed(app, to, filter, from, formatter, batch_window, log);
     };
     co_return out;
 }

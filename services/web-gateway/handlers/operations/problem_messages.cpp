@@ -5,11 +5,11 @@
 
 namespace coursegate::web_gateway {
 
-std::string problem_summary(const texts::localizer& v, const staff_problem& f)
+std::string problem_summary(const texts::localizer& localizer, const staff_problem& f)
 {
     if (!f.user_id || f.kind->says_of_student.empty())
-        return translate(v, f.sentence());
-    return v.text(f.kind->says_of_student, {{"student", name_or_email(f.name, f.email)}});
+        return translate(localizer, f.sentence());
+    return localizer.text(f.kind->says_of_student, {{"student", name_or_email(f.name, f.email)}});
 }
 
 std::string problem_page_path(const staff_problem& f)

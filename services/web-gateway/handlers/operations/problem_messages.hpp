@@ -8,7 +8,7 @@
 namespace coursegate::web_gateway {
 
 // Names the student where the problem is one student's.
-std::string problem_summary(const texts::localizer& v, const staff_problem& f);
+std::string problem_summary(const texts::localizer& localizer, const staff_problem& f);
 // The student's page, or the page that the kind declares.
 std::string problem_page_path(const staff_problem& f);
 

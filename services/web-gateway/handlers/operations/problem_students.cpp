@@ -78,7 +78,7 @@ std::string problem_message_path(const faults::fault& problem, const visitor& wh
     return "/admin/new-message?audience=unconnected&course=" + std::to_string(*problem.course_id);
 }
 
-async::task<http::response> problem_students_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> problem_students_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const auto course_id = query.required_id("course");
@@ -93,7 +93,7 @@ async::task<http::response> problem_students_page(gateway& g, http::request& req
     const bool is_about_tasks = kind == stuck_on_tasks;
     site::contact_links links;
     std::vector<blocked_video> blocked;
-    const auto students = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto students = co_await app.db.snapshot([&](db::transaction& tx) {
         auto out = list_problem_students(tx, course_id, kind, after, problem_students_per_page);
         links = {tx, who, out, &problem_student::user_id};
         if (is_about_tasks) {
@@ -105,7 +105,7 @@ async::task<http::response> problem_students_page(gateway& g, http::request& req
         return out;
     });
 
-    const site::page_translator tr(g.pages, who);
+    const site::page_translator tr(app.pages, who);
     nlohmann::json data;
     data["sentence"] =
         is_about_tasks
@@ -123,7 +123,7 @@ async::task<http::response> problem_students_page(gateway& g, http::request& req
     if (std::ssize(students) == problem_students_per_page)
         data["next_path"] =
             students_path_of(course_id, kind) + "&cursor=" + base::to_string(students.back().user_id);
-    co_return render_admin_page(g, who, health_path, "problem_students", std::move(data));
+    co_return render_admin_page(app, who, health_path, "problem_students", std::move(data));
 }
 
 } // namespace coursegate::web_gateway

@@ -21,6 +21,6 @@ std::string problem_message_path(const faults::fault& problem, const visitor& wh
 
 // GET /admin/problems/students?course=…&kind=…
 async::task<http::response> problem_students_page(
-    gateway& g, http::request& request, const site::visitor& who);
+    gateway& app, http::request& request, const site::visitor& who);
 
 } // namespace coursegate::web_gateway

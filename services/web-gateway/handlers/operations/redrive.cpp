@@ -41,21 +41,22 @@ std::vector<std::string> message_ids_of(const std::vector<failed_message>& messa
 
 } // namespace
 
-async::task<dead_letter_matches> search_dead_letters(gateway& g, std::string queue, dead_letter_filter which)
+async::task<dead_letter_matches> search_dead_letters(
+    gateway& app, std::string queue, dead_letter_filter which)
 {
-    auto out = co_await g.dead_letters.search(queue, std::move(which));
+    auto out = co_await app.dead_letters.search(queue, std::move(which));
     auto body = [&](db::transaction& tx) { mark_already_processed(tx, queue, out.messages); };
     if (!out.messages.empty())
-        co_await g.db.transact(body);
+        co_await app.db.transact(body);
     co_return out;
 }
 
-async::task<std::set<std::string>> find_matching_people(gateway& g, student_scope scope, std::string text)
+async::task<std::set<std::string>> find_matching_people(gateway& app, student_scope scope, std::string text)
 {
     student_filter wanted;
     wanted.search = text;
     const auto people =
-        co_await g.db.transact([&](db::transaction& tx) { return search_students(tx, scope, wanted); });
+        co_await app.db.transact([&](db::transaction& tx) { return search_students(tx, scope, wanted); });
     std::set<std::string> out{text}; // may be a Stepik id that has no account here
     for (const auto& p : people) {
         out.insert(base::to_string(p.user.id));
@@ -82,28 +83,29 @@ base::uuid record_redrive(db::transaction& tx, const actor& by, const std::strin
     return r.id;
 }
 
-async::task<void> execute_redrive(gateway& g, base::uuid id)
+async::task<void> execute_redrive(gateway& app, base::uuid id)
 {
-    const auto r = co_await g.db.transact([&](db::transaction& tx) { return find_redrive(tx, id).value(); });
+    const auto r =
+        co_await app.db.transact([&](db::transaction& tx) { return find_redrive(tx, id).value(); });
     if (!r.previously_processed.empty())
-        co_await g.dead_letters.drop(r.queue, r.previously_processed);
+        co_await app.dead_letters.drop(r.queue, r.previously_processed);
     if (!r.requeued_message_ids.empty())
-        co_await g.dead_letters.redrive(r.queue, r.requeued_message_ids);
+        co_await app.dead_letters.redrive(r.queue, r.requeued_message_ids);
 }
 
 async::task<void> discard_dead_letters(
-    gateway& g, const actor& by, std::string queue, dead_letter_filter which, dead_letter_matches found)
+    gateway& app, const actor& by, std::string queue, dead_letter_filter which, dead_letter_matches found)
 {
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         write_audit(tx, by, "messages.discard", "queue/" + queue, nullptr, selection_json(which, found));
     });
-    co_await g.dead_letters.drop(queue, message_ids_of(found.messages));
+    co_await app.dead_letters.drop(queue, message_ids_of(found.messages));
 }
 
-async::task<redrive_result> load_redrive_result(gateway& g, redrive r)
+async::task<redrive_result> load_redrive_result(gateway& app, redrive r)
 {
     std::set<std::string> handled;
-    co_await g.db.transact(
+    co_await app.db.transact(
         [&](db::transaction& tx) { handled = handled_after_redrive(tx, r.queue, r.requeued_message_ids); });
 
     dead_letter_filter rest;
@@ -115,11 +117,11 @@ async::task<redrive_result> load_redrive_result(gateway& g, redrive r)
     // A scan of the queue blocks its reader, so let the reader begin first. While the reader goes through the messages
     // the queue looks empty, and nothing has failed again yet.
     const bool has_begun = !handled.empty() || base::now() - r.at > redrive_start_delay;
-    const auto queues = co_await g.dead_letters.list();
+    const auto queues = co_await app.dead_letters.list();
     const bool any =
         std::any_of(queues.begin(), queues.end(), [&](const auto& q) { return q.first == r.queue; });
     if (has_begun && any && !rest.ids.empty()) {
-        auto found = co_await g.dead_letters.search(r.queue, rest);
+        auto found = co_await app.dead_letters.search(r.queue, rest);
         out.failed_again = std::move(found.messages);
     }
     for (const auto& m : out.failed_again)

@@ -16,10 +16,11 @@ namespace coursegate::web_gateway {
 
 // As dead_letters::search(), and marks the messages whose effect is already there. A redrive drops those and does not
 // send them.
-async::task<dead_letter_matches> search_dead_letters(gateway& g, std::string queue, dead_letter_filter which);
+async::task<dead_letter_matches> search_dead_letters(
+    gateway& app, std::string queue, dead_letter_filter which);
 
 // For dead_letter_filter::people: the ids of the people in `scope` that match `text` (email, name, Stepik id).
-async::task<std::set<std::string>> find_matching_people(gateway& g, student_scope scope, std::string text);
+async::task<std::set<std::string>> find_matching_people(gateway& app, student_scope scope, std::string text);
 
 // The two steps of sending `found` back: record_redrive stores the redrive in a transaction, and execute_redrive runs
 // after the commit. A crash between them, or before the queue's reader begins, leaves row and messages unchanged;
@@ -27,11 +28,11 @@ async::task<std::set<std::string>> find_matching_people(gateway& g, student_scop
 // messages in both queues; the reader continues after its restart and handles no message twice.
 base::uuid record_redrive(db::transaction& tx, const actor& by, const std::string& queue,
     const dead_letter_filter& which, const dead_letter_matches& found);
-async::task<void> execute_redrive(gateway& g, base::uuid id);
+async::task<void> execute_redrive(gateway& app, base::uuid id);
 
 // Drops the messages permanently, after writing the audit row.
 async::task<void> discard_dead_letters(
-    gateway& g, const actor& by, std::string queue, dead_letter_filter which, dead_letter_matches found);
+    gateway& app, const actor& by, std::string queue, dead_letter_filter which, dead_letter_matches found);
 
 struct redrive_result
 {
@@ -41,6 +42,6 @@ struct redrive_result
     std::vector<std::string>
         pending; // back in their queue: waiting for a retry, or for a daemon that is down
 };
-async::task<redrive_result> load_redrive_result(gateway& g, redrive r);
+async::task<redrive_result> load_redrive_result(gateway& app, redrive r);
 
 } // namespace coursegate::web_gateway

@@ -267,21 +267,21 @@ nlohmann::json agenda_line_json(const agenda_line& line)
     return out;
 }
 
-async::task<http::response> today_route(gateway& g, api_call& c)
+async::task<http::response> today_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     reader seen_by;
     const auto requested_language = query.language();
     seen_by.time_zone = query.text("time_zone").value_or(seen_by.time_zone);
     query.reject_unread_fields();
     if (!is_time_zone(seen_by.time_zone))
         throw invalid("time_zone", "Invalid time zone. Use a name such as Europe/Kyiv.");
-    seen_by.language =
-        response_language(c.request, requested_language, c.who.language.empty() ? "en" : c.who.language);
-    const page_translator tr(g.pages, seen_by);
+    seen_by.language = response_language(
+        call.request, requested_language, call.who.language.empty() ? "en" : call.who.language);
+    const page_translator tr(app.pages, seen_by);
     const auto days = recent_day_starts(tr.now(), 1, seen_by);
-    const auto found = co_await g.db.snapshot(
-        [&](db::transaction& tx) { return read_agenda(tx, c.who, tr, list_courses(tx), days); });
+    const auto found = co_await app.db.snapshot(
+        [&](db::transaction& tx) { return read_agenda(tx, call.who, tr, list_courses(tx), days); });
     nlohmann::json out{{"headline", found.headline}, {"lines", nlohmann::json::array()}};
     for (const auto& line : found.lines)
         out["lines"].push_back(agenda_line_json(line));

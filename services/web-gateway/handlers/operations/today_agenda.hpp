@@ -54,6 +54,6 @@ agenda read_agenda(db::transaction& tx, const visitor& who, const site::page_tra
 nlohmann::json agenda_line_json(const agenda_line& line);
 
 // GET /v1/today
-async::task<http::response> today_route(gateway& g, api_call& c);
+async::task<http::response> today_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

@@ -200,7 +200,7 @@ nlohmann::json daily_passes_chart_json(
 class refresh_formatter final : public feed_formatter
 {
 public:
-    refresh_formatter(gateway& g, std::string token_hash) : g_(g), token_hash_(std::move(token_hash)) {}
+    refresh_formatter(gateway& app, std::string token_hash) : g_(app), token_hash_(std::move(token_hash)) {}
 
     async::task<std::optional<std::string>> format_events(const std::vector<item_with_cursor>&) override
     {
@@ -221,12 +221,12 @@ private:
 
 } // namespace
 
-async::task<http::response> today_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> today_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader(request).reject_unread_fields();
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     const site::report_period period(days_shown, tr.now(), tr.seen_by);
-    const auto m = co_await g.db.snapshot(
+    const auto m = co_await app.db.snapshot(
         [&](db::transaction& tx) { return load_today_view(tx, who, tr, period.bounds); });
 
     nlohmann::json data;
@@ -248,7 +248,7 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
         if (!may.can_edit(s.course_id))
             continue;
         data["first_steps"] = setup_checklist_json(
-            tr, g, *c, s, reading == m.sync_health.end() ? std::nullopt : std::optional(reading->second));
+            tr, app, *c, s, reading == m.sync_health.end() ? std::nullopt : std::optional(reading->second));
         if (!data["first_steps"].is_null()) {
             data["first_steps"]["is_named"] = true;
             // Once videos unlock, the figures matter more than the remaining steps.
@@ -260,13 +260,13 @@ async::task<http::response> today_page(gateway& g, http::request& request, const
     data["revenue"] = revenue_figure_json(tr, who, m.agenda.lines);
     add_agenda(data, m.agenda.lines);
     if (!m.agenda.courses.empty())
-        data["activity"] = activity_json(g.pages, tr, m);
+        data["activity"] = activity_json(app.pages, tr, m);
     data["unlocks"] = recent_unlocks_json(tr, m);
     data["chart"] = daily_passes_chart_json(tr, m.agenda.today.passes, period);
-    co_return render_admin_page(g, who, "/admin", "today", std::move(data));
+    co_return render_admin_page(app, who, "/admin", "today", std::move(data));
 }
 
-async::task<http::response> staff_updates_stream(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> staff_updates_stream(gateway& app, http::request& request, const visitor& who)
 {
     constexpr std::int64_t oldest = 1000;                   // seconds; a page polls more often anyway
     constexpr std::chrono::milliseconds batch_window{3000}; // the first event is sent at once
@@ -275,15 +275,15 @@ async::task<http::response> staff_updates_stream(gateway& g, http::request& requ
     query.reject_unread_fields();
     feed_filter filter;
     filter.visible_courses = rights_of(who).viewable_courses();
-    const auto from =
-        co_await g.db.transact([&](db::transaction& tx) { return feed_cursor_since(tx, base::now() - age); });
+    const auto from = co_await app.db.transact(
+        [&](db::transaction& tx) { return feed_cursor_since(tx, base::now() - age); });
 
     auto out = sse_response();
-    out.stream = [&g, filter, from, batch_window,
+    out.stream = [&app, filter, from, batch_window,
                      token_hash = base::sha256(session_token_of(request).value_or("")),
                      log = request.log](http::stream_writer& to) -> async::task<void> {
-        refresh_formatter formatter(g, token_hash);
-        co_await follow_feed(g, to, filter, from, formatter, batch_window, log);
+        refresh_formatter formatter(app, token_hash);
+        co_await follow_feed(app, to, filter, from, formatter, batch_window, log);
     };
     co_return out;
 }

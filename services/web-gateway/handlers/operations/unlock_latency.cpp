@@ -80,9 +80,9 @@ nlohmann::json todays_unlock_latency_json(
     return unlock_latency_json(p, tr, site::report_period(1, base::now(), tr.seen_by), all, {});
 }
 
-async::task<http::response> unlock_latency_route(gateway& g, api_call& c)
+async::task<http::response> unlock_latency_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     live_filter filter;
     filter.course_id = query.id("course");
     reader whose_day;
@@ -91,11 +91,11 @@ async::task<http::response> unlock_latency_route(gateway& g, api_call& c)
     if (!is_time_zone(whose_day.time_zone))
         throw invalid("time_zone", "Invalid time zone. Use a name such as Europe/Kyiv.");
     if (filter.course_id)
-        require_can_view(c.staff.rights, *filter.course_id);
-    filter.visible_courses = c.staff.rights.viewable_courses();
+        require_can_view(call.staff.rights, *filter.course_id);
+    filter.visible_courses = call.staff.rights.viewable_courses();
     const auto hours = hours_of_today(base::now(), whose_day);
     const auto found =
-        co_await g.db.transact([&](db::transaction& tx) { return load_unlock_latency(tx, filter, hours); });
+        co_await app.db.transact([&](db::transaction& tx) { return load_unlock_latency(tx, filter, hours); });
     const auto shape = [](const latency_percentiles& t) -> nlohmann::json {
         return {{"count", t.count}, {"p50", t.p50}, {"p95", t.p95}, {"p99", t.p99}};
     };

@@ -21,6 +21,6 @@ nlohmann::json todays_unlock_latency_json(
     const pages& p, const site::page_translator& tr, const std::vector<latency_percentiles>& all);
 
 // GET /v1/grants/latency
-async::task<http::response> unlock_latency_route(gateway& g, api_call& c);
+async::task<http::response> unlock_latency_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

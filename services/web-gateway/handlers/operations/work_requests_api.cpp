@@ -41,22 +41,22 @@ void require_lesson(db::transaction& tx, const course& c, std::int64_t lesson_id
 using lesson_request_fn = base::uuid (*)(
     db::transaction&, const actor&, const base::uuid&, std::int64_t, std::int64_t);
 
-async::task<http::response> handle_lesson_request(gateway& g, api_call& c, lesson_request_fn submit)
+async::task<http::response> handle_lesson_request(gateway& app, api_call& call, lesson_request_fn submit)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     const auto who = body.text("user");
     const auto course_id = validate_id(body.integer("course"), "course");
     const auto lesson_id = validate_id(body.integer("lesson"), "lesson");
-    c.by.why = body.reason();
-    c.by.message_to_student = body.note_for_student();
+    call.by.why = body.reason();
+    call.by.message_to_student = body.note_for_student();
     body.reject_unread_fields();
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        require_can_edit(c.staff.rights, course_id);
-        const auto user = require_student(tx, scope_of(c.staff), who, "user");
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        require_can_edit(call.staff.rights, course_id);
+        const auto user = require_student(tx, scope_of(call.staff), who, "user");
         const auto course = require_course(tx, course_id, "course");
         require_lesson(tx, course, lesson_id);
-        return json_response(202, accepted_json(submit(tx, c.by, user.id, course_id, lesson_id)));
+        return json_response(202, accepted_json(submit(tx, call.by, user.id, course_id, lesson_id)));
     });
 }
 
@@ -97,34 +97,34 @@ void describe_audit(db::transaction& tx, const work_request& o, nlohmann::json& 
 
 } // namespace
 
-async::task<http::response> grant_route(gateway& g, api_call& c)
+async::task<http::response> grant_route(gateway& app, api_call& call)
 {
-    co_return co_await handle_lesson_request(g, c, request_grant);
+    co_return co_await handle_lesson_request(app, call, request_grant);
 }
 
-async::task<http::response> revoke_route(gateway& g, api_call& c)
+async::task<http::response> revoke_route(gateway& app, api_call& call)
 {
-    co_return co_await handle_lesson_request(g, c, request_revoke);
+    co_return co_await handle_lesson_request(app, call, request_revoke);
 }
 
-async::task<http::response> add_devices_route(gateway& g, api_call& c)
+async::task<http::response> add_devices_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     const auto who = body.text("user");
     const auto course_id = validate_id(body.integer("course"), "course");
-    c.by.why = body.optional_reason();
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        require_can_repair(c.staff.rights, course_id);
-        const auto user = require_student(tx, scope_of(c.staff), who, "user");
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        require_can_repair(call.staff.rights, course_id);
+        const auto user = require_student(tx, scope_of(call.staff), who, "user");
         require_course(tx, course_id, "course");
-        return json_response(202, accepted_json(request_more_devices(tx, c.by, user.id, course_id)));
+        return json_response(202, accepted_json(request_more_devices(tx, call.by, user.id, course_id)));
     });
 }
 
-async::task<http::response> sync_student_route(gateway& g, api_call& c)
+async::task<http::response> sync_student_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     const auto who = body.optional_text("user");
     auto stepik_user_id = body.optional_integer("stepik_user_id");
     const auto course_id = validate_id(body.integer("course"), "course");
@@ -137,17 +137,17 @@ async::task<http::response> sync_student_route(gateway& g, api_call& c)
     if (stepik_user_id)
         validate_id(*stepik_user_id, "stepik_user_id");
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        require_can_repair(c.staff.rights, course_id);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        require_can_repair(call.staff.rights, course_id);
         std::optional<user> student;
         if (who) {
-            student = require_student(tx, scope_of(c.staff), *who, "user");
+            student = require_student(tx, scope_of(call.staff), *who, "user");
             if (!student->stepik_user_id)
                 throw request_error(error_kind::conflict, slug::no_stepik_account,
                     "This user is not linked to a Stepik account, so there is nothing to sync.", "user");
         }
         else if (const auto known = find_user_by_stepik_id(tx, *stepik_user_id)) {
-            const auto scope = scope_of(c.staff);
+            const auto scope = scope_of(call.staff);
             if (scope.everybody ||
                 find_student_in_scope(tx, scope, known->id)) // do not reveal other people's accounts
                 student = known;
@@ -155,7 +155,7 @@ async::task<http::response> sync_student_route(gateway& g, api_call& c)
         require_course(tx, course_id, "course");
         const auto on_stepik = stepik_user_id ? *stepik_user_id : *student->stepik_user_id;
         const auto id = request_student_sync(
-            tx, c.by, course_id, on_stepik, student ? std::optional(student->id) : std::nullopt);
+            tx, call.by, course_id, on_stepik, student ? std::optional(student->id) : std::nullopt);
         const auto estimate = estimate_sync(load_recent_syncs(tx, course_id, id));
         auto out = accepted_json(id);
         out.update(json_of(estimate));
@@ -163,32 +163,32 @@ async::task<http::response> sync_student_route(gateway& g, api_call& c)
     });
 }
 
-async::task<http::response> reconcile_route(gateway& g, api_call& c)
+async::task<http::response> reconcile_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    body_reader body(c.request);
+    const auto course_id = path_id(call.request, "course_id");
+    body_reader body(call.request);
     // A dry run is the default: repairs need an explicit request.
     const auto dry_run = body.optional_flag("dry_run").value_or(true);
     const auto max_repairs = static_cast<int>(
         validate_range(body.optional_integer("max_repairs").value_or(100), "max_repairs", 0, 100'000));
-    c.by.why = body.optional_reason();
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         return json_response(
-            202, accepted_json(request_boomstream_audit(tx, c.by, course_id, dry_run, max_repairs)));
+            202, accepted_json(request_boomstream_audit(tx, call.by, course_id, dry_run, max_repairs)));
     });
 }
 
-async::task<http::response> list_audits_route(gateway& g, api_call& c)
+async::task<http::response> list_audits_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    query_reader query(c.request);
+    const auto course_id = path_id(call.request, "course_id");
+    query_reader query(call.request);
     const auto skip = query.offset();
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    const auto found = co_await g.db.transact([&](db::transaction& tx) {
+    const auto found = co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
         return list_boomstream_audits(tx, course_id, skip, limit + 1);
     });
@@ -203,12 +203,12 @@ async::task<http::response> list_audits_route(gateway& g, api_call& c)
     co_return http::response::json(200, list_response("audits", found, limit, shape, cursor));
 }
 
-async::task<http::response> get_request_route(gateway& g, api_call& c)
+async::task<http::response> get_request_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "request_id");
-    const auto out = co_await g.db.transact([&](db::transaction& tx) {
+    const auto id = path_uuid(call.request, "request_id");
+    const auto out = co_await app.db.transact([&](db::transaction& tx) {
         const auto o = find_request(tx, id);
-        if (!o || !c.staff.rights.can_view(o->course_id))
+        if (!o || !call.staff.rights.can_view(o->course_id))
             throw request_error(
                 error_kind::not_found, slug::request_not_found, "Request not found.", "request_id");
         auto result = json_of(*o);

@@ -64,11 +64,11 @@ void add_blocked_orders(nlohmann::json& data, const site::page_translator& tr, c
 }
 
 async::task<http::response> render_closure_page(
-    gateway& g, http::request& request, const visitor& who, const closure_input& refused)
+    gateway& app, http::request& request, const visitor& who, const closure_input& refused)
 {
     const auto id = path_uuid(request, "id");
     const auto course_id = path_id(request, "course_id");
-    const auto about = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto about = co_await app.db.snapshot([&](db::transaction& tx) {
         closure_page_data out;
         out.facts = require_student_course(tx, staff_member_of(who), id, course_id);
         out.student = full_name(require_student(tx, scope_of(staff_member_of(who)), id).user);
@@ -81,7 +81,7 @@ async::task<http::response> render_closure_page(
             out.activity = load_contact_activity(tx, who, id);
         return out;
     });
-    const site::page_translator tr(g.pages, who);
+    const site::page_translator tr(app.pages, who);
     const auto& closure = about.facts.closure;
     nlohmann::json data;
     data["heading"] =
@@ -106,7 +106,7 @@ async::task<http::response> render_closure_page(
     data["message_to_student"] = refused.message_to_student;
     add_blocked_orders(data, tr, about);
     co_return render_admin_page(
-        g, who, students_path, "course_closure", std::move(data), refused.error.empty() ? 200 : 422);
+        app, who, students_path, "course_closure", std::move(data), refused.error.empty() ? 200 : 422);
 }
 
 nlohmann::json load_closure_json(
@@ -125,15 +125,15 @@ nlohmann::json load_closure_json(
 
 } // namespace
 
-async::task<http::response> course_closure_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> course_closure_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader(request).reject_unread_fields();
     const closure_input empty;
-    co_return co_await render_closure_page(g, request, who, empty);
+    co_return co_await render_closure_page(app, request, who, empty);
 }
 
 // One transaction. Sending the form a second time changes nothing.
-async::task<http::response> course_closure_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> course_closure_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     const auto course_id = path_id(request, "course_id");
@@ -147,49 +147,49 @@ async::task<http::response> course_closure_form(gateway& g, http::request& reque
         auto by = actor_with_reason(who, request, f);
         by.message_to_student = note_for_student(f);
         f.reject_unread_fields();
-        co_await g.db.transact([&](db::transaction& tx) {
+        co_await app.db.transact([&](db::transaction& tx) {
             (reopens ? reopen_course : close_course)(tx, staff_member_of(who), by, id, course_id);
         });
     };
-    sent.error = co_await catch_form_error_text(g.pages, who, work());
+    sent.error = co_await catch_form_error_text(app.pages, who, work());
     if (!sent.error.empty())
-        co_return co_await render_closure_page(g, request, who, sent);
+        co_return co_await render_closure_page(app, request, who, sent);
     // After closing, the page still offers the refunds.
     co_return http::response::redirect(
         student_page_path(id) + (reopens ? "?done=1" : "/courses/" + std::to_string(course_id) + "/closure"));
 }
 
-async::task<http::response> course_closure_route(gateway& g, api_call& c)
+async::task<http::response> course_closure_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    const auto course_id = path_id(c.request, "course_id");
-    query_reader(c.request).reject_unread_fields();
-    const auto found = co_await g.db.snapshot(
-        [&](db::transaction& tx) { return load_closure_json(tx, c.staff, id, course_id); });
+    const auto id = path_uuid(call.request, "id");
+    const auto course_id = path_id(call.request, "course_id");
+    query_reader(call.request).reject_unread_fields();
+    const auto found = co_await app.db.snapshot(
+        [&](db::transaction& tx) { return load_closure_json(tx, call.staff, id, course_id); });
     co_return http::response::json(200, found);
 }
 
-async::task<http::response> update_course_closure_route(gateway& g, api_call& c)
+async::task<http::response> update_course_closure_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    const auto course_id = path_id(c.request, "course_id");
-    const bool closes = c.request.method == "PUT";
-    body_reader body(c.request);
+    const auto id = path_uuid(call.request, "id");
+    const auto course_id = path_id(call.request, "course_id");
+    const bool closes = call.request.method == "PUT";
+    body_reader body(call.request);
     if (closes)
-        c.by.message_to_student = body.note_for_student();
-    c.by.why = body.reason();
+        call.by.message_to_student = body.note_for_student();
+    call.by.why = body.reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         if (!closes) {
             // Read first: a closure may be the student's only tie to the course.
-            auto out = load_closure_json(tx, c.staff, id, course_id);
-            reopen_course(tx, c.staff, c.by, id, course_id);
+            auto out = load_closure_json(tx, call.staff, id, course_id);
+            reopen_course(tx, call.staff, call.by, id, course_id);
             out["is_closed"] = false;
             out["closed_at"] = out["message_to_student"] = nullptr;
             return json_response(200, out);
         }
-        close_course(tx, c.staff, c.by, id, course_id);
-        return json_response(200, load_closure_json(tx, c.staff, id, course_id));
+        close_course(tx, call.staff, call.by, id, course_id);
+        return json_response(200, load_closure_json(tx, call.staff, id, course_id));
     });
 }
 

@@ -7,11 +7,11 @@
 namespace coursegate::web_gateway {
 
 // GET and POST /admin/students/{id}/courses/{course_id}/closure
-async::task<http::response> course_closure_page(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> course_closure_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> course_closure_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> course_closure_form(gateway& app, http::request& request, const visitor& who);
 
 // GET, PUT and DELETE /v1/users/{id}/courses/{course_id}/closure
-async::task<http::response> course_closure_route(gateway& g, api_call& c);
-async::task<http::response> update_course_closure_route(gateway& g, api_call& c);
+async::task<http::response> course_closure_route(gateway& app, api_call& call);
+async::task<http::response> update_course_closure_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

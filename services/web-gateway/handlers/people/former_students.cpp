@@ -47,19 +47,19 @@ std::set<base::uuid> parse_user_ids(const std::string& list)
 
 } // namespace
 
-async::task<http::response> former_students_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> former_students_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
     course c;
     nlohmann::json actions;
-    const auto all = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto all = co_await app.db.snapshot([&](db::transaction& tx) {
         c = require_course(tx, id, "course");
         actions = site::audience_actions(tx, who, "former", id);
         return list_former_students(tx, id);
     });
-    const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, c, "left", who);
+    const page_translator tr(app.pages, who);
+    auto data = course_header_json(app, c, "left", who);
     if (request.query.get("done"))
         data["done"] = tr.text(say("Their videos are being locked."));
     data["audience_actions"] = actions;
@@ -83,13 +83,13 @@ async::task<http::response> former_students_page(gateway& g, http::request& requ
             static_cast<std::int64_t>(unlocked_lessons_of(all).size()));
     }
     data["once"] = base::to_string(base::new_uuid());
-    co_return render_admin_page(g, who, "/admin/courses", "unenrolled_students", std::move(data));
+    co_return render_admin_page(app, who, "/admin/courses", "unenrolled_students", std::move(data));
 }
 
 // It resets the lessons, so a student who enrols again gets them back. All requests are one transaction: a crash before COMMIT locks nothing. The form's idempotency key makes a repeat
 // harmless.
 async::task<http::response> revoke_former_students_form(
-    gateway& g, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
@@ -98,8 +98,8 @@ async::task<http::response> revoke_former_students_form(
     const auto people = parse_user_ids(f.text("people"));
     const auto by = actor_with_reason(who, request, f);
     f.reject_unread_fields();
-    co_await g.db.transact([&](db::transaction& tx) {
-        return run_idempotent(tx, g.keys, call, [&] {
+    co_await app.db.transact([&](db::transaction& tx) {
+        return run_idempotent(tx, app.keys, call, [&] {
             if (const auto what = unlocked_lessons_of(list_former_students(tx, id), people); !what.empty())
                 reset_to_rules(tx, by, id, what);
             return stored_response{200, "{}"};
@@ -108,11 +108,11 @@ async::task<http::response> revoke_former_students_form(
     co_return http::response::redirect(unenrolled_page_path(id) + "?done=closed");
 }
 
-async::task<http::response> former_students_route(gateway& g, api_call& c)
+async::task<http::response> former_students_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    query_reader(c.request).reject_unread_fields();
-    const auto all = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto id = path_id(call.request, "course_id");
+    query_reader(call.request).reject_unread_fields();
+    const auto all = co_await app.db.snapshot([&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         return list_former_students(tx, id);
     });
@@ -124,23 +124,23 @@ async::task<http::response> former_students_route(gateway& g, api_call& c)
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> revoke_former_students_route(gateway& g, api_call& c)
+async::task<http::response> revoke_former_students_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    body_reader body(c.request);
+    const auto id = path_id(call.request, "course_id");
+    body_reader body(call.request);
     std::optional<std::set<base::uuid>> people;
     if (const auto named = body.optional_texts("people")) {
         people.emplace();
         for (const auto& one : *named)
             people->insert(validate_uuid(one, "people"));
     }
-    c.by.why = body.reason();
+    call.by.why = body.reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_course(tx, id, "course_id");
         const auto what = unlocked_lessons_of(list_former_students(tx, id), people);
         if (!what.empty())
-            reset_to_rules(tx, c.by, id, what);
+            reset_to_rules(tx, call.by, id, what);
         return json_response(202, {{"lessons", what.size()}});
     });
 }

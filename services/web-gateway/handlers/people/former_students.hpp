@@ -8,14 +8,14 @@
 namespace coursegate::web_gateway {
 
 // GET and POST /admin/courses/{course_id}/former-students
-async::task<http::response> former_students_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> former_students_page(gateway& app, http::request& request, const visitor& who);
 async::task<http::response> revoke_former_students_form(
-    gateway& g, http::request& request, const visitor& who);
+    gateway& app, http::request& request, const visitor& who);
 
 // ---- JSON API ----
 
 // GET and POST /v1/courses/{course_id}/former-students
-async::task<http::response> former_students_route(gateway& g, api_call& c);
-async::task<http::response> revoke_former_students_route(gateway& g, api_call& c);
+async::task<http::response> former_students_route(gateway& app, api_call& call);
+async::task<http::response> revoke_former_students_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

@@ -17,10 +17,10 @@ namespace coursegate::web_gateway {
 namespace {
 
 // The email contains no sign-in token, because it may be read days later. The recipient signs in with this address.
-mail::queued_email build_invitation_email(const gateway& g, const due_invitation& due)
+mail::queued_email build_invitation_email(const gateway& app, const due_invitation& due)
 {
     const values args{{"host", due.host}, {"course", due.course.empty() ? name_of_school() : due.course}};
-    const auto text = [&](std::string_view msgid) { return g.pages.text(due.language, msgid, args); };
+    const auto text = [&](std::string_view msgid) { return app.pages.text(due.language, msgid, args); };
     mail::queued_email out;
     out.kind = invitation_email_kind;
     out.to = due.email;
@@ -32,22 +32,22 @@ mail::queued_email build_invitation_email(const gateway& g, const due_invitation
     const auto path = with_next_param(
         "/login", due.is_guest ? slices::find_page_by_role(slices::page_role::invitations).path : "");
     out.text = text(say("Your videos are ready. Open the link and sign in with this email address:")) + "\n" +
-               mail::link_paragraph(text(say("Sign in")), g.urls.site + path) + mail::footer_separator +
+               mail::link_paragraph(text(say("Sign in")), app.urls.site + path) + mail::footer_separator +
                text(say("If you do not know the sender, delete this email or block them:")) + "\n" +
-               g.urls.site + "/block-sender?token=" + base::to_string(due.token) + "\n";
+               app.urls.site + "/block-sender?token=" + base::to_string(due.token) + "\n";
     return out;
 }
 
 } // namespace
 
-async::task<void> queue_invitation_emails(gateway& g)
+async::task<void> queue_invitation_emails(gateway& app)
 {
     auto body = [&](db::transaction& tx) {
         for (const auto& due : claim_due_invitation_emails(tx))
-            mail::enqueue(tx, build_invitation_email(g, due));
+            mail::enqueue(tx, build_invitation_email(app, due));
     };
-    if (g.passwords.can_send_email())
-        co_await g.db.transact(body);
+    if (app.passwords.can_send_email())
+        co_await app.db.transact(body);
 }
 
 } // namespace coursegate::web_gateway

@@ -7,6 +7,6 @@ namespace coursegate::web_gateway {
 
 // Queues the due invitations. Every gateway runs it on a timer. One transaction marks and queues an email, so a crash
 // neither loses nor doubles it.
-async::task<void> queue_invitation_emails(gateway& g);
+async::task<void> queue_invitation_emails(gateway& app);
 
 } // namespace coursegate::web_gateway

@@ -34,7 +34,8 @@ std::vector<affected_lesson> load_affected_lessons(
     const auto view = load_scoped_student_view(tx, rights_of(who), id);
     for (const auto& c : view.courses)
         if (c.course.id == course.id)
-            for_each_lesson(view, c, [&](const visible_lesson& l) { states.emplace(l.t.lesson.id, l.seen); });
+            for_each_lesson(view, c,
+                [&](const visible_lesson& lesson) { states.emplace(lesson.trail.lesson.id, lesson.seen); });
     std::vector<affected_lesson> out;
     for (const auto& l : load_course_lessons(tx, course.id)) {
         if (params.all ? l.is_removed : !params.lessons.contains(l.id))
@@ -50,11 +51,11 @@ std::vector<affected_lesson> load_affected_lessons(
 
 } // namespace
 
-async::task<http::response> confirm_lesson_access_page(
-    gateway& g, const visitor& who, const base::uuid& id, const lesson_access_input& params, const actor& by)
+async::task<http::response> confirm_lesson_access_page(gateway& app, const visitor& who, const base::uuid& id,
+    const lesson_access_input& params, const actor& by)
 {
     std::string student;
-    auto meant = co_await g.db.snapshot([&](db::transaction& tx) {
+    auto meant = co_await app.db.snapshot([&](db::transaction& tx) {
         student = full_name(require_student(tx, scope_of(staff_member_of(who)), id).user);
         return load_affected_lessons(tx, who, id, params);
     });
@@ -65,7 +66,7 @@ async::task<http::response> confirm_lesson_access_page(
         meant.begin(), meant.end(), [&](const affected_lesson& l) { return is_open(l) != params.unlocks; });
     const int locked = static_cast<int>(meant.size()) - open;
 
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     nlohmann::json data;
     data["path"] = student_page_path(id);
     data["student"] = student;
@@ -102,7 +103,7 @@ async::task<http::response> confirm_lesson_access_page(
     for (const auto& l : meant)
         data["lessons"].push_back({{"lesson_id", l.lesson_id}, {"lesson", l.title},
             {"state", style_of(l.state)}, {"state_label", tr.text(state_label_of(l.state))}});
-    co_return render_admin_page(g, who, "/admin/students", "confirm_lesson_access", std::move(data));
+    co_return render_admin_page(app, who, "/admin/students", "confirm_lesson_access", std::move(data));
 }
 
 } // namespace coursegate::web_gateway

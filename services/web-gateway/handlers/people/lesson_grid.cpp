@@ -38,17 +38,17 @@ constexpr cell_style locked_cell{"locked", say("locked")};
 constexpr std::array cell_styles{watched_cell, unlocked_cell, unlocking_cell, started_cell, revoked_cell,
     locked_cell}; // in the order of the legend
 
-const cell_style& cell_style_of(const visible_lesson& l)
+const cell_style& cell_style_of(const visible_lesson& lesson)
 {
-    if (l.seen == display_state::open)
-        return make_video_view(l.t, true).is_watched ? watched_cell : unlocked_cell;
-    if (l.seen == display_state::unlocking)
+    if (lesson.seen == display_state::open)
+        return make_video_view(lesson.trail, true).is_watched ? watched_cell : unlocked_cell;
+    if (lesson.seen == display_state::unlocking)
         return unlocking_cell;
-    if (l.at == stage::revoked)
+    if (lesson.at == stage::revoked)
         return revoked_cell;
-    if (l.t.progress && l.t.progress->passed)
+    if (lesson.trail.progress && lesson.trail.progress->passed)
         return passed_cell;
-    return l.t.progress && l.t.progress->steps_passed > 0 ? started_cell : locked_cell;
+    return lesson.trail.progress && lesson.trail.progress->steps_passed > 0 ? started_cell : locked_cell;
 }
 
 // What is known of the lesson, as short lines.
@@ -57,19 +57,19 @@ class lesson_details_builder
 public:
     explicit lesson_details_builder(const page_translator& tr) : tr_(tr) {}
 
-    nlohmann::json build(const access_trail& t, const std::optional<trail_progress>& progress)
+    nlohmann::json build(const access_trail& trail, const std::optional<trail_progress>& progress)
     {
-        if (t.lesson.gradable_steps > 0)
+        if (trail.lesson.gradable_steps > 0)
             add_line(
                 say("Solved on Stepik"), format_fraction(progress ? progress->steps_passed : 0,
-                                             progress ? progress->steps_total : t.lesson.gradable_steps));
+                                             progress ? progress->steps_total : trail.lesson.gradable_steps));
         if (progress && progress->passed && progress->latest_passed_at)
             add_line(say("Lesson passed"), tr_.format_time(*progress->latest_passed_at));
-        add_grants(t);
-        const auto seconds = std::accumulate(t.media.begin(), t.media.end(), 0,
+        add_grants(trail);
+        const auto seconds = std::accumulate(trail.media.begin(), trail.media.end(), 0,
             [](int sum, const media_part& m) { return sum + m.seconds.value_or(0); });
-        if (!t.watching.empty()) {
-            const auto video = make_video_view(t, true);
+        if (!trail.watching.empty()) {
+            const auto video = make_video_view(trail, true);
             add_line(say("Time watched"),
                 video.is_watched ? tr_.text(say("in full"))
                 : seconds > 0    ? format_video_time(video.position) + " / " + format_video_time(seconds)
@@ -93,11 +93,11 @@ private:
             say("{passed} of {total}"), {{"passed", tr_.number(passed)}, {"total", tr_.number(total)}});
     }
 
-    void add_grants(const access_trail& t)
+    void add_grants(const access_trail& trail)
     {
         std::optional<base::time_point> opened;
         std::string refused;
-        for (const auto& g : t.grants) {
+        for (const auto& g : trail.grants) {
             if (g.confirmed_at && (!opened || *g.confirmed_at > *opened))
                 opened = g.confirmed_at;
             if (g.state != grant_state::confirmed && g.state != grant_state::revoked && g.provider_reason)
@@ -126,9 +126,9 @@ nlohmann::json unsolved_steps_json(std::int64_t lesson_id, const std::optional<t
 }
 
 std::string manual_decision_reason(
-    const page_translator& tr, const manual_decisions_by_lesson& decisions, const access_trail& t)
+    const page_translator& tr, const manual_decisions_by_lesson& decisions, const access_trail& trail)
 {
-    const auto decision = decisions.find({t.course.id, t.lesson.id});
+    const auto decision = decisions.find({trail.course.id, trail.lesson.id});
     if (decision == decisions.end())
         return {};
     return courses::describe_access_change(
@@ -137,23 +137,25 @@ std::string manual_decision_reason(
 
 } // namespace
 
-std::optional<selected_lesson> load_selected_lesson(const student_snapshot& v,
+std::optional<selected_lesson> load_selected_lesson(const student_snapshot& snapshot,
     const std::optional<std::int64_t>& course_id, const std::optional<std::int64_t>& lesson_id)
 {
     std::optional<selected_lesson> out;
-    for (const auto& c : v.courses) {
+    for (const auto& c : snapshot.courses) {
         if (course_id && c.course.id != *course_id)
             continue;
-        for_each_lesson(v, c, [&](const visible_lesson& l) {
-            if (!out && (lesson_id ? l.t.lesson.id == *lesson_id : l.seen != display_state::open))
-                out = selected_lesson{c.course.id, l.t.lesson.id, l.t.progress};
+        for_each_lesson(snapshot, c, [&](const visible_lesson& lesson) {
+            if (!out &&
+                (lesson_id ? lesson.trail.lesson.id == *lesson_id : lesson.seen != display_state::open))
+                out = selected_lesson{c.course.id, lesson.trail.lesson.id, lesson.trail.progress};
         });
     }
     return out;
 }
 
-nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapshot& v, const student_course& c,
-    const manual_decisions_by_lesson& decisions, const std::optional<selected_lesson>& explained)
+nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapshot& snapshot,
+    const student_course& c, const manual_decisions_by_lesson& decisions,
+    const std::optional<selected_lesson>& explained)
 {
     nlohmann::json out;
     out["course_id"] = c.course.id;
@@ -164,14 +166,14 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
     std::int64_t module = 0;
     courses::progress_count progress;
     std::array<bool, cell_styles.size()> seen{};
-    for_each_lesson(v, c, [&](const visible_lesson& l) {
-        const auto& about = l.t.lesson;
+    for_each_lesson(snapshot, c, [&](const visible_lesson& lesson) {
+        const auto& about = lesson.trail.lesson;
         if (out["modules"].empty() || about.module_id != module) {
             module = about.module_id;
             out["modules"].push_back({{"module_id", module}, {"module_title", about.module_title}});
         }
-        progress.add(l);
-        const auto& kind = cell_style_of(l);
+        progress.add(lesson);
+        const auto& kind = cell_style_of(lesson);
         for (std::size_t i = 0; i < cell_styles.size(); ++i)
             seen[i] = seen[i] || cell_styles[i].name == kind.name;
         const auto word = tr.text(kind.label);
@@ -193,14 +195,14 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
         panel["lesson"] = about.name();
         panel["kind"] = kind.name;
         panel["kind_word"] = word;
-        panel["sentence"] = explain_access_to_staff(tr, l.t, l.at);
-        panel["by_hand"] = manual_decision_reason(tr, decisions, l.t);
-        panel["facts"] = lesson_details_builder(tr).build(l.t, explained->progress);
+        panel["sentence"] = explain_access_to_staff(tr, lesson.trail, lesson.at);
+        panel["by_hand"] = manual_decision_reason(tr, decisions, lesson.trail);
+        panel["facts"] = lesson_details_builder(tr).build(lesson.trail, explained->progress);
         panel["missing"] = unsolved_steps_json(about.id, explained->progress);
         panel["any_missing"] = !panel["missing"].empty();
-        panel["is_closed"] = l.seen == display_state::locked && l.at != stage::video_unavailable;
-        panel["can_reset"] = l.t.decision || l.at == stage::revoked ||
-                             l.t.current_verdict.basis == courses::reason::stays_open;
+        panel["is_closed"] = lesson.seen == display_state::locked && lesson.at != stage::video_unavailable;
+        panel["can_reset"] = lesson.trail.decision || lesson.at == stage::revoked ||
+                             lesson.trail.current_verdict.basis == courses::reason::stays_open;
     });
     if (progress.passable > 0)
         out["pace"] = {{"passed", progress.passed}, {"lessons", progress.passable},

@@ -27,11 +27,11 @@ struct selected_lesson
 };
 
 // Without `lesson_id` it picks the first lesson that is not unlocked. Nothing if there is no such lesson.
-std::optional<selected_lesson> load_selected_lesson(const student_snapshot& v,
+std::optional<selected_lesson> load_selected_lesson(const student_snapshot& snapshot,
     const std::optional<std::int64_t>& course_id, const std::optional<std::int64_t>& lesson_id);
 
 // A course as student.html shows it.
-nlohmann::json lesson_grid_json(const site::page_translator& tr, const student_snapshot& v,
+nlohmann::json lesson_grid_json(const site::page_translator& tr, const student_snapshot& snapshot,
     const student_course& c, const manual_decisions_by_lesson& decisions,
     const std::optional<selected_lesson>& explained);
 

@@ -68,17 +68,17 @@ std::string format_field_list(const page_translator& tr, const std::vector<std::
 }
 
 // The page's error if the other account does not exist or can't be merged. Uses the error's own message if it has one.
-std::string merge_error_message(const gateway& g, const visitor& who, const request_error& error)
+std::string merge_error_message(const gateway& app, const visitor& who, const request_error& error)
 {
     if (!error.user_message().text.empty())
-        return site::translate_error(g.pages, who.language, error.user_message());
+        return site::translate_error(app.pages, who.language, error.user_message());
     if (error.kind() == error_kind::not_found)
-        return g.pages.text(who.language, say("Account not found among your students."));
+        return app.pages.text(who.language, say("Account not found among your students."));
     if (error.slug() == slug::forbidden)
-        return g.pages.text(who.language,
+        return app.pages.text(who.language,
             say("Only an admin can merge accounts that have a staff role or courses from several authors. "
                 "The account with the role is kept."));
-    return g.pages.text(who.language, say("This is the same account, or the account does not exist."));
+    return app.pages.text(who.language, say("This is the same account, or the account does not exist."));
 }
 
 // Empty for 0, so that the page shows no line for it.
@@ -109,7 +109,7 @@ nlohmann::json merge_preview(const page_translator& tr, const merge_plan& plan)
     return data;
 }
 
-async::task<http::response> merge_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> merge_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     query_reader query(request);
@@ -119,7 +119,7 @@ async::task<http::response> merge_page(gateway& g, http::request& request, const
     nlohmann::json data;
     data["path"] = student_page_path(id);
     try {
-        co_await g.db.transact([&](db::transaction& tx) {
+        co_await app.db.transact([&](db::transaction& tx) {
             const auto source = authorize_merge(tx, staff_member_of(who), id, from);
             plan = plan_merge(tx, id, source, authority_of(staff_member_of(who).rights));
         });
@@ -127,21 +127,21 @@ async::task<http::response> merge_page(gateway& g, http::request& request, const
     catch (const request_error& error) {
         if (error.field() == "id") // about the student whose page this is
             throw;
-        data["error"] = merge_error_message(g, who, error);
+        data["error"] = merge_error_message(app, who, error);
     }
     const bool is_wrong = data.contains("error");
     if (!is_wrong) {
-        const page_translator tr(g.pages, who);
+        const page_translator tr(app.pages, who);
         data["id"] = base::to_string(id);
         data.update(merge_preview(tr, plan));
         data["once"] = base::to_string(base::new_uuid());
     }
-    co_return render_admin_page(g, who, "/admin/students", "merge", std::move(data), is_wrong ? 422 : 200);
+    co_return render_admin_page(app, who, "/admin/students", "merge", std::move(data), is_wrong ? 422 : 200);
 }
 
 // One transaction, including the requests to other daemons. If a crash follows COMMIT, sending the form again
 // finds the merge done.
-async::task<http::response> merge_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> merge_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
@@ -149,8 +149,8 @@ async::task<http::response> merge_form(gateway& g, http::request& request, const
     const auto from = f.text("from");
     const auto by = actor_with_reason(who, request, f);
     f.reject_unread_fields();
-    co_await g.db.transact([&](db::transaction& tx) {
-        return run_idempotent(tx, g.keys, sent, [&] {
+    co_await app.db.transact([&](db::transaction& tx) {
+        return run_idempotent(tx, app.keys, sent, [&] {
             const auto source = authorize_merge(tx, staff_member_of(who), id, from);
             merge_accounts(tx, by, id, source, authority_of(staff_member_of(who).rights));
             return stored_response{200, "{}"};
@@ -159,19 +159,19 @@ async::task<http::response> merge_form(gateway& g, http::request& request, const
     co_return http::response::redirect(student_page_path(id) + "?done=1");
 }
 
-async::task<http::response> merge_route(gateway& g, api_call& c)
+async::task<http::response> merge_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    body_reader body(c.request);
+    const auto id = path_uuid(call.request, "id");
+    body_reader body(call.request);
     const auto from = body.text("from");
     const bool is_dry = body.flag("dry_run");
-    c.by.why = body.reason();
+    call.by.why = body.reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        const auto source = authorize_merge(tx, c.staff, id, from);
-        const auto authority = authority_of(c.staff.rights);
-        const auto plan =
-            is_dry ? plan_merge(tx, id, source, authority) : merge_accounts(tx, c.by, id, source, authority);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        const auto source = authorize_merge(tx, call.staff, id, from);
+        const auto authority = authority_of(call.staff.rights);
+        const auto plan = is_dry ? plan_merge(tx, id, source, authority)
+                                 : merge_accounts(tx, call.by, id, source, authority);
         nlohmann::json out;
         out["user_id"] = base::to_string(id);
         out["from"] = base::to_string(source);

@@ -104,7 +104,7 @@ nlohmann::json student_expiry_json(
 }
 
 async::task<void> submit_student_expiry(
-    gateway& g, http::request& request, const visitor& who, student_expiry_input& sent)
+    gateway& app, http::request& request, const visitor& who, student_expiry_input& sent)
 {
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
@@ -117,7 +117,7 @@ async::task<void> submit_student_expiry(
     const auto day = site::parse_day_range(sent.last_day, reader_of(who));
     if (!removes && !day)
         throw invalid("access_until", input::error_message{std::string(say("Select an end date.")), {}});
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         std::optional<base::time_point> until;
         if (!removes) // the last second of the day in the calendar of `who`, as for a course
             until = texts::within_last_day(day->to);
@@ -125,30 +125,30 @@ async::task<void> submit_student_expiry(
     });
 }
 
-async::task<http::response> student_expiry_route(gateway& g, api_call& c)
+async::task<http::response> student_expiry_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    const auto course_id = path_id(c.request, "course_id");
-    query_reader(c.request).reject_unread_fields();
-    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
-        return expiry_api_json(require_student_course(tx, c.staff, id, course_id));
+    const auto id = path_uuid(call.request, "id");
+    const auto course_id = path_id(call.request, "course_id");
+    query_reader(call.request).reject_unread_fields();
+    const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
+        return expiry_api_json(require_student_course(tx, call.staff, id, course_id));
     });
     co_return http::response::json(200, found);
 }
 
-async::task<http::response> update_student_expiry_route(gateway& g, api_call& c)
+async::task<http::response> update_student_expiry_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    const auto course_id = path_id(c.request, "course_id");
-    body_reader body(c.request);
+    const auto id = path_uuid(call.request, "id");
+    const auto course_id = path_id(call.request, "course_id");
+    body_reader body(call.request);
     std::optional<base::time_point> until;
-    if (c.request.method == "PUT")
+    if (call.request.method == "PUT")
         until = validate_time(body.text("access_until"), "access_until");
-    c.by.why = body.reason();
+    call.by.why = body.reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         return json_response(
-            200, expiry_api_json(set_student_expiry(tx, c.staff, c.by, id, course_id, until)));
+            200, expiry_api_json(set_student_expiry(tx, call.staff, call.by, id, course_id, until)));
     });
 }
 

@@ -27,10 +27,10 @@ nlohmann::json student_expiry_json(
 
 // Reads the form into `sent`, and carries it out in one transaction. Throws `request_error`.
 async::task<void> submit_student_expiry(
-    gateway& g, http::request& request, const visitor& who, student_expiry_input& sent);
+    gateway& app, http::request& request, const visitor& who, student_expiry_input& sent);
 
 // GET, PUT and DELETE /v1/users/{id}/courses/{course_id}/access-expiry
-async::task<http::response> student_expiry_route(gateway& g, api_call& c);
-async::task<http::response> update_student_expiry_route(gateway& g, api_call& c);
+async::task<http::response> student_expiry_route(gateway& app, api_call& call);
+async::task<http::response> update_student_expiry_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

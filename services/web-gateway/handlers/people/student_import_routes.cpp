@@ -46,18 +46,19 @@ void require_import_permission(const staff_member& who)
             error_kind::forbidden, slug::forbidden, "You do not have permission to create users.");
 }
 
-async::task<http::response> render_upload_page(gateway& g, const visitor& who, std::string error)
+async::task<http::response> render_upload_page(gateway& app, const visitor& who, std::string error)
 {
-    const auto own = co_await g.db.transact(
+    const auto own = co_await app.db.transact(
         [&](db::transaction& tx) { return list_imports(tx, who.user_id, {}, imports_listed); });
-    const import_formatter formatter(g.pages, reader_of(who));
+    const import_formatter formatter(app.pages, reader_of(who));
     nlohmann::json data;
     data["error"] = error;
     data["imports"] = nlohmann::json::array();
     for (const auto& i : own)
         data["imports"].push_back(formatter.summary_json(i));
     data["any"] = !own.empty();
-    co_return render_admin_page(g, who, students_path, "import", std::move(data), error.empty() ? 200 : 422);
+    co_return render_admin_page(
+        app, who, students_path, "import", std::move(data), error.empty() ? 200 : 422);
 }
 
 // The uploaded file, or the pasted text.
@@ -101,11 +102,12 @@ void audit_import_download(
 }
 
 // The text that the importer sends to the students.
-std::string invitation_text(const gateway& g, const http::request& request, const import_formatter& formatter)
+std::string invitation_text(
+    const gateway& app, const http::request& request, const import_formatter& formatter)
 {
-    const auto site = g.urls.site.empty() ? request.headers.get("Host").value_or("") : g.urls.site;
+    const auto site = app.urls.site.empty() ? request.headers.get("Host").value_or("") : app.urls.site;
     const auto how =
-        enabled_providers(g).contains(identity_provider::stepik)
+        enabled_providers(app).contains(identity_provider::stepik)
             ? formatter.text(say(
                   "Your course videos are ready. Open the link and sign in with the Stepik account you use "
                   "for the course."))
@@ -126,12 +128,12 @@ nlohmann::json invitation_status_json(const import_formatter& formatter, const i
     return out;
 }
 
-void add_import_columns(nlohmann::json& data, const gateway& g, const visitor& who, const import_view& i)
+void add_import_columns(nlohmann::json& data, const gateway& app, const visitor& who, const import_view& i)
 {
     data["used"] = nlohmann::json::array();
     for (std::size_t c = 0; c < i.used_headings.size(); ++c)
         data["used"].push_back({{"column", i.used_headings[c]},
-            {"field", site::field_label(g.pages, who.language, i.used_fields.at(c))}});
+            {"field", site::field_label(app.pages, who.language, i.used_fields.at(c))}});
     data["lacks_headings"] = i.state == import_state::previewed && i.used_headings.size() > 1 &&
                              std::ranges::all_of(i.used_headings, [](const std::string& name) {
                                  return name.find_first_not_of("0123456789") == name.npos;
@@ -148,12 +150,12 @@ void add_import_columns(nlohmann::json& data, const gateway& g, const visitor& w
 // ---- The same for the API ----
 
 // The person that the import belongs to.
-base::uuid import_owner_id(const api_call& c)
+base::uuid import_owner_id(const api_call& call)
 {
-    require_import_permission(c.staff);
-    if (c.user_id)
-        return *c.user_id;
-    const auto named = base::parse_uuid(c.by.on_behalf_of.value_or(""));
+    require_import_permission(call.staff);
+    if (call.user_id)
+        return *call.user_id;
+    const auto named = base::parse_uuid(call.by.on_behalf_of.value_or(""));
     if (!named.has_value())
         throw request_error(error_kind::forbidden, slug::forbidden,
             "An import requires an owner. With the admin token, pass a user ID in X-Actor.");
@@ -229,24 +231,24 @@ reader english_reader()
 
 } // namespace
 
-async::task<http::response> import_page(gateway& g, http::request&, const visitor& who)
+async::task<http::response> import_page(gateway& app, http::request&, const visitor& who)
 {
     require_import_permission(staff_member_of(who));
-    co_return co_await render_upload_page(g, who, "");
+    co_return co_await render_upload_page(app, who, "");
 }
 
 // A crash before COMMIT stores nothing; after COMMIT the import is in the page's list. Sending the form twice
 // makes two previews of the table, and creates no accounts.
-async::task<http::response> upload_import_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> upload_import_form(gateway& app, http::request& request, const visitor& who)
 {
     require_import_permission(staff_member_of(who));
-    const import_formatter formatter(g.pages, reader_of(who));
+    const import_formatter formatter(app.pages, reader_of(who));
     new_import params;
     std::string error;
     upload session;
     auto read = [&] { return read_upload(request, who); };
     try {
-        session = co_await g.user_limits.parse_body(request, read);
+        session = co_await app.user_limits.parse_body(request, read);
         params.import_id = base::new_uuid();
         params.user_id = who.user_id;
         params.file_name = std::move(session.file_name);
@@ -258,32 +260,32 @@ async::task<http::response> upload_import_form(gateway& g, http::request& reques
     catch (const request_error& rejection) {
         if (rejection.field().empty())
             throw;
-        error = record_form_error(g.pages, who, rejection).sentence;
+        error = record_form_error(app.pages, who, rejection).sentence;
     }
     if (!error.empty())
-        co_return co_await render_upload_page(g, who, error);
+        co_return co_await render_upload_page(app, who, error);
     const auto by = who.as_actor(request);
-    const auto alone = co_await g.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
-    error = co_await site::catch_form_error_text(g.pages, who,
-        g.db.transact([&](db::transaction& tx) { save_import_preview(tx, g.keys, by, params); }));
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
+    error = co_await site::catch_form_error_text(app.pages, who,
+        app.db.transact([&](db::transaction& tx) { save_import_preview(tx, app.keys, by, params); }));
     if (!error.empty())
-        co_return co_await render_upload_page(g, who, error);
+        co_return co_await render_upload_page(app, who, error);
     co_return http::response::redirect(import_page_path(params.import_id));
 }
 
-async::task<http::response> import_details_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> import_details_page(gateway& app, http::request& request, const visitor& who)
 {
     require_import_permission(staff_member_of(who));
     const auto id = path_uuid(request, "id");
     import_view i;
     std::vector<import_row> refused_rows, known_rows, filling_rows, new_rows, unlinked_rows;
     invitation_counts counts;
-    co_await g.db.snapshot([&](db::transaction& tx) {
+    co_await app.db.snapshot([&](db::transaction& tx) {
         i = require_own_import(tx, who.user_id, id);
         const bool running = i.state == import_state::running;
         const auto some = [&](const import_row_filter& filter) {
             return running ? std::vector<import_row>()
-                           : list_import_rows(tx, g.keys, id, filter, 0, rows_shown);
+                           : list_import_rows(tx, app.keys, id, filter, 0, rows_shown);
         };
         refused_rows = some({import_outcome::refused});
         known_rows = some({import_outcome::known});
@@ -293,7 +295,7 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
         counts = count_import_invitations(tx, id);
     });
 
-    const import_formatter formatter(g.pages, reader_of(who));
+    const import_formatter formatter(app.pages, reader_of(who));
     auto data = formatter.summary_json(i);
     data["previewed"] = i.state == import_state::previewed;
     data["running"] = i.state == import_state::running;
@@ -314,9 +316,9 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
     const auto fills = formatter.plural(say("Update {n} account"), say("Update {n} accounts"), i.fills);
     data["start"] = i.fills == 0 ? creates : i.waiting == 0 ? fills : creates + " · " + fills;
     if (i.state == import_state::done && i.created + i.filled + i.known > 0) {
-        data["invitation"] = invitation_text(g, request, formatter);
+        data["invitation"] = invitation_text(app, request, formatter);
         data["copies"] = true;
-        data["letters"] = g.passwords.can_send_email() && i.people > 0
+        data["letters"] = app.passwords.can_send_email() && i.people > 0
                               ? invitation_status_json(formatter, counts)
                               : nlohmann::json();
     }
@@ -324,7 +326,7 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
     data["linked"] = formatter.text(say("Linked: {linked} of {people}."),
         {{"linked", formatter.number(i.linked)}, {"people", formatter.number(i.people)}});
     data["any_linked"] = i.linked > 0;
-    add_import_columns(data, g, who, i);
+    add_import_columns(data, app, who, i);
     data["read_as"] = formatter.text(say("Encoding: {encoding}. Delimiter: {separator}."),
         {{"encoding", i.encoding}, {"separator", formatter.delimiter_name(i.separator)}});
     const auto group = [&](const char* name, const std::vector<import_row>& rows) {
@@ -342,7 +344,7 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
             {{"n", std::to_string(rows_shown)}});
     data["cut"] = std::max({refused_rows.size(), known_rows.size(), filling_rows.size(), new_rows.size(),
                       unlinked_rows.size()}) == static_cast<std::size_t>(rows_shown);
-    auto out = render_admin_page(g, who, students_path, "import_details", std::move(data));
+    auto out = render_admin_page(app, who, students_path, "import_details", std::move(data));
     if (i.state == import_state::running)
         out.headers.set("Refresh", "1"); // shows the progress without a script
     co_return out;
@@ -350,14 +352,14 @@ async::task<http::response> import_details_page(gateway& g, http::request& reque
 
 // A crash before COMMIT starts nothing; after COMMIT the next tick of any gateway begins the import. Sending
 // the form twice starts it once.
-async::task<http::response> start_import_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> start_import_form(gateway& app, http::request& request, const visitor& who)
 {
     require_import_permission(staff_member_of(who));
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         require_own_import(tx, who.user_id, id);
         start_import(tx, by, who.user_id, id);
     });
@@ -366,19 +368,19 @@ async::task<http::response> start_import_form(gateway& g, http::request& request
 
 // A crash before COMMIT queues nothing. After COMMIT, resubmitting the form queues no second email.
 async::task<http::response> send_import_invitations_form(
-    gateway& g, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& who)
 {
     require_import_permission(staff_member_of(who));
     const auto id = path_uuid(request, "id");
-    if (!g.passwords.can_send_email())
-        co_return g.pages.error_page(404, reader_of(who));
+    if (!app.passwords.can_send_email())
+        co_return app.pages.error_page(404, reader_of(who));
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    const auto alone = co_await g.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
-    co_await g.db.transact([&](db::transaction& tx) {
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
+    co_await app.db.transact([&](db::transaction& tx) {
         require_own_import(tx, who.user_id, id);
         std::vector<base::uuid> accounts;
-        for (const auto& r : list_import_rows(tx, g.keys, id, {}, 0, max_student_rows))
+        for (const auto& r : list_import_rows(tx, app.keys, id, {}, 0, max_student_rows))
             if (r.user_id)
                 accounts.push_back(*r.user_id);
         invite_imported_students(tx, who.user_id, id, accounts);
@@ -388,25 +390,25 @@ async::task<http::response> send_import_invitations_form(
     co_return http::response::redirect(import_page_path(id));
 }
 
-async::task<http::response> download_import_results(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> download_import_results(gateway& app, http::request& request, const visitor& who)
 {
     require_import_permission(staff_member_of(who));
     const auto id = path_uuid(request, "id");
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         audit_import_download(tx, by, who.user_id, require_own_import(tx, who.user_id, id));
     });
 
-    const import_formatter formatter(g.pages, reader_of(who));
+    const import_formatter formatter(app.pages, reader_of(who));
     const csv_writer csv(who.language);
     const auto top = csv.format_row({formatter.text(say("Row")), formatter.text(say("Email")),
         formatter.text(say("First name")), formatter.text(say("Last name")),
         formatter.text(say("Import result")), formatter.text(say("Reason")), formatter.text(say("On Stepik")),
         formatter.text(say("Access code (9 digits)"))});
     auto after = std::make_shared<int>(0);
-    auto more = [&g, id, csv, formatter, after]() -> async::task<csv_chunk> {
-        const auto rows = co_await g.db.transact([&](db::transaction& tx) {
-            return list_import_rows(tx, g.keys, id, {}, *after, rows_per_chunk);
+    auto more = [&app, id, csv, formatter, after]() -> async::task<csv_chunk> {
+        const auto rows = co_await app.db.transact([&](db::transaction& tx) {
+            return list_import_rows(tx, app.keys, id, {}, *after, rows_per_chunk);
         });
         csv_chunk out;
         for (const auto& r : rows)
@@ -424,47 +426,47 @@ async::task<http::response> download_import_results(gateway& g, http::request& r
 }
 
 // As upload_import_form.
-async::task<http::response> create_import_route(gateway& g, api_call& c)
+async::task<http::response> create_import_route(gateway& app, api_call& call)
 {
     new_import params;
-    params.user_id = import_owner_id(c);
-    auto parse = [&] { return body_reader(c.request); };
-    auto body = co_await g.user_limits.parse_body(c.request, parse);
+    params.user_id = import_owner_id(call);
+    auto parse = [&] { return body_reader(call.request); };
+    auto body = co_await app.user_limits.parse_body(call.request, parse);
     const auto text = body.text("table");
     params.file_name = validate_line(body.optional_text("file_name").value_or(""), "file_name", 200);
     auto legacy = body.optional_object("legacy");
-    if (legacy && c.by.who != site::admin_token)
+    if (legacy && call.by.who != site::admin_token)
         throw request_error(
             error_kind::forbidden, slug::forbidden, "This field requires the admin token.", "legacy");
     body.reject_unread_fields();
     const auto at_home =
-        co_await g.db.transact([&](db::transaction& tx) { return load_profile(tx, params.user_id); });
+        co_await app.db.transact([&](db::transaction& tx) { return load_profile(tx, params.user_id); });
     if (!at_home)
         throw invalid("X-Actor", "No user has this ID.");
     auto read = [&] { return parse_import_table(*at_home, text); };
-    params.table = co_await g.user_limits.parse_body(c.request, read);
+    params.table = co_await app.user_limits.parse_body(call.request, read);
     if (legacy)
         read_legacy_details(*legacy, *at_home, params);
-    const auto alone = co_await g.user_limits.acquire_heavy_slot(caller_limit_key(c));
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(caller_limit_key(call));
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         params.import_id = base::new_uuid();
         if (params.course_id)
             require_course(tx, *params.course_id, "legacy.course_id");
-        save_import_preview(tx, g.keys, c.by, params);
+        save_import_preview(tx, app.keys, call.by, params);
         return json_response(201, import_json(require_own_import(tx, params.user_id, params.import_id)));
     });
 }
 
-async::task<http::response> list_imports_route(gateway& g, api_call& c)
+async::task<http::response> list_imports_route(gateway& app, api_call& call)
 {
-    const auto owner = import_owner_id(c);
-    query_reader query(c.request);
+    const auto owner = import_owner_id(call);
+    query_reader query(call.request);
     const auto before = query.cursor();
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
     auto body = [&](db::transaction& tx) { return list_imports(tx, owner, before, limit + 1); };
-    const auto alone = co_await g.user_limits.acquire_heavy_slot(caller_limit_key(c));
-    const auto found = co_await g.db.transact(body);
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(caller_limit_key(call));
+    const auto found = co_await app.db.transact(body);
     const auto cursor = [](const import_view& i) { return cursor_after(i.import_id); };
     const auto shape = [](const import_view& i) {
         auto out = import_json(i);
@@ -474,30 +476,30 @@ async::task<http::response> list_imports_route(gateway& g, api_call& c)
     co_return http::response::json(200, list_response("imports", found, limit, shape, cursor));
 }
 
-async::task<http::response> get_import_route(gateway& g, api_call& c)
+async::task<http::response> get_import_route(gateway& app, api_call& call)
 {
-    const auto owner = import_owner_id(c);
-    const auto id = path_uuid(c.request, "id");
-    query_reader(c.request).reject_unread_fields();
+    const auto owner = import_owner_id(call);
+    const auto id = path_uuid(call.request, "id");
+    query_reader(call.request).reject_unread_fields();
     const auto found =
-        co_await g.db.transact([&](db::transaction& tx) { return require_own_import(tx, owner, id); });
+        co_await app.db.transact([&](db::transaction& tx) { return require_own_import(tx, owner, id); });
     co_return http::response::json(200, import_json(found));
 }
 
-async::task<http::response> import_rows_route(gateway& g, api_call& c)
+async::task<http::response> import_rows_route(gateway& app, api_call& call)
 {
-    const auto owner = import_owner_id(c);
-    const auto id = path_uuid(c.request, "id");
-    query_reader query(c.request);
+    const auto owner = import_owner_id(call);
+    const auto id = path_uuid(call.request, "id");
+    query_reader query(call.request);
     const auto outcome = query.choice<import_outcome>("outcome");
     const auto after = static_cast<int>(query.id("cursor").value_or(0)); // the last line
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         require_own_import(tx, owner, id);
-        return list_import_rows(tx, g.keys, id, {outcome}, after, limit + 1);
+        return list_import_rows(tx, app.keys, id, {outcome}, after, limit + 1);
     });
-    const import_formatter formatter(g.pages, english_reader());
+    const import_formatter formatter(app.pages, english_reader());
     const auto shape = [&](const import_row& r) {
         nlohmann::json out;
         out["line"] = r.line;
@@ -523,29 +525,30 @@ async::task<http::response> import_rows_route(gateway& g, api_call& c)
 }
 
 // As start_import_form.
-async::task<http::response> start_import_route(gateway& g, api_call& c)
+async::task<http::response> start_import_route(gateway& app, api_call& call)
 {
-    const auto owner = import_owner_id(c);
-    const auto id = path_uuid(c.request, "id");
-    body_reader(c.request).reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        start_import(tx, c.by, owner, id);
+    const auto owner = import_owner_id(call);
+    const auto id = path_uuid(call.request, "id");
+    body_reader(call.request).reject_unread_fields();
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        start_import(tx, call.by, owner, id);
         return json_response(202, import_json(require_own_import(tx, owner, id)));
     });
 }
 
-async::task<http::response> import_codes_route(gateway& g, api_call& c)
+async::task<http::response> import_codes_route(gateway& app, api_call& call)
 {
-    const auto owner = import_owner_id(c);
-    const auto id = path_uuid(c.request, "id");
-    body_reader(c.request).reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        audit_import_download(tx, c.by, owner, require_own_import(tx, owner, id));
+    const auto owner = import_owner_id(call);
+    const auto id = path_uuid(call.request, "id");
+    body_reader(call.request).reject_unread_fields();
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        audit_import_download(tx, call.by, owner, require_own_import(tx, owner, id));
         // As in authorize_code_reset: an API key does not get the code of a person with a role.
-        const auto hidden = c.staff.is_key ? staff_account_lines(tx, id) : std::set<int>();
+        const auto hidden = call.staff.is_key ? staff_account_lines(tx, id) : std::set<int>();
         nlohmann::json out;
         out["codes"] = nlohmann::json::array();
-        for (const auto& r : list_import_rows(tx, g.keys, id, {import_outcome::created}, 0, max_student_rows))
+        for (const auto& r :
+            list_import_rows(tx, app.keys, id, {import_outcome::created}, 0, max_student_rows))
             if (r.generated_code && !hidden.contains(r.line))
                 out["codes"].push_back(
                     {{"line", r.line}, {"email", r.email}, {"boom_code", r.generated_code->expose()}});
@@ -553,13 +556,13 @@ async::task<http::response> import_codes_route(gateway& g, api_call& c)
     });
 }
 
-async::task<void> process_imports(gateway& g)
+async::task<void> process_imports(gateway& app)
 {
     const auto until = std::chrono::steady_clock::now() + tick_time_budget;
     bool any = true;
     while (any && std::chrono::steady_clock::now() < until) {
-        any = co_await g.db.transact(
-            [&](db::transaction& tx) { return process_import_batch(tx, g.keys, rows_per_batch); });
+        any = co_await app.db.transact(
+            [&](db::transaction& tx) { return process_import_batch(tx, app.keys, rows_per_batch); });
     }
 }
 

@@ -139,12 +139,12 @@ nlohmann::json contact_headings_json(const page_translator& tr, const student_li
 }
 
 // A text that an author can send to students: where the videos are, and how to sign in.
-std::string stepik_invitation_text(const gateway& g, const page_translator& tr)
+std::string stepik_invitation_text(const gateway& app, const page_translator& tr)
 {
     return tr.text(
         say("The videos in this course unlock automatically as you pass its lessons. Sign in with your "
             "Stepik account: {address}"),
-        {{"address", g.urls.site + "/login"}});
+        {{"address", app.urls.site + "/login"}});
 }
 
 struct student_list_data
@@ -215,15 +215,15 @@ student_list_data load_student_list(db::transaction& tx, const visitor& who, con
 }
 
 async::task<http::response> render_student_list(
-    gateway& g, const visitor& who, const student_list_params& asked)
+    gateway& app, const visitor& who, const student_list_params& asked)
 {
     const auto& filter = asked.filter;
     auto body = [&](db::transaction& tx) { return load_student_list(tx, who, asked); };
     const bool is_heavy = asked.order || !filter.search.empty() || !filter.audience.terms.empty();
     const auto alone =
-        co_await g.user_limits.acquire_heavy_slot(is_heavy ? base::to_string(who.user_id) : "");
-    auto found = co_await g.db.snapshot(body);
-    const page_translator tr(g.pages, who);
+        co_await app.user_limits.acquire_heavy_slot(is_heavy ? base::to_string(who.user_id) : "");
+    auto found = co_await app.db.snapshot(body);
+    const page_translator tr(app.pages, who);
     const bool are_strangers = filter.is_without_account;
     auto data = contact_filters_json(tr, filter, found.audience, found.counts, std::move(found.choices));
     data["error"] = asked.error;
@@ -249,18 +249,18 @@ async::task<http::response> render_student_list(
     for (const auto& [id, people] : found.former_students)
         data["left"].push_back({{"course_title", found.titles[id]}, {"path", unenrolled_page_path(id)},
             {"sentence", unenrolled_summary(tr, people)}});
-    if (are_strangers && !found.people.empty() && g.urls.has_stepik_sign_in && !g.urls.site.empty())
-        data["invitation"]["letter"] = stepik_invitation_text(g, tr);
+    if (are_strangers && !found.people.empty() && app.urls.has_stepik_sign_in && !app.urls.site.empty())
+        data["invitation"]["letter"] = stepik_invitation_text(app, tr);
     data["may_create"] = staff_member_of(who).may_create_people();
     data["is_creating"] = !asked.error.empty();
     data["once"] = base::to_string(base::new_uuid());
     co_return render_admin_page(
-        g, who, students_path, "students", std::move(data), asked.error.empty() ? 200 : 422);
+        app, who, students_path, "students", std::move(data), asked.error.empty() ? 200 : 422);
 }
 
 } // namespace
 
-async::task<http::response> students_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> students_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     student_list_params asked;
@@ -276,15 +276,15 @@ async::task<http::response> students_page(gateway& g, http::request& request, co
     query.reject_unread_fields();
     if (has_new_filter)
         co_return http::response::redirect(std::string(students_path) + contact_filter_query(asked.filter));
-    co_return co_await render_student_list(g, who, asked);
+    co_return co_await render_student_list(app, who, asked);
 }
 
 // The account, its audit row and its event are one transaction. If a crash follows COMMIT, sending the form
 // again finds the account that was created.
-async::task<http::response> create_student_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> create_student_form(gateway& app, http::request& request, const visitor& who)
 {
     if (!staff_member_of(who).may_create_people())
-        co_return g.pages.error_page(403, reader_of(who));
+        co_return app.pages.error_page(403, reader_of(who));
     stored_response made;
     auto work = [&]() -> async::task<void> {
         auto f = submitted_form(request);
@@ -292,29 +292,29 @@ async::task<http::response> create_student_form(gateway& g, http::request& reque
         const auto params = parse_new_student(f);
         f.reject_unread_fields();
         const auto by = who.as_actor(request);
-        made = co_await g.db.transact([&](db::transaction& tx) {
-            return run_idempotent(tx, g.keys, call, [&] {
-                auto created = create_user(tx, g.keys, by, params);
-                if (params.stepik_user_id && g.urls.has_stepik_sign_in)
+        made = co_await app.db.transact([&](db::transaction& tx) {
+            return run_idempotent(tx, app.keys, call, [&] {
+                auto created = create_user(tx, app.keys, by, params);
+                if (params.stepik_user_id && app.urls.has_stepik_sign_in)
                     created.generated_code.reset(); // the student signs in with Stepik, and needs no code
                 return access_code_response(created);
             });
         });
     };
     student_list_params after;
-    after.error = co_await catch_form_error_text(g.pages, who, work());
+    after.error = co_await catch_form_error_text(app.pages, who, work());
     if (after.error.empty())
-        co_return render_access_code_page(g, who, made);
-    co_return co_await render_student_list(g, who, after);
+        co_return render_access_code_page(app, who, made);
+    co_return co_await render_student_list(app, who, after);
 }
 
-async::task<void> refresh_student_segments(gateway& g)
+async::task<void> refresh_student_segments(gateway& app)
 {
     // In case an enrollment's event got lost, or an author has got one more course.
-    co_await g.db.transact([](db::transaction& tx) { activate_pending_stepik_ids(tx); });
-    const auto courses = co_await g.db.transact([](db::transaction& tx) { return list_course_ids(tx); });
+    co_await app.db.transact([](db::transaction& tx) { activate_pending_stepik_ids(tx); });
+    const auto courses = co_await app.db.transact([](db::transaction& tx) { return list_course_ids(tx); });
     for (const auto id : courses) {
-        co_await g.db.transact([id](db::transaction& tx) { update_student_segments(tx, id); });
+        co_await app.db.transact([id](db::transaction& tx) { update_student_segments(tx, id); });
     }
 }
 

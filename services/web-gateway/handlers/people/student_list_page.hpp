@@ -6,10 +6,10 @@
 namespace coursegate::web_gateway {
 
 // GET, POST /admin/students
-async::task<http::response> students_page(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> create_student_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> students_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> create_student_form(gateway& app, http::request& request, const visitor& who);
 
 // Runs every minute. After a crash in the middle, the earlier results stay.
-async::task<void> refresh_student_segments(gateway& g);
+async::task<void> refresh_student_segments(gateway& app);
 
 } // namespace coursegate::web_gateway

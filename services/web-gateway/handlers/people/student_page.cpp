@@ -232,17 +232,17 @@ struct student_feedback
 };
 
 async::task<http::response> render_student_page(
-    gateway& g, const visitor& who, const base::uuid& id, const student_feedback& feedback)
+    gateway& app, const visitor& who, const base::uuid& id, const student_feedback& feedback)
 {
-    const auto about = co_await g.db.snapshot(
+    const auto about = co_await app.db.snapshot(
         [&](db::transaction& tx) { return load_student_page_data(tx, who, id, feedback.lesson); });
     const auto& u = about.student.user;
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     auto data = contact_activity_json(tr, about.activity);
     data["student"] = full_name(u);
     data["contacts"] = student_contact_links_json(tr, about.student);
     if (about.is_summary)
-        co_return render_admin_page(g, who, students_path, "contact_summary", std::move(data));
+        co_return render_admin_page(app, who, students_path, "contact_summary", std::move(data));
     data.update(contact_notes_json(tr, rights_of(who), about.notes, about.note_courses));
     const bool has_courses = !about.view.courses.empty();
     data["has_courses"] = has_courses;
@@ -263,7 +263,7 @@ async::task<http::response> render_student_page(
         about.student.telegram_username.empty() ? telegram_id : about.student.telegram_username;
     data["phone"] = u.phone ? "+" + *u.phone : std::string();
     data["may_invite"] =
-        has_bot(g) && !about.student.has_linked_telegram && may_edit_sign_in_methods(who, about.student);
+        has_bot(app) && !about.student.has_linked_telegram && may_edit_sign_in_methods(who, about.student);
     data["locale"] = u.locale;
     data["since"] = tr.format_day(u.created_at);
     data["follows"] = live_refresh_path(id, about.selected);
@@ -310,11 +310,11 @@ async::task<http::response> render_student_page(
         if (is_news_to_staff(i))
             data["timeline"].push_back(timeline_item_json(tr, i));
     co_return render_admin_page(
-        g, who, students_path, "student", std::move(data), feedback.error.empty() ? 200 : 422);
+        app, who, students_path, "student", std::move(data), feedback.error.empty() ? 200 : 422);
 }
 
 // The response to a form of this page: the page again, with the error or a success message.
-async::task<http::response> respond_to_student_form(gateway& g, const visitor& who, const base::uuid& id,
+async::task<http::response> respond_to_student_form(gateway& app, const visitor& who, const base::uuid& id,
     const std::string& error, lesson_selection lesson = {})
 {
     if (error.empty())
@@ -322,7 +322,7 @@ async::task<http::response> respond_to_student_form(gateway& g, const visitor& w
     student_feedback feedback;
     feedback.error = error;
     feedback.lesson = lesson;
-    co_return co_await render_student_page(g, who, id, feedback);
+    co_return co_await render_student_page(app, who, id, feedback);
 }
 
 } // namespace
@@ -341,16 +341,16 @@ stored_response access_code_response(const created_user& made)
     return stored_response{200, kept.dump()};
 }
 
-http::response render_access_code_page(gateway& g, const visitor& who, const stored_response& kept)
+http::response render_access_code_page(gateway& app, const visitor& who, const stored_response& kept)
 {
     auto data = nlohmann::json::parse(kept.body);
     data["path"] = student_page_path(base::parse_uuid(data.at("id").get<std::string>()).value());
     if (data.at("code") == "")
         return http::response::redirect(data.at("path").get<std::string>());
-    return render_admin_page(g, who, students_path, "student_access_code", std::move(data));
+    return render_admin_page(app, who, students_path, "student_access_code", std::move(data));
 }
 
-async::task<http::response> student_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> student_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     student_feedback feedback;
@@ -358,45 +358,45 @@ async::task<http::response> student_page(gateway& g, http::request& request, con
     feedback.lesson.course_id = query.id("course");
     feedback.lesson.lesson_id = query.id("lesson");
     if (const auto done = query.text("done"))
-        feedback.done = g.pages.text(who.language,
+        feedback.done = app.pages.text(who.language,
             *done == "undone" ? say("The change was undone.")
                               : say("Done. The result will appear in the timeline in a few seconds."));
     query.reject_unread_fields();
     auto reader = who;
     reader.route_needs = right::students; // the route admits any member, for the summary
-    co_return co_await render_student_page(g, reader, id, feedback);
+    co_return co_await render_student_page(app, reader, id, feedback);
 }
 
 // One transaction. The note's ID comes with the form, so a form that is sent again adds no second note.
-async::task<http::response> add_note_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> add_note_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request, form::signed_in_limits);
     const contact_note note{validate_uuid(f.text("once"), "once"), f.id("course"), f.text("text")};
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
-        add_contact_note(tx, by, staff_member_of(who), id, note);
-    }));
+    const auto error = co_await catch_form_error_text(app.pages, who,
+        app.db.transact(
+            [&](db::transaction& tx) { add_contact_note(tx, by, staff_member_of(who), id, note); }));
     if (!error.empty())
-        co_return co_await respond_to_student_form(g, who, id, error);
+        co_return co_await respond_to_student_form(app, who, id, error);
     co_return http::response::redirect(student_page_path(id));
 }
 
-async::task<http::response> delete_note_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> delete_note_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     const auto note_id = path_uuid(request, "note_id");
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact(
+    co_await app.db.transact(
         [&](db::transaction& tx) { delete_contact_note(tx, by, staff_member_of(who), id, note_id); });
     co_return http::response::redirect(student_page_path(id));
 }
 
 // All requests of one action are one transaction, and the form's idempotency key makes a repeat harmless. For several
 // lessons the page first asks for confirmation.
-async::task<http::response> student_lessons_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> student_lessons_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     std::optional<http::response> question;
@@ -421,12 +421,12 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
         if (resets ? !only.lesson_id : params.lessons.empty() && !params.all)
             throw request_error(error_kind::invalid, slug::missing_field, "Select a lesson.", "lesson");
         if (!is_sure && (params.all || params.lessons.size() > 1)) {
-            question = co_await confirm_lesson_access_page(g, who, id, params, by);
+            question = co_await confirm_lesson_access_page(app, who, id, params, by);
             co_return;
         }
-        co_await g.db.transact([&](db::transaction& tx) {
+        co_await app.db.transact([&](db::transaction& tx) {
             require_visible_student(tx, who, id);
-            return run_idempotent(tx, g.keys, call, [&] {
+            return run_idempotent(tx, app.keys, call, [&] {
                 if (resets)
                     reset_to_rules(
                         tx, by, require_course(tx, params.course_id, "course").id, {{id, *only.lesson_id}});
@@ -436,19 +436,19 @@ async::task<http::response> student_lessons_form(gateway& g, http::request& requ
             });
         });
     };
-    const auto error = co_await catch_form_error_text(g.pages, who, work());
+    const auto error = co_await catch_form_error_text(app.pages, who, work());
     if (question)
         co_return std::move(*question);
     if (error.empty() && only.lesson_id)
         co_return http::response::redirect(student_page_path(id) +
                                            "?done=1&course=" + std::to_string(*only.course_id) +
                                            "&lesson=" + std::to_string(*only.lesson_id));
-    co_return co_await respond_to_student_form(g, who, id, error, only);
+    co_return co_await respond_to_student_form(app, who, id, error, only);
 }
 
 // The code, its audit row and its event are one transaction. If a crash follows COMMIT, sending the form
 // again shows the same code.
-async::task<http::response> reset_access_code_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> reset_access_code_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     stored_response made;
@@ -457,20 +457,20 @@ async::task<http::response> reset_access_code_form(gateway& g, http::request& re
         const auto call = form_idempotency_key(who, request, f);
         const auto by = actor_with_reason(who, request, f);
         f.reject_unread_fields();
-        made = co_await g.db.transact([&](db::transaction& tx) {
+        made = co_await app.db.transact([&](db::transaction& tx) {
             authorize_code_reset(tx, staff_member_of(who), id);
-            return run_idempotent(tx, g.keys, call,
-                [&] { return access_code_response(rotate_access_code(tx, g.keys, by, id)); });
+            return run_idempotent(tx, app.keys, call,
+                [&] { return access_code_response(rotate_access_code(tx, app.keys, by, id)); });
         });
     };
-    const auto error = co_await catch_form_error_text(g.pages, who, work());
+    const auto error = co_await catch_form_error_text(app.pages, who, work());
     if (!error.empty())
-        co_return co_await respond_to_student_form(g, who, id, error);
-    co_return render_access_code_page(g, who, made);
+        co_return co_await respond_to_student_form(app, who, id, error);
+    co_return render_access_code_page(app, who, made);
 }
 
 // Here and below: sending the form a second time changes nothing.
-async::task<http::response> student_account_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> student_account_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     auto work = [&]() -> async::task<void> {
@@ -478,30 +478,30 @@ async::task<http::response> student_account_form(gateway& g, http::request& requ
         const auto changes = parse_user_changes(f, who);
         const auto by = actor_with_reason(who, request, f);
         f.reject_unread_fields();
-        co_await g.db.transact([&](db::transaction& tx) {
+        co_await app.db.transact([&](db::transaction& tx) {
             authorize_account_edit(tx, staff_member_of(who), id, changes);
             apply_user_changes(tx, by, id, changes);
         });
     };
-    const auto error = co_await catch_form_error_text(g.pages, who, work());
-    co_return co_await respond_to_student_form(g, who, id, error);
+    const auto error = co_await catch_form_error_text(app.pages, who, work());
+    co_return co_await respond_to_student_form(app, who, id, error);
 }
 
-async::task<http::response> student_expiry_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> student_expiry_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     student_feedback feedback;
-    feedback.error =
-        co_await catch_form_error_text(g.pages, who, submit_student_expiry(g, request, who, feedback.end));
+    feedback.error = co_await catch_form_error_text(
+        app.pages, who, submit_student_expiry(app, request, who, feedback.end));
     if (feedback.error.empty())
         co_return http::response::redirect(student_page_path(id) + "?done=1");
-    co_return co_await render_student_page(g, who, id, feedback);
+    co_return co_await render_student_page(app, who, id, feedback);
 }
 
-async::task<http::response> student_roles_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> student_roles_form(gateway& app, http::request& request, const visitor& who)
 {
     if (!rights_of(who).changes_all)
-        co_return g.pages.error_page(403, reader_of(who));
+        co_return app.pages.error_page(403, reader_of(who));
     const auto id = path_uuid(request, "id");
     bool is_only_one = false;
     auto work = [&]() -> async::task<void> {
@@ -511,21 +511,22 @@ async::task<http::response> student_roles_form(gateway& g, http::request& reques
             parse_role_assignment(f.text("role"), parse_optional_id(f.text("course_id"), "course_id"));
         const auto by = actor_with_reason(who, request, f);
         f.reject_unread_fields();
-        is_only_one = co_await g.db.transact([&](db::transaction& tx) {
+        is_only_one = co_await app.db.transact([&](db::transaction& tx) {
             require_visible_student(tx, who, id);
             if (!gives && role.role == role::admin && is_only_admin(tx, id))
                 return true;
             if (gives)
-                assign_role(tx, g.keys, by, id, role);
+                assign_role(tx, app.keys, by, id, role);
             else
                 remove_role(tx, by, id, role);
             return false;
         });
     };
-    auto error = co_await catch_form_error_text(g.pages, who, work());
+    auto error = co_await catch_form_error_text(app.pages, who, work());
     if (is_only_one)
-        error = g.pages.text(who.language, say("You cannot remove the only admin. Add another admin first."));
-    co_return co_await respond_to_student_form(g, who, id, error);
+        error =
+            app.pages.text(who.language, say("You cannot remove the only admin. Add another admin first."));
+    co_return co_await respond_to_student_form(app, who, id, error);
 }
 
 // Only reads, here and at Stepik. student_account_form links a match, once staff has confirmed that it is the

@@ -67,7 +67,7 @@ std::vector<std::string> student_csv_row(
     return out;
 }
 
-async::task<csv_chunk> next_students_chunk(gateway& g, std::shared_ptr<students_download> download)
+async::task<csv_chunk> next_students_chunk(gateway& app, std::shared_ptr<students_download> download)
 {
     std::vector<std::int64_t> courses;
     for (const auto& [id, title] : download->titles)
@@ -86,8 +86,8 @@ async::task<csv_chunk> next_students_chunk(gateway& g, std::shared_ptr<students_
         return load_students_progress(tx, people, courses);
     };
     const auto searcher = download->filter.search.empty() ? std::string() : download->staff.name;
-    const auto alone = co_await g.user_limits.acquire_heavy_slot(searcher);
-    const auto rows = co_await g.db.snapshot(body);
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(searcher);
+    const auto rows = co_await app.db.snapshot(body);
     const csv_writer csv(download->seen_by.language);
     csv_chunk out;
     for (const auto& row : rows)
@@ -102,7 +102,7 @@ async::task<csv_chunk> next_students_chunk(gateway& g, std::shared_ptr<students_
 // The audit rows are committed before the first byte: one for each course, so that its author sees who has taken its
 // students. An error afterwards aborts the download.
 async::task<http::response> stream_students_csv(
-    gateway& g, const visitor& who, const actor& by, std::shared_ptr<students_download> download)
+    gateway& app, const visitor& who, const actor& by, std::shared_ptr<students_download> download)
 {
     site::audience people;
     auto choose = [&](db::transaction& tx) {
@@ -115,14 +115,14 @@ async::task<http::response> stream_students_csv(
             download->remaining = without_test_accounts(tx, site::load_audience_ids(tx, people));
     };
     {
-        const auto alone = co_await g.user_limits.acquire_heavy_slot(download->staff.name);
-        co_await g.db.snapshot(choose);
+        const auto alone = co_await app.user_limits.acquire_heavy_slot(download->staff.name);
+        co_await app.db.snapshot(choose);
     }
     // The audience's own permission, such as `sales`, shows the names in its courses.
     auto may = rights_of(who, right::students);
     may.own.insert(people.courses().begin(), people.courses().end());
     download->scope = {may.sees_all, {may.own.begin(), may.own.end()}, download->staff.name};
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         nlohmann::json table{{"table", "progress"}};
         if (!download->filter.audience.terms.empty())
             table["audience"] = site::to_string(download->filter.audience.terms);
@@ -135,30 +135,31 @@ async::task<http::response> stream_students_csv(
             audit_download(tx, by, "course.download", "students", table);
     });
     const auto head = csv_writer(download->seen_by.language)
-                          .format_row(students_csv_header(page_translator(g.pages, download->seen_by)));
-    co_return csv_stream("students.csv", head, [&g, download] { return next_students_chunk(g, download); });
+                          .format_row(students_csv_header(page_translator(app.pages, download->seen_by)));
+    co_return csv_stream(
+        "students.csv", head, [&app, download] { return next_students_chunk(app, download); });
 }
 
 } // namespace
 
-async::task<http::response> download_students_csv(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> download_students_csv(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const auto download = std::make_shared<students_download>(
         students_download{parse_contact_filter(query), staff_member_of(who), reader_of(who)});
     query.reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_return co_await stream_students_csv(g, who, by, download);
+    co_return co_await stream_students_csv(app, who, by, download);
 }
 
-async::task<http::response> students_csv_route(gateway& g, api_call& c)
+async::task<http::response> students_csv_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     const auto download = std::make_shared<students_download>(
-        students_download{parse_contact_filter(query), c.staff, reader_of(c.who)});
-    download->seen_by.language = response_language(c.request, query.language(), "en");
+        students_download{parse_contact_filter(query), call.staff, reader_of(call.who)});
+    download->seen_by.language = response_language(call.request, query.language(), "en");
     query.reject_unread_fields();
-    co_return co_await stream_students_csv(g, c.who, c.by, download);
+    co_return co_await stream_students_csv(app, call.who, call.by, download);
 }
 
 } // namespace coursegate::web_gateway

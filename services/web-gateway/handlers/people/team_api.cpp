@@ -35,72 +35,72 @@ nlohmann::json team_json(db::transaction& tx, std::int64_t course_id)
     return out;
 }
 
-std::set<right> parse_body_permissions(api_call& c)
+std::set<right> parse_body_permissions(api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     const auto names = body.optional_texts("permissions");
-    c.by.why = body.optional_reason();
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
     return parse_permissions(names.value_or(std::vector<std::string>()));
 }
 
 // Both removals are idempotent, and respond with the team as it is afterwards.
-async::task<http::response> run_team_removal(
-    gateway& g, api_call& c, bool (*take)(db::transaction&, const actor&, std::int64_t, const base::uuid&))
+async::task<http::response> run_team_removal(gateway& app, api_call& call,
+    bool (*take)(db::transaction&, const actor&, std::int64_t, const base::uuid&))
 {
-    const auto course_id = path_id(c.request, "course_id");
-    const auto id = path_uuid(c.request, "id");
-    body_reader body(c.request);
-    c.by.why = body.optional_reason();
+    const auto course_id = path_id(call.request, "course_id");
+    const auto id = path_uuid(call.request, "id");
+    body_reader body(call.request);
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        take(tx, c.by, course_id, id);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        take(tx, call.by, course_id, id);
         return json_response(200, team_json(tx, course_id));
     });
 }
 
 } // namespace
 
-async::task<http::response> team_route(gateway& g, api_call& c)
+async::task<http::response> team_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    query_reader(c.request).reject_unread_fields();
-    const auto out = co_await g.db.snapshot([&](db::transaction& tx) { return team_json(tx, course_id); });
+    const auto course_id = path_id(call.request, "course_id");
+    query_reader(call.request).reject_unread_fields();
+    const auto out = co_await app.db.snapshot([&](db::transaction& tx) { return team_json(tx, course_id); });
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> team_invite_route(gateway& g, api_call& c)
+async::task<http::response> team_invite_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    const auto rights = parse_body_permissions(c);
+    const auto course_id = path_id(call.request, "course_id");
+    const auto rights = parse_body_permissions(call);
     const auto token = generate_token();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        auto out =
-            team_invitation_json(invite_to_team(tx, c.by, c.user_id, course_id, rights, base::sha256(token)));
-        out["link"] = g.urls.site + team_invitation_path(token);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        auto out = team_invitation_json(
+            invite_to_team(tx, call.by, call.user_id, course_id, rights, base::sha256(token)));
+        out["link"] = app.urls.site + team_invitation_path(token);
         return json_response(201, out);
     });
 }
 
-async::task<http::response> revoke_team_invitation_route(gateway& g, api_call& c)
+async::task<http::response> revoke_team_invitation_route(gateway& app, api_call& call)
 {
-    return run_team_removal(g, c, revoke_team_invitation);
+    return run_team_removal(app, call, revoke_team_invitation);
 }
 
-async::task<http::response> put_member_route(gateway& g, api_call& c)
+async::task<http::response> put_member_route(gateway& app, api_call& call)
 {
-    const auto course_id = path_id(c.request, "course_id");
-    const auto id = path_uuid(c.request, "id");
-    const auto rights = parse_body_permissions(c);
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        set_member_permissions(tx, c.by, std::nullopt, course_id, id, rights, non_member_policy::add);
+    const auto course_id = path_id(call.request, "course_id");
+    const auto id = path_uuid(call.request, "id");
+    const auto rights = parse_body_permissions(call);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        set_member_permissions(tx, call.by, std::nullopt, course_id, id, rights, non_member_policy::add);
         return json_response(200, team_json(tx, course_id));
     });
 }
 
-async::task<http::response> remove_member_route(gateway& g, api_call& c)
+async::task<http::response> remove_member_route(gateway& app, api_call& call)
 {
-    return run_team_removal(g, c, remove_team_member);
+    return run_team_removal(app, call, remove_team_member);
 }
 
 } // namespace coursegate::web_gateway

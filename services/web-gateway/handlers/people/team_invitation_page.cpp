@@ -17,11 +17,11 @@ std::string team_invitation_path(const std::string& token)
     return "/team-invitations/" + token;
 }
 
-async::task<http::response> team_invitation_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> team_invitation_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto token_hash = base::sha256(request.path_parameters.at("secret_code"));
-    const page_translator tr(g.pages, who);
-    auto data = co_await g.db.snapshot([&](db::transaction& tx) {
+    const page_translator tr(app.pages, who);
+    auto data = co_await app.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out;
         const auto found = find_team_invitation(tx, token_hash);
         const bool is_in = found && is_course_staff(tx, found->course_id, who.user_id);
@@ -38,22 +38,22 @@ async::task<http::response> team_invitation_page(gateway& g, http::request& requ
     });
     data["here"] = request.path;
     data["account"] = *tr.seen_by.name;
-    co_return g.pages.render("team_invitation", data, tr.seen_by, data["has_ended"] == true ? 404 : 200);
+    co_return app.pages.render("team_invitation", data, tr.seen_by, data["has_ended"] == true ? 404 : 200);
 }
 
 // One transaction, with the owner's notification in the outbox. Sending the form again changes nothing.
 async::task<http::response> accept_team_invitation_form(
-    gateway& g, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& who)
 {
     submitted_form(request).reject_unread_fields();
     const auto token = request.path_parameters.at("secret_code");
     const auto here = team_invitation_path(base::percent_encode(token));
-    auto elsewhere = co_await redirect_if_delegated_session(g, who, here);
+    auto elsewhere = co_await redirect_if_delegated_session(app, who, here);
     if (elsewhere)
         co_return std::move(*elsewhere);
     const auto token_hash = base::sha256(token);
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         const auto found = find_team_invitation(tx, token_hash);
         if (found && !is_course_staff(tx, found->course_id, who.user_id))
             accept_team_invitation(tx, by, token_hash, who.user_id);

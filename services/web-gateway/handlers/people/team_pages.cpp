@@ -83,16 +83,16 @@ void add_members_and_invitations(
 }
 
 async::task<http::response> render_team_page(
-    gateway& g, const visitor& who, std::int64_t id, team_feedback feedback)
+    gateway& app, const visitor& who, std::int64_t id, team_feedback feedback)
 {
-    const auto v = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto v = co_await app.db.snapshot([&](db::transaction& tx) {
         const auto seller = find_team_seller(tx, id, who.user_id);
         return team_view{require_course(tx, id, "course"), seller.has_value(),
             list_team_members(tx, id, seller), list_pending_team_invitations(tx, id),
             load_course_summary(tx, id), list_author_names(tx, id)};
     });
-    const page_translator tr(g.pages, who);
-    auto data = course_header_json(g, v.course, v.summary, "team", who);
+    const page_translator tr(app.pages, who);
+    auto data = course_header_json(app, v.course, v.summary, "team", who);
     data["done"] = feedback.done;
     data["wrong"] = feedback.error;
     if (rights_of(who, right::owner).can_view(id))
@@ -102,7 +102,7 @@ async::task<http::response> render_team_page(
             data["own_rank"] = {
                 {"explained", permission_descriptions(tr, m.permissions)}, {"has_joined", m.has_joined}};
     co_return render_admin_page(
-        g, who, "/admin/courses", "course_team", std::move(data), feedback.error.empty() ? 200 : 422);
+        app, who, "/admin/courses", "course_team", std::move(data), feedback.error.empty() ? 200 : 422);
 }
 
 std::int64_t require_managed_course(const http::request& request, const visitor& who)
@@ -130,19 +130,19 @@ std::string_view team_action_message(const std::string& done)
 
 } // namespace
 
-async::task<http::response> team_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> team_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
     team_feedback feedback;
     if (const auto done = request.query.get("done"))
-        feedback.done = g.pages.text(who.language, team_action_message(*done));
-    co_return co_await render_team_page(g, who, id, feedback);
+        feedback.done = app.pages.text(who.language, team_action_message(*done));
+    co_return co_await render_team_page(app, who, id, feedback);
 }
 
 // One transaction stores the invitation, its audit row and the encrypted response, so sending the form twice
 // shows the same link.
-async::task<http::response> team_invite_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> team_invite_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = require_managed_course(request, who);
     auto f = submitted_form(request);
@@ -157,35 +157,35 @@ async::task<http::response> team_invite_form(gateway& g, http::request& request,
     auto body = [&](db::transaction& tx) {
         c = require_course(tx, id, "course");
         summary = load_course_summary(tx, id);
-        made = run_idempotent(tx, g.keys, sent, [&] {
+        made = run_idempotent(tx, app.keys, sent, [&] {
             invite_to_team(tx, by, who.user_id, id, parse_permissions(names), base::sha256(token));
-            return json_response(201, {{"link", g.urls.site + team_invitation_path(token)}});
+            return json_response(201, {{"link", app.urls.site + team_invitation_path(token)}});
         });
     };
     team_feedback feedback;
     feedback.selected = permissions_from_names(names);
-    feedback.error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    feedback.error = co_await catch_form_error_text(app.pages, who, app.db.transact(body));
     if (!feedback.error.empty())
-        co_return co_await render_team_page(g, who, id, feedback);
+        co_return co_await render_team_page(app, who, id, feedback);
 
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     const auto link = nlohmann::json::parse(made.body).at("link").get<std::string>();
     const auto text =
         tr.text(say("Join my team for “{course}”. Open this link within two days, sign in, and accept the "
                     "invitation:"),
             {{"course", c.name()}});
-    auto data = course_header_json(g, c, summary, "team", who);
+    auto data = course_header_json(app, c, summary, "team", who);
     data["link"] = link;
     data["in_short"] = permissions_summary(tr, *feedback.selected);
     data["letter"] = "mailto:?subject=" + base::percent_encode(tr.text(say("Team invitation"))) +
                      "&body=" + base::percent_encode(text + "\r\n" + link);
     data["copies"] = true;
-    co_return render_admin_page(g, who, "/admin/courses", "team_link", std::move(data));
+    co_return render_admin_page(app, who, "/admin/courses", "team_link", std::move(data));
 }
 
 // One transaction, with the notification in the outbox. Sending the form again finds no open invitation.
 async::task<http::response> review_team_invitation_form(
-    gateway& g, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& who)
 {
     const auto id = require_managed_course(request, who);
     const auto invitation_id = path_uuid(request, "id");
@@ -201,14 +201,14 @@ async::task<http::response> review_team_invitation_form(
                                      : revoke_team_invitation(tx, by, id, invitation_id);
     };
     team_feedback feedback;
-    feedback.error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    feedback.error = co_await catch_form_error_text(app.pages, who, app.db.transact(body));
     if (!feedback.error.empty())
-        co_return co_await render_team_page(g, who, id, feedback);
+        co_return co_await render_team_page(app, who, id, feedback);
     co_return redirect_to_team(id, was_open ? what : "nothing");
 }
 
 // One transaction. Sending the form again changes nothing.
-async::task<http::response> team_member_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> team_member_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = require_managed_course(request, who);
     const auto user_id = path_uuid(request, "id");
@@ -229,24 +229,24 @@ async::task<http::response> team_member_form(gateway& g, http::request& request,
     team_feedback feedback;
     feedback.selected = permissions_from_names(names);
     feedback.member = user_id;
-    feedback.error = co_await catch_form_error_text(g.pages, who, g.db.transact(body));
+    feedback.error = co_await catch_form_error_text(app.pages, who, app.db.transact(body));
     if (!feedback.error.empty())
-        co_return co_await render_team_page(g, who, id, feedback);
+        co_return co_await render_team_page(app, who, id, feedback);
     co_return redirect_to_team(id, what);
 }
 
 // One transaction.
-async::task<http::response> leave_team_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> leave_team_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_view(who, id);
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) { remove_team_member(tx, by, id, who.user_id); });
-    const page_translator tr(g.pages, who);
-    const auto farewell = g.pages.message_page(tr.text(say("You have left the team")),
+    co_await app.db.transact([&](db::transaction& tx) { remove_team_member(tx, by, id, who.user_id); });
+    const page_translator tr(app.pages, who);
+    const auto farewell = app.pages.message_page(tr.text(say("You have left the team")),
         tr.text(say("To rejoin, ask the author for a new invitation.")), "/dashboard", tr.seen_by);
-    co_return g.pages.wrap_in_layout(farewell, {}, tr.seen_by);
+    co_return app.pages.wrap_in_layout(farewell, {}, tr.seen_by);
 }
 
 } // namespace coursegate::web_gateway

@@ -44,7 +44,7 @@ nlohmann::json undoable_batches_json(const page_translator& tr, const std::vecto
 
 // A crash before COMMIT undoes nothing; after COMMIT boomstream-grant gets the request. Pressed twice or too
 // late, there is nothing to undo, and the page shows the current state.
-async::task<http::response> undo_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> undo_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
@@ -54,7 +54,7 @@ async::task<http::response> undo_form(gateway& g, http::request& request, const 
     bool is_done = true;
     auto body = [&](db::transaction& tx) { undo_access_batch(tx, by, rights_of(who), id); };
     try {
-        co_await g.db.transact(body);
+        co_await app.db.transact(body);
     }
     catch (const request_error& error) {
         if (error.kind() != error_kind::not_found)

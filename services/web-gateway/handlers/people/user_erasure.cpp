@@ -49,26 +49,26 @@ nlohmann::json stored_data_summary(const nlohmann::json& all)
 
 // One transaction. The other daemons get account_linked and delete their data. A repeated request does not
 // find the person.
-async::task<http::response> erase_user_route(gateway& g, api_call& c)
+async::task<http::response> erase_user_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    body_reader body(c.request);
+    const auto id = path_uuid(call.request, "id");
+    body_reader body(call.request);
     const bool is_dry = body.optional_flag("dry_run").value_or(false);
-    c.by.why = body.reason();
+    call.by.why = body.reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        require_student(tx, scope_of(c.staff), id);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        require_student(tx, scope_of(call.staff), id);
         if (is_only_admin(tx, id))
             throw request_error(error_kind::conflict, slug::forbidden,
                 "This is the only admin. Add another admin first.", "id");
-        if (contains_personal_data(tx, id, *c.by.why))
+        if (contains_personal_data(tx, id, *call.by.why))
             throw invalid("reason",
                 "The reason is retained, so it must not contain the name or email address of the user.");
         nlohmann::json out{{"user_id", base::to_string(id)}, {"dry_run", is_dry}};
         out["stored_data"] = stored_data_summary(nlohmann::json::parse(export_personal_data(tx, id)));
         if (!is_dry) {
             queue_security_alert(tx, id, security_change::changed, say("Your account was deleted"));
-            delete_account(tx, c.by, id);
+            delete_account(tx, call.by, id);
         }
         return json_response(200, out);
     });

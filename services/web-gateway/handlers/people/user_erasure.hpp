@@ -6,6 +6,6 @@
 namespace coursegate::web_gateway {
 
 // DELETE /v1/users/{id}
-async::task<http::response> erase_user_route(gateway& g, api_call& c);
+async::task<http::response> erase_user_route(gateway& app, api_call& call);
 
 } // namespace coursegate::web_gateway

@@ -42,19 +42,19 @@ nlohmann::json student_json(const student_record& s)
     return out;
 }
 
-nlohmann::json lessons_json(const student_snapshot& v, const student_course& c, const texts::localizer& tr,
-    const site::reader& student)
+nlohmann::json lessons_json(const student_snapshot& snapshot, const student_course& c,
+    const texts::localizer& tr, const site::reader& student)
 {
     const auto day = [&](base::time_point at) { return site::format_iso_date(at, student); };
     nlohmann::json out;
     out["course_id"] = c.course.id;
     out["title"] = c.course.name();
     out["lessons"] = nlohmann::json::array();
-    for_each_lesson(v, c, [&](const visible_lesson& l) {
-        out["lessons"].push_back(
-            {{"lesson_id", l.t.lesson.id}, {"title", l.t.lesson.title}, {"state", json_of(l.seen)},
-                {"stage", to_string(l.at)}, {"unlock_not_before", json_of(l.t.current_verdict.not_before)},
-                {"sentence", explain_access(tr, l.t, l.at, day).sentence}});
+    for_each_lesson(snapshot, c, [&](const visible_lesson& lesson) {
+        out["lessons"].push_back({{"lesson_id", lesson.trail.lesson.id}, {"title", lesson.trail.lesson.title},
+            {"state", json_of(lesson.seen)}, {"stage", to_string(lesson.at)},
+            {"unlock_not_before", json_of(lesson.trail.current_verdict.not_before)},
+            {"sentence", explain_access(tr, lesson.trail, lesson.at, day).sentence}});
     });
     return out;
 }
@@ -91,9 +91,9 @@ std::optional<timeline_cursor> parse_timeline_cursor(const std::optional<std::st
 
 } // namespace
 
-async::task<http::response> create_user_route(gateway& g, api_call& c)
+async::task<http::response> create_user_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     new_user params;
     params.email = validate_email(body.text("email"), "email");
     params.first_name = validate_line(body.optional_text("first_name").value_or(""), "first_name", 100);
@@ -109,18 +109,18 @@ async::task<http::response> create_user_route(gateway& g, api_call& c)
         params.is_locale_given = true;
     }
     body.reject_unread_fields();
-    if (!c.staff.may_create_people())
+    if (!call.staff.may_create_people())
         throw request_error(
             error_kind::forbidden, slug::forbidden, "You do not have permission to create users.");
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        return json_response(201, created_user_json(create_user(tx, g.keys, c.by, params)));
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        return json_response(201, created_user_json(create_user(tx, app.keys, call.by, params)));
     });
 }
 
-async::task<http::response> list_users_route(gateway& g, api_call& c)
+async::task<http::response> list_users_route(gateway& app, api_call& call)
 {
-    query_reader query(c.request);
+    query_reader query(call.request);
     student_filter filter;
     filter.email = query.text("email", validate_email);
     filter.stepik_user_id = query.id("stepik_user_id");
@@ -130,38 +130,38 @@ async::task<http::response> list_users_route(gateway& g, api_call& c)
     query.reject_unread_fields();
 
     filter.limit = limit + 1;
-    auto body = [&](db::transaction& tx) { return search_students(tx, scope_of(c.staff), filter); };
-    const auto searcher = filter.search.empty() ? std::string() : caller_limit_key(c);
-    const auto alone = co_await g.user_limits.acquire_heavy_slot(searcher);
-    const auto found = co_await g.db.transact(body);
+    auto body = [&](db::transaction& tx) { return search_students(tx, scope_of(call.staff), filter); };
+    const auto searcher = filter.search.empty() ? std::string() : caller_limit_key(call);
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(searcher);
+    const auto found = co_await app.db.transact(body);
     const auto cursor = [](const student_record& s) { return cursor_after(s.user.id); };
     co_return http::response::json(200, list_response("users", found, limit, student_json, cursor));
 }
 
-async::task<http::response> get_user_route(gateway& g, api_call& c)
+async::task<http::response> get_user_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    const auto found = co_await g.db.transact(
-        [&](db::transaction& tx) { return require_student(tx, scope_of(c.staff), id); });
+    const auto id = path_uuid(call.request, "id");
+    const auto found = co_await app.db.transact(
+        [&](db::transaction& tx) { return require_student(tx, scope_of(call.staff), id); });
     co_return http::response::json(200, student_json(found));
 }
 
-async::task<http::response> user_lessons_route(gateway& g, api_call& c)
+async::task<http::response> user_lessons_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    query_reader query(c.request);
+    const auto id = path_uuid(call.request, "id");
+    query_reader query(call.request);
     const auto requested_language = query.language();
     query.reject_unread_fields();
     student_record student;
     site::reader student_reads;
-    const auto view = co_await g.db.snapshot([&](db::transaction& tx) {
-        student = require_student(tx, scope_of(c.staff), id);
+    const auto view = co_await app.db.snapshot([&](db::transaction& tx) {
+        student = require_student(tx, scope_of(call.staff), id);
         if (const auto profile = load_profile(tx, id))
             student_reads.time_zone = profile->time_zone;
-        return load_scoped_student_view(tx, c.staff.rights, id);
+        return load_scoped_student_view(tx, call.staff.rights, id);
     });
-    const texts::localizer tr(g.pages.translations(),
-        {response_language(c.request, requested_language, student.user.locale), student_reads.time_zone});
+    const texts::localizer tr(app.pages.translations(),
+        {response_language(call.request, requested_language, student.user.locale), student_reads.time_zone});
     nlohmann::json out;
     out["courses"] = nlohmann::json::array();
     for (const auto& course : view.courses)
@@ -169,27 +169,27 @@ async::task<http::response> user_lessons_route(gateway& g, api_call& c)
     co_return http::response::json(200, out);
 }
 
-async::task<http::response> request_lesson_access_route(gateway& g, api_call& c)
+async::task<http::response> request_lesson_access_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    body_reader body(c.request);
+    const auto id = path_uuid(call.request, "id");
+    body_reader body(call.request);
     lesson_access_input params;
     params.course_id = validate_id(body.integer("course"), "course");
     params.unlocks = site::validate_one_of(body.text("action"), "action", {"open", "close"}) == "open";
     params.all = body.optional_flag("all").value_or(false);
     for (const auto lesson : body.optional_integers("lessons", max_lessons_per_response))
         params.lessons.insert(validate_id(lesson, "lessons"));
-    c.by.why = body.reason();
-    c.by.message_to_student = body.note_for_student();
+    call.by.why = body.reason();
+    call.by.message_to_student = body.note_for_student();
     body.reject_unread_fields();
     if (params.all == !params.lessons.empty())
         throw request_error(
             error_kind::invalid, slug::missing_field, "Provide lessons, or set all to true.", "lessons");
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        require_can_edit(c.staff.rights, params.course_id);
-        require_student(tx, scope_of(c.staff), id);
-        const auto made = request_lesson_access(tx, c.by, id, params);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        require_can_edit(call.staff.rights, params.course_id);
+        require_student(tx, scope_of(call.staff), id);
+        const auto made = request_lesson_access(tx, call.by, id, params);
         nlohmann::json out;
         out["undo"] = "/v1/undo/" + base::to_string(made.batch_id);
         out["requests"] = nlohmann::json::array();
@@ -203,36 +203,36 @@ async::task<http::response> request_lesson_access_route(gateway& g, api_call& c)
     });
 }
 
-async::task<http::response> undo_route(gateway& g, api_call& c)
+async::task<http::response> undo_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    body_reader(c.request).reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    const auto id = path_uuid(call.request, "id");
+    body_reader(call.request).reject_unread_fields();
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         nlohmann::json out;
-        out["lessons"] = undo_access_batch(tx, c.by, c.staff.rights, id);
+        out["lessons"] = undo_access_batch(tx, call.by, call.staff.rights, id);
         return json_response(202, out);
     });
 }
 
-async::task<http::response> user_timeline_route(gateway& g, api_call& c)
+async::task<http::response> user_timeline_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    query_reader query(c.request);
+    const auto id = path_uuid(call.request, "id");
+    query_reader query(call.request);
     const auto before = parse_timeline_cursor(query.text("cursor"));
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
-        const auto scope = scope_of(c.staff);
+    const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
+        const auto scope = scope_of(call.staff);
         return load_student_timeline(tx, scope, require_student(tx, scope, id), before, limit + 1);
     });
     co_return http::response::json(
         200, list_response("timeline", found, limit, timeline_entry_json, encode_timeline_cursor));
 }
 
-async::task<http::response> update_user_route(gateway& g, api_call& c)
+async::task<http::response> update_user_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    body_reader body(c.request);
+    const auto id = path_uuid(call.request, "id");
+    body_reader body(call.request);
     user_changes changes;
     changes.email = body.optional_text("email", validate_email);
     if (const auto name = body.optional_text("first_name"))
@@ -249,7 +249,7 @@ async::task<http::response> update_user_route(gateway& g, api_call& c)
     if (changes.phone && *changes.phone)
         **changes.phone = validate_phone(**changes.phone, "phone");
     changes.locale = body.optional_text("locale", validate_locale);
-    c.by.why = body.optional_reason();
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
     if (changes.empty())
         throw request_error(error_kind::invalid, slug::missing_field,
@@ -257,22 +257,22 @@ async::task<http::response> update_user_route(gateway& g, api_call& c)
             "locale.",
             "email");
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        authorize_account_edit(tx, c.staff, id, changes);
-        return json_response(200, json_of(apply_user_changes(tx, c.by, id, changes)));
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        authorize_account_edit(tx, call.staff, id, changes);
+        return json_response(200, json_of(apply_user_changes(tx, call.by, id, changes)));
     });
 }
 
-async::task<http::response> rotate_access_code_route(gateway& g, api_call& c)
+async::task<http::response> rotate_access_code_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    body_reader body(c.request);
-    c.by.why = body.optional_reason();
+    const auto id = path_uuid(call.request, "id");
+    body_reader body(call.request);
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
 
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        authorize_code_reset(tx, c.staff, id);
-        return json_response(200, created_user_json(rotate_access_code(tx, g.keys, c.by, id)));
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        authorize_code_reset(tx, call.staff, id);
+        return json_response(200, created_user_json(rotate_access_code(tx, app.keys, call.by, id)));
     });
 }
 

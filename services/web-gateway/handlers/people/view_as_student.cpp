@@ -20,23 +20,23 @@ namespace coursegate::web_gateway {
 
 // A POST, because the view is audited. The page's own forms are left out; they would not work, because they
 // carry no session of the student.
-async::task<http::response> view_as_student_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> view_as_student_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
     const auto course_id = f.text_if_sent("course") ? std::optional(f.id("course")) : std::nullopt;
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const auto found = co_await g.db.transact([&](db::transaction& tx) {
+    const auto found = co_await app.db.transact([&](db::transaction& tx) {
         auto out = require_student(tx, scope_of(staff_member_of(who)), id);
         write_audit(tx, by, "user.impersonate", audit_user_name(id), nullptr, nullptr);
         return out;
     });
     auto seen_by = reader_of(who);
     seen_by.language = found.user.locale;
-    auto course_views = co_await load_dashboard(g, id, seen_by);
+    auto course_views = co_await load_dashboard(app, id, seen_by);
     const viewed_student student{student_page_path(id), name_or_email("", found.user.email)};
-    const auto own_page = g.urls.link_stepik_url(); // would link the viewer's own account
+    const auto own_page = app.urls.link_stepik_url(); // would link the viewer's own account
     course_views.link.clear();
     std::erase_if(
         course_views.courses, [&](const course_view& c) { return !rights_of(who).can_view(c.course_id); });
@@ -55,7 +55,7 @@ async::task<http::response> view_as_student_page(gateway& g, http::request& requ
     }
     course_views.next.reset();
     course_views.in_progress = false;
-    co_return render_courses(g.pages, course_views, seen_by, &student);
+    co_return render_courses(app.pages, course_views, seen_by, &student);
 }
 
 } // namespace coursegate::web_gateway

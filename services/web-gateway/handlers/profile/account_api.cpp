@@ -125,21 +125,21 @@ stored_response success_or_not_found(bool done)
 
 } // namespace
 
-async::task<http::response> my_account_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> my_account_route(gateway& app, http::request& request, const visitor& who)
 {
     query_reader(request).reject_unread_fields();
     const auto out =
-        co_await g.db.snapshot([&](db::transaction& tx) { return load_account_json(tx, who.user_id); });
+        co_await app.db.snapshot([&](db::transaction& tx) { return load_account_json(tx, who.user_id); });
     co_return http::response::json(200, out);
 }
 
 // Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and repeating the
 // request changes nothing more.
-async::task<http::response> update_my_account_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> update_my_account_route(gateway& app, http::request& request, const visitor& who)
 {
     const auto changes = parse_account_changes(request);
     const auto by = who.as_actor(request);
-    co_return co_await write_idempotently(g, request, by, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, request, by, [&](db::transaction& tx) {
         lock_user_row(tx, who.user_id);
         const auto now = load_profile(tx, who.user_id);
         if (!now)
@@ -165,13 +165,13 @@ async::task<http::response> update_my_account_route(gateway& g, http::request& r
     });
 }
 
-async::task<http::response> my_sessions_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> my_sessions_route(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const auto before = query.cursor();
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    const auto found = co_await g.db.transact(
+    const auto found = co_await app.db.transact(
         [&](db::transaction& tx) { return list_sessions(tx, who.user_id, before, limit + 1); });
     const auto shape = [&](const listed_session& s) {
         auto out = session_json(s);
@@ -182,30 +182,30 @@ async::task<http::response> my_sessions_route(gateway& g, http::request& request
     co_return http::response::json(200, list_response("sessions", found, limit, shape, cursor));
 }
 
-async::task<http::response> end_my_sessions_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> end_my_sessions_route(gateway& app, http::request& request, const visitor& who)
 {
     body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_return co_await write_idempotently(g, request, by, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, request, by, [&](db::transaction& tx) {
         return json_response(200, {{"ended", end_all_sessions(tx, by, who.user_id)}});
     });
 }
 
-async::task<http::response> end_my_session_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> end_my_session_route(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_return co_await write_idempotently(g, request, by,
+    co_return co_await write_idempotently(app, request, by,
         [&](db::transaction& tx) { return success_or_not_found(end_session(tx, by, who.user_id, id)); });
 }
 
-async::task<http::response> revoke_my_api_key_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> revoke_my_api_key_route(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     body_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_return co_await write_idempotently(g, request, by,
+    co_return co_await write_idempotently(app, request, by,
         [&](db::transaction& tx) { return success_or_not_found(revoke_api_key(tx, by, who.user_id, id)); });
 }
 

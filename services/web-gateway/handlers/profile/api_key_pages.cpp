@@ -68,11 +68,11 @@ nlohmann::json key_form_options(const page_translator& tr, const visitor& who)
     return out;
 }
 
-async::task<http::response> render_api_keys_page(gateway& g, const visitor& who, api_key_feedback feedback)
+async::task<http::response> render_api_keys_page(gateway& app, const visitor& who, api_key_feedback feedback)
 {
     const auto keys =
-        co_await g.db.transact([&](db::transaction& tx) { return list_api_keys(tx, who.user_id); });
-    const page_translator tr(g.pages, who);
+        co_await app.db.transact([&](db::transaction& tx) { return list_api_keys(tx, who.user_id); });
+    const page_translator tr(app.pages, who);
     auto data = key_form_options(tr, who);
     data["keys"] = nlohmann::json::array();
     for (const auto& k : keys)
@@ -81,7 +81,7 @@ async::task<http::response> render_api_keys_page(gateway& g, const visitor& who,
     data["once"] = base::to_string(base::new_uuid());
     data["error"] = feedback.error;
     data["done"] = feedback.done;
-    co_return g.pages.render("api_keys", data, tr.seen_by, feedback.error.empty() ? 200 : 422);
+    co_return app.pages.render("api_keys", data, tr.seen_by, feedback.error.empty() ? 200 : 422);
 }
 
 new_api_key parse_new_api_key(form& f, const visitor& who)
@@ -106,20 +106,20 @@ new_api_key parse_new_api_key(form& f, const visitor& who)
 
 } // namespace
 
-async::task<http::response> api_keys_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> api_keys_page(gateway& app, http::request& request, const visitor& who)
 {
     api_key_feedback feedback;
     if (request.query.get("revoked"))
-        feedback.done = g.pages.text(who.language, say("The API key was revoked and no longer works."));
-    co_return co_await render_api_keys_page(g, who, feedback);
+        feedback.done = app.pages.text(who.language, say("The API key was revoked and no longer works."));
+    co_return co_await render_api_keys_page(app, who, feedback);
 }
 
 // One transaction stores the key, its audit row and the encrypted response. A crash before COMMIT leaves no
 // key. After COMMIT, sending the form again shows the same key.
-async::task<http::response> create_api_key_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> create_api_key_form(gateway& app, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);
-    auto elsewhere = co_await redirect_if_delegated_session(g, who, "/profile/api-keys");
+    auto elsewhere = co_await redirect_if_delegated_session(app, who, "/profile/api-keys");
     if (elsewhere)
         co_return std::move(*elsewhere);
     stored_response made;
@@ -132,28 +132,28 @@ async::task<http::response> create_api_key_form(gateway& g, http::request& reque
         params.hint = api_key_hint(key);
         params.key_hash = base::sha256(key);
         const auto by = who.as_actor(request);
-        made = co_await g.db.transact([&](db::transaction& tx) {
-            return run_idempotent(tx, g.keys, call, [&] {
+        made = co_await app.db.transact([&](db::transaction& tx) {
+            return run_idempotent(tx, app.keys, call, [&] {
                 create_api_key(tx, by, params);
                 return json_response(201, {{"key", key}, {"purpose", params.name}});
             });
         });
     };
     api_key_feedback feedback;
-    feedback.error = co_await catch_form_error_text(g.pages, who, work());
+    feedback.error = co_await catch_form_error_text(app.pages, who, work());
     if (!feedback.error.empty())
-        co_return co_await render_api_keys_page(g, who, feedback);
-    co_return g.pages.render("new_api_key", nlohmann::json::parse(made.body), reader_of(who));
+        co_return co_await render_api_keys_page(app, who, feedback);
+    co_return app.pages.render("new_api_key", nlohmann::json::parse(made.body), reader_of(who));
 }
 
 // A crash before COMMIT leaves the key valid; sending the form again revokes it.
-async::task<http::response> revoke_api_key_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> revoke_api_key_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const auto key_id = validate_uuid(f.text("key"), "key");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) { revoke_api_key(tx, by, who.user_id, key_id); });
+    co_await app.db.transact([&](db::transaction& tx) { revoke_api_key(tx, by, who.user_id, key_id); });
     co_return http::response::redirect(std::string(api_keys_path) + "?revoked=1");
 }
 

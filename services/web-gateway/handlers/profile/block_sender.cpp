@@ -11,15 +11,15 @@ namespace coursegate::web_gateway {
 namespace {
 
 async::task<http::response> handle_block_request(
-    gateway& g, http::request& request, base::uuid token, bool refuses)
+    gateway& app, http::request& request, base::uuid token, bool refuses)
 {
-    const auto sender = co_await g.db.transact([&](db::transaction& tx) {
+    const auto sender = co_await app.db.transact([&](db::transaction& tx) {
         if (refuses)
             block_senders(tx, token);
         return find_sender_by_token(tx, token);
     });
     if (!sender)
-        co_return g.pages.error_page(404, reader_of(request));
+        co_return app.pages.error_page(404, reader_of(request));
     nlohmann::json data;
     data["token"] = base::to_string(token);
     data["is_refused"] = sender->is_refused;
@@ -28,7 +28,7 @@ async::task<http::response> handle_block_request(
     data["is_of_letter"] = sender->is_of_letter;
     data["here"] = "/block-sender?token=" + base::to_string(token); // another language keeps the page
     data["has_session"] = reader_of(request).has_session;
-    auto out = g.pages.render("block_sender", data, reader_of(request));
+    auto out = app.pages.render("block_sender", data, reader_of(request));
     out.headers.set("Cache-Control", "no-store");
     co_return out;
 }
@@ -42,42 +42,42 @@ base::uuid parse_block_token(const std::string& text)
 
 } // namespace
 
-async::task<http::response> block_sender_page(gateway& g, http::request& request)
+async::task<http::response> block_sender_page(gateway& app, http::request& request)
 {
     const auto token = parse_block_token(request.query.get("token").value_or(""));
-    co_return co_await handle_block_request(g, request, token, false);
+    co_return co_await handle_block_request(app, request, token, false);
 }
 
 // The form needs no csrf field: no cookie counts here, and another site does not know the token. A crash before COMMIT
 // changes nothing. After COMMIT, a resent form finds the sender blocked.
-async::task<http::response> block_sender_form(gateway& g, http::request& request)
+async::task<http::response> block_sender_form(gateway& app, http::request& request)
 {
     // An email client's one-click request (RFC 8058) has the token in the URL.
     const auto in_address = request.query.get("token");
     const auto token = parse_block_token(
         in_address ? *in_address : http::query::parse(request.body).get("token").value_or(""));
-    co_return co_await handle_block_request(g, request, token, true);
+    co_return co_await handle_block_request(app, request, token, true);
 }
 
-async::task<http::response> blocked_senders_page(gateway& g, http::request&, const visitor& who)
+async::task<http::response> blocked_senders_page(gateway& app, http::request&, const visitor& who)
 {
     const auto all =
-        co_await g.db.read_once([&](db::transaction& tx) { return list_blocked_courses(tx, who.user_id); });
+        co_await app.db.read_once([&](db::transaction& tx) { return list_blocked_courses(tx, who.user_id); });
     nlohmann::json data;
     data["none"] = all.empty();
     data["senders"] = nlohmann::json::array();
     for (const auto& c : all)
         data["senders"].push_back({{"sender", c.sender}, {"course", c.title}});
-    co_return g.pages.render("blocked_senders", data, reader_of(who));
+    co_return app.pages.render("blocked_senders", data, reader_of(who));
 }
 
 // One transaction, and idempotent: after a crash, a resent form does the same.
-async::task<http::response> unblock_sender_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> unblock_sender_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const auto sender = f.text("sender");
     f.reject_unread_fields();
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         for (const auto& c : list_blocked_courses(tx, who.user_id))
             if (c.sender == sender)
                 unblock_sender(tx, who.user_id, c.sender);

@@ -7,11 +7,11 @@
 namespace coursegate::web_gateway {
 
 // 404 for an unknown token.
-async::task<http::response> block_sender_page(gateway& g, http::request& request);
-async::task<http::response> block_sender_form(gateway& g, http::request& request);
+async::task<http::response> block_sender_page(gateway& app, http::request& request);
+async::task<http::response> block_sender_form(gateway& app, http::request& request);
 
 // /profile/blocked-senders: the signed-in person sees the blocked senders, and unblocks one.
-async::task<http::response> blocked_senders_page(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> unblock_sender_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> blocked_senders_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> unblock_sender_form(gateway& app, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -41,13 +41,13 @@ struct email_feedback
     std::string entered{};
 };
 
-async::task<email_recipient> load_email_status(gateway& g, const visitor& who)
+async::task<email_recipient> load_email_status(gateway& app, const visitor& who)
 {
-    co_return co_await g.db.transact(
+    co_return co_await app.db.transact(
         [&](db::transaction& tx) { return find_email_recipient(tx, who.email, who.user_id); });
 }
 
-http::response render_email_page(const gateway& g, const visitor& who, const email_recipient& own,
+http::response render_email_page(const gateway& app, const visitor& who, const email_recipient& own,
     const email_feedback& s, int status = 200)
 {
     nlohmann::json data;
@@ -57,11 +57,11 @@ http::response render_email_page(const gateway& g, const visitor& who, const ema
     data["error"] = s.error;
     data["done"] = s.done;
     data["typed"] = s.entered;
-    return g.pages.render("change_email", data, reader_of(who), status);
+    return app.pages.render("change_email", data, reader_of(who), status);
 }
 
 // Returns how long to wait if the limit is reached. Nullopt: an email is queued.
-std::optional<std::chrono::seconds> queue_verification_email(db::transaction& tx, const gateway& g,
+std::optional<std::chrono::seconds> queue_verification_email(db::transaction& tx, const gateway& app,
     const visitor& who, const attempt_keys& asker, const attempt_keys& mailbox, const std::string& email,
     const std::string& token)
 {
@@ -75,18 +75,18 @@ std::optional<std::chrono::seconds> queue_verification_email(db::transaction& tx
     record_sign_in_failure(tx, mailbox);
     const bool is_own = base::to_lower(email) == base::to_lower(who.email);
     if (!is_email_available(tx, email, who.user_id) && !is_own && s.user_id)
-        queue_account_email(tx, g.keys, *s.user_id, "email_taken", {}, {}, {}, mailbox.source);
+        queue_account_email(tx, app.keys, *s.user_id, "email_taken", {}, {}, {}, mailbox.source);
     else {
         save_email_link(tx, who.user_id, email, base::sha256(token));
         queue_account_email(
-            tx, g.keys, who.user_id, "email_link", base::secret(token), email, {}, mailbox.source);
+            tx, app.keys, who.user_id, "email_link", base::secret(token), email, {}, mailbox.source);
     }
     return std::nullopt;
 }
 
 // False: the link is used up or expired.
 bool confirm_email(
-    db::transaction& tx, const gateway& g, const actor& by, const visitor& who, const std::string& hash)
+    db::transaction& tx, const gateway& app, const actor& by, const visitor& who, const std::string& hash)
 {
     const auto email = consume_email_link(tx, who.user_id, hash);
     if (!email)
@@ -98,46 +98,47 @@ bool confirm_email(
     proof.session_id = who.session_id;
     // An old address that cannot sign in may be an author's, so it is not notified of the new one.
     if (proof.changes_email && find_email_recipient(tx, who.email, who.user_id).can_sign_in)
-        queue_account_email(tx, g.keys, who.user_id, "email_changed");
+        queue_account_email(tx, app.keys, who.user_id, "email_changed");
     apply_ownership_proof(tx, by, who.user_id, proof);
     return true;
 }
 
 // Most often the link was just opened again, so the page shows the account's current email.
-async::task<http::response> email_change_expired_page(gateway& g, const visitor& who)
+async::task<http::response> email_change_expired_page(gateway& app, const visitor& who)
 {
     email_feedback feedback;
     feedback.done = is_placeholder_email(who.email)
-                        ? g.pages.text(who.language, link_expired_no_email_text)
-                        : g.pages.text(who.language, email_change_expired_text, {{"email", who.email}});
-    const auto own = co_await load_email_status(g, who);
-    co_return render_email_page(g, who, own, feedback);
+                        ? app.pages.text(who.language, link_expired_no_email_text)
+                        : app.pages.text(who.language, email_change_expired_text, {{"email", who.email}});
+    const auto own = co_await load_email_status(app, who);
+    co_return render_email_page(app, who, own, feedback);
 }
 
-http::response email_taken_page(const gateway& g, const visitor& who)
+http::response email_taken_page(const gateway& app, const visitor& who)
 {
-    return render_message_page(g, reader_of(who), 409, not_changed_text, email_taken_text, change_email_path);
+    return render_message_page(
+        app, reader_of(who), 409, not_changed_text, email_taken_text, change_email_path);
 }
 
 } // namespace
 
-async::task<http::response> change_email_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> change_email_page(gateway& app, http::request& request, const visitor& who)
 {
-    if (!g.passwords.can_send_email())
-        co_return g.pages.error_page(404, reader_of(who));
+    if (!app.passwords.can_send_email())
+        co_return app.pages.error_page(404, reader_of(who));
     email_feedback feedback;
     if (request.query.get("changed"))
-        feedback.done = g.pages.text(who.language, say("Saved."));
-    const auto own = co_await load_email_status(g, who);
-    co_return render_email_page(g, who, own, feedback);
+        feedback.done = app.pages.text(who.language, say("Saved."));
+    const auto own = co_await load_email_status(app, who);
+    co_return render_email_page(app, who, own, feedback);
 }
 
 // A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway sends the
 // email.
-async::task<http::response> change_email_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> change_email_form(gateway& app, http::request& request, const visitor& who)
 {
-    if (!g.passwords.can_send_email())
-        co_return g.pages.error_page(404, reader_of(who));
+    if (!app.passwords.can_send_email())
+        co_return app.pages.error_page(404, reader_of(who));
     require_fresh_sign_in(who);
     email_feedback feedback;
     std::string email;
@@ -148,73 +149,73 @@ async::task<http::response> change_email_form(gateway& g, http::request& request
         email = validate_email(feedback.entered, "email");
     }
     catch (const request_error& error) {
-        feedback.error = record_form_error(g.pages, who, error).sentence;
+        feedback.error = record_form_error(app.pages, who, error).sentence;
     }
-    const auto own = co_await load_email_status(g, who);
+    const auto own = co_await load_email_status(app, who);
     if (feedback.error.empty() && email == who.email && own.is_verified)
-        feedback.error = g.pages.text(who.language, say("This is already your email address."));
+        feedback.error = app.pages.text(who.language, say("This is already your email address."));
     if (!feedback.error.empty())
-        co_return render_email_page(g, who, own, feedback, 422);
+        co_return render_email_page(app, who, own, feedback, 422);
     // The limits are the same whether or not an account has the address. These emails sign nobody in, so they must not
     // use up the quota of sign-in emails.
-    const auto asker = attempt_keys{g.keys.hmac("confirmation_email_by",
+    const auto asker = attempt_keys{app.keys.hmac("confirmation_email_by",
         own.is_verified ? input::normalize_mailbox(who.email) : base::to_string(who.user_id))};
-    const auto mailbox = email_request_keys(g, request, email, "confirmation_email");
+    const auto mailbox = email_request_keys(app, request, email, "confirmation_email");
     const auto token = generate_token();
-    auto mine = co_await begin_throttled_attempt(g, request, mailbox, attempt_kind::email);
+    auto mine = co_await begin_throttled_attempt(app, request, mailbox, attempt_kind::email);
     auto wait = mine.wait;
     if (!wait) {
-        wait = co_await g.db.transact([&](db::transaction& tx) {
-            return queue_verification_email(tx, g, who, asker, mailbox, email, token);
+        wait = co_await app.db.transact([&](db::transaction& tx) {
+            return queue_verification_email(tx, app, who, asker, mailbox, email, token);
         });
         mine.record_failure();
     }
     if (wait) {
-        auto out = g.pages.error_page(429, reader_of(who));
+        auto out = app.pages.error_page(429, reader_of(who));
         out.headers.set("Retry-After", std::to_string(wait->count()));
         co_return out;
     }
     feedback.entered.clear();
-    const bool is_delayed = co_await is_email_delayed(g, request);
-    feedback.done = g.pages.text(who.language,
+    const bool is_delayed = co_await is_email_delayed(app, request);
+    feedback.done = app.pages.text(who.language,
         is_delayed ? say("Our emails are delayed right now. If nothing arrives at {email}, try again later.")
                    : say("We sent an email to {email}."),
         {{"email", email}});
-    co_return render_email_page(g, who, own, feedback);
+    co_return render_email_page(app, who, own, feedback);
 }
 
-async::task<http::response> confirm_email_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> confirm_email_page(gateway& app, http::request& request, const visitor& who)
 {
-    if (!g.passwords.can_send_email())
-        co_return g.pages.error_page(404, reader_of(who));
+    if (!app.passwords.can_send_email())
+        co_return app.pages.error_page(404, reader_of(who));
     const auto token = request.query.get("token").value_or("");
     const auto hash = base::sha256(token);
-    const auto email = co_await g.db.transact(
+    const auto email = co_await app.db.transact(
         [&](db::transaction& tx) { return find_email_to_verify(tx, who.user_id, hash); });
     if (!email)
-        co_return co_await email_change_expired_page(g, who);
+        co_return co_await email_change_expired_page(app, who);
     nlohmann::json data;
     data["token"] = token;
     data["new_email"] = *email;
     data["email"] = *email == who.email ? std::string() : display_email(who.email);
-    co_return g.pages.render("confirm_email", data, reader_of(who));
+    co_return app.pages.render("confirm_email", data, reader_of(who));
 }
 
 // A crash before COMMIT keeps the link and the old email. After COMMIT the email is changed and the link is used up.
-async::task<http::response> confirm_email_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> confirm_email_form(gateway& app, http::request& request, const visitor& who)
 {
-    if (!g.passwords.can_send_email())
-        co_return g.pages.error_page(404, reader_of(who));
+    if (!app.passwords.can_send_email())
+        co_return app.pages.error_page(404, reader_of(who));
     auto f = submitted_form(request);
     const auto hash = base::sha256(f.text("token"));
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto body = [&](db::transaction& tx) { return confirm_email(tx, g, by, who, hash); };
+    auto body = [&](db::transaction& tx) { return confirm_email(tx, app, by, who, hash); };
     try {
-        const bool done = co_await g.db.transact(body);
+        const bool done = co_await app.db.transact(body);
         if (done)
             co_return http::response::redirect(std::string(change_email_path) + "?changed=1");
-        co_return co_await email_change_expired_page(g, who);
+        co_return co_await email_change_expired_page(app, who);
     }
     catch (const request_error& error) { // another user got the address after the email was written
         if (error.kind() != error_kind::conflict)
@@ -222,7 +223,7 @@ async::task<http::response> confirm_email_form(gateway& g, http::request& reques
     }
     catch (const db::constraint_violation&) { // another user got it at the same moment
     }
-    co_return email_taken_page(g, who);
+    co_return email_taken_page(app, who);
 }
 
 } // namespace coursegate::web_gateway

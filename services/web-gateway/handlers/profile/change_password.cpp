@@ -28,23 +28,23 @@ constexpr const char* change_password_path = "/profile/password";
 
 // The page offers an emailed link if emails can reach the person.
 async::task<http::response> render_password_settings(
-    gateway& g, const visitor& who, std::string error, std::string done, int status = 200)
+    gateway& app, const visitor& who, std::string error, std::string done, int status = 200)
 {
     std::vector<sign_in_method> methods;
-    const bool has_one = co_await g.db.transact([&](db::transaction& tx) {
+    const bool has_one = co_await app.db.transact([&](db::transaction& tx) {
         methods = list_sign_in_methods(tx, who.user_id);
         return password_hash_of(tx, who.user_id).has_value();
     });
     std::erase_if(
         methods, [](const sign_in_method& w) { return w.name == "password"; }); // about to be replaced
     nlohmann::json data;
-    data["held"] = sign_in_method_checkboxes(page_translator(g.pages, who), methods, who.auth.signed_in_by);
+    data["held"] = sign_in_method_checkboxes(page_translator(app.pages, who), methods, who.auth.signed_in_by);
     data["has_one"] = has_one;
     data["email"] = display_email(who.email);
-    data["by_email_code"] = g.passwords.can_send_email_to(who.email);
+    data["by_email_code"] = app.passwords.can_send_email_to(who.email);
     data["error"] = std::move(error);
     data["done"] = std::move(done);
-    co_return g.pages.render("change_password", data, reader_of(who), status);
+    co_return app.pages.render("change_password", data, reader_of(who), status);
 }
 
 struct password_change_input
@@ -77,58 +77,58 @@ struct password_state
 
 } // namespace
 
-async::task<http::response> change_password_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> change_password_page(gateway& app, http::request& request, const visitor& who)
 {
-    if (!is_sign_in_method_enabled(g, "password"))
-        co_return g.pages.error_page(404, reader_of(who));
-    if (!g.passwords.can_send_email_to(who.email)) // ask now, not after the person has typed a new password
+    if (!is_sign_in_method_enabled(app, "password"))
+        co_return app.pages.error_page(404, reader_of(who));
+    if (!app.passwords.can_send_email_to(who.email)) // ask now, not after the person has typed a new password
         require_fresh_sign_in(who);
     std::string done;
     if (request.query.get("sent"))
-        done = g.pages.text(who.language, say("We sent an email to {email}."), {{"email", who.email}});
+        done = app.pages.text(who.language, say("We sent an email to {email}."), {{"email", who.email}});
     if (request.query.get("saved"))
-        done = g.pages.text(who.language, say("Saved."));
-    co_return co_await render_password_settings(g, who, "", std::move(done));
+        done = app.pages.text(who.language, say("Saved."));
+    co_return co_await render_password_settings(app, who, "", std::move(done));
 }
 
 // Somebody at a browser that was left open must not take over the account, so the form asks for the current password,
 // and a guess counts as a sign-in attempt. A crash before COMMIT keeps the old password. After a crash between COMMIT
 // and the response, the new password is set and the person signs in with it.
-async::task<http::response> change_password_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> change_password_form(gateway& app, http::request& request, const visitor& who)
 {
-    if (!is_sign_in_method_enabled(g, "password"))
-        co_return g.pages.error_page(404, reader_of(who));
-    if (g.passwords.can_send_email_to(who.email) || is_placeholder_email(who.email))
-        co_return g.pages.error_page(403, reader_of(who));
+    if (!is_sign_in_method_enabled(app, "password"))
+        co_return app.pages.error_page(404, reader_of(who));
+    if (app.passwords.can_send_email_to(who.email) || is_placeholder_email(who.email))
+        co_return app.pages.error_page(403, reader_of(who));
     require_fresh_sign_in(who, change_password_path);
     const auto params = parse_password_change(request);
     const auto complain = [&](std::string_view why) {
-        return render_password_settings(g, who, g.pages.text(who.language, why), "", 422);
+        return render_password_settings(app, who, app.pages.text(who.language, why), "", 422);
     };
     const std::vector<std::string> about{who.email, who.first_name, who.last_name};
     if (const auto error = validate_new_password(params.password, params.confirmation, about); !error.empty())
         co_return co_await complain(error);
-    const auto keys = attempt_keys_of(g, request, base::to_string(who.user_id), "own_password");
+    const auto keys = attempt_keys_of(app, request, base::to_string(who.user_id), "own_password");
     password_state now;
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         now.hash = password_hash_of(tx, who.user_id).value_or("");
         const auto s = load_sign_in_state(tx, keys, "");
         now.wait = lockout_remaining(s.failures, s.now);
     });
     if (now.wait)
         co_return co_await render_password_settings(
-            g, who, too_many_attempts_message(g, request, *now.wait), "", 429);
+            app, who, too_many_attempts_message(app, request, *now.wait), "", 429);
     if (!now.hash.empty()) {
         const bool fits =
-            co_await verify_password(g.passwords, params.current, now.hash, base::to_string(who.user_id));
+            co_await verify_password(app.passwords, params.current, now.hash, base::to_string(who.user_id));
         if (!fits) {
-            co_await g.db.transact([&](db::transaction& tx) { record_sign_in_failure(tx, keys); });
-            log_failed_sign_in(g, request, "password", "wrong", who.email);
+            co_await app.db.transact([&](db::transaction& tx) { record_sign_in_failure(tx, keys); });
+            log_failed_sign_in(app, request, "password", "wrong", who.email);
             co_return co_await complain(say("Your current password is incorrect."));
         }
     }
     const base::secret password(params.password);
-    const auto hash = co_await hash_password(g.passwords, password, base::to_string(who.user_id));
+    const auto hash = co_await hash_password(app.passwords, password, base::to_string(who.user_id));
     const auto token = generate_token();
     auto session = prepare_session(request, token, "password");
     session.user_id = who.user_id;
@@ -137,7 +137,7 @@ async::task<http::response> change_password_form(gateway& g, http::request& requ
     ownership_proof alone;
     alone.method = password_method;
     alone.session_id = who.session_id;
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         apply_ownership_proof(tx, by, who.user_id, alone);
         set_password(tx, by, who.user_id, hash);
         remove_methods_except(tx, by, who.user_id, params.kept_methods);
@@ -147,25 +147,25 @@ async::task<http::response> change_password_form(gateway& g, http::request& requ
 }
 
 // As password_reset_form, for a signed-in person.
-async::task<http::response> email_password_link_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> email_password_link_form(gateway& app, http::request& request, const visitor& who)
 {
-    if (!is_sign_in_method_enabled(g, "password"))
-        co_return g.pages.error_page(404, reader_of(who));
-    if (!g.passwords.can_send_email_to(who.email))
-        co_return g.pages.error_page(404, reader_of(who));
+    if (!is_sign_in_method_enabled(app, "password"))
+        co_return app.pages.error_page(404, reader_of(who));
+    if (!app.passwords.can_send_email_to(who.email))
+        co_return app.pages.error_page(404, reader_of(who));
     auto f = submitted_form(request);
     f.reject_unread_fields();
-    const auto keys = email_request_keys(g, request, who.email, "password_email");
+    const auto keys = email_request_keys(app, request, who.email, "password_email");
     const auto token = generate_token();
     bool opens = false;
-    const auto wait = co_await g.db.transact([&](db::transaction& tx) {
+    const auto wait = co_await app.db.transact([&](db::transaction& tx) {
         opens = find_email_recipient(tx, who.email, who.user_id).can_sign_in;
-        return opens ? request_password_reset(tx, g, keys, who.email, token, who.user_id) : std::nullopt;
+        return opens ? request_password_reset(tx, app, keys, who.email, token, who.user_id) : std::nullopt;
     });
     if (!opens) // that page says that the address has to be confirmed first
         co_return http::response::redirect("/profile/email");
     if (wait) {
-        auto out = g.pages.error_page(429, reader_of(who));
+        auto out = app.pages.error_page(429, reader_of(who));
         out.headers.set("Retry-After", std::to_string(wait->count()));
         co_return out;
     }
@@ -173,23 +173,23 @@ async::task<http::response> email_password_link_form(gateway& g, http::request& 
 }
 
 // A crash before COMMIT keeps the password. After COMMIT, sending the form again finds no password.
-async::task<http::response> remove_password_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> remove_password_form(gateway& app, http::request& request, const visitor& who)
 {
-    if (!is_sign_in_method_enabled(g, "password"))
-        co_return g.pages.error_page(404, reader_of(who));
+    if (!is_sign_in_method_enabled(app, "password"))
+        co_return app.pages.error_page(404, reader_of(who));
     require_fresh_sign_in(who);
     auto f = submitted_form(request);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const enabled_sign_in_methods on{enabled_providers(g), false, is_sign_in_method_enabled(g, "email")};
-    const auto done = co_await g.db.transact([&](db::transaction& tx) {
+    const enabled_sign_in_methods on{enabled_providers(app), false, is_sign_in_method_enabled(app, "email")};
+    const auto done = co_await app.db.transact([&](db::transaction& tx) {
         const auto others = [&] { return has_passwordless_method(tx, who.user_id, on); };
         return remove_password(tx, by, who.user_id, others);
     });
     if (done == remove_password_result::last_method) {
-        auto why = g.pages.text(
+        auto why = app.pages.text(
             who.language, say("Your password is your only sign-in method. Link an account first."));
-        co_return co_await render_password_settings(g, who, std::move(why), "", 409);
+        co_return co_await render_password_settings(app, who, std::move(why), "", 409);
     }
     co_return http::response::redirect(change_password_path);
 }

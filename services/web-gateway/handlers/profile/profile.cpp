@@ -71,17 +71,17 @@ struct form_feedback
 };
 
 nlohmann::json profile_json(
-    const gateway& g, const visitor& who, const page_translator& tr, const profile_details& f)
+    const gateway& app, const visitor& who, const page_translator& tr, const profile_details& f)
 {
     nlohmann::json out;
     out["has_stepik"] = f.has_stepik;
     out["has_telegram"] = f.has_telegram;
-    out["has_bot"] = !g.urls.telegram_bot.empty();
-    out["site"] = g.urls.site + "/profile";
+    out["has_bot"] = !app.urls.telegram_bot.empty();
+    out["site"] = app.urls.site + "/profile";
     out["email"] = display_email(who.email);
     out["phone"] = f.phone ? "+" + *f.phone : std::string();
-    out["mails"] = g.passwords.can_send_email();
-    out["is_unconfirmed"] = !f.email_can_sign_in && g.passwords.can_send_email_to(who.email);
+    out["mails"] = app.passwords.can_send_email();
+    out["is_unconfirmed"] = !f.email_can_sign_in && app.passwords.can_send_email_to(who.email);
     out["first_name"] = who.first_name;
     out["last_name"] = who.last_name;
     out["own_languages"] = {select_option_json("ru", "Русский", who.language == "ru"),
@@ -125,9 +125,10 @@ nlohmann::json profile_json(
     return out;
 }
 
-async::task<nlohmann::json> load_profile_page_data(gateway& g, const visitor& who, const form_feedback& last)
+async::task<nlohmann::json> load_profile_page_data(
+    gateway& app, const visitor& who, const form_feedback& last)
 {
-    const auto found = co_await g.db.transact([&](db::transaction& tx) {
+    const auto found = co_await app.db.transact([&](db::transaction& tx) {
         profile_details out;
         out.notifications =
             last.notifications ? *last.notifications : load_notification_settings(tx, who.user_id);
@@ -138,13 +139,13 @@ async::task<nlohmann::json> load_profile_page_data(gateway& g, const visitor& wh
             out.has_stepik = u->stepik_user_id.has_value();
             out.has_telegram = u->telegram_id.has_value();
         }
-        if (g.passwords.can_send_email_to(who.email))
+        if (app.passwords.can_send_email_to(who.email))
             out.email_can_sign_in = find_email_recipient(tx, who.email, who.user_id).can_sign_in;
         return out;
     });
-    const page_translator tr(g.pages, who);
-    auto data = profile_json(g, who, tr, found);
-    data["no_password"] = !is_sign_in_method_enabled(g, "password");
+    const page_translator tr(app.pages, who);
+    auto data = profile_json(app, who, tr, found);
+    data["no_password"] = !is_sign_in_method_enabled(app, "password");
     data["wrong"] = data["saved"] = nlohmann::json::object();
     if (!last.error.empty())
         data["wrong"][last.field] = tr.text(last.error);
@@ -157,19 +158,20 @@ async::task<nlohmann::json> load_profile_page_data(gateway& g, const visitor& wh
     co_return data;
 }
 
-async::task<http::response> render_profile_page(gateway& g, const visitor& who, const form_feedback& last)
+async::task<http::response> render_profile_page(gateway& app, const visitor& who, const form_feedback& last)
 {
-    const auto data = co_await load_profile_page_data(g, who, last);
-    co_return g.pages.render("profile", data, reader_of(who), last.error.empty() ? 200 : 422);
+    const auto data = co_await load_profile_page_data(app, who, last);
+    co_return app.pages.render("profile", data, reader_of(who), last.error.empty() ? 200 : 422);
 }
 
-async::task<http::response> render_mini_app_profile(gateway& g, const visitor& who, const form_feedback& last)
+async::task<http::response> render_mini_app_profile(
+    gateway& app, const visitor& who, const form_feedback& last)
 {
-    auto data = co_await load_profile_page_data(g, who, last);
+    auto data = co_await load_profile_page_data(app, who, last);
     const auto seen_by = reader_of(who);
     data["name"] = seen_by.name.value_or("");
     co_return http::response::html(
-        last.error.empty() ? 200 : 422, g.pages.render_partial("app_profile", data, seen_by));
+        last.error.empty() ? 200 : 422, app.pages.render_partial("app_profile", data, seen_by));
 }
 
 form_feedback feedback_from_query(const http::request& request)
@@ -180,12 +182,12 @@ form_feedback feedback_from_query(const http::request& request)
     return out;
 }
 
-async::task<http::response> render_deletion_error(gateway& g, const visitor& who, std::string_view why)
+async::task<http::response> render_deletion_error(gateway& app, const visitor& who, std::string_view why)
 {
     form_feedback last;
     last.field = "delete";
     last.error = why;
-    co_return co_await render_profile_page(g, who, last);
+    co_return co_await render_profile_page(app, who, last);
 }
 
 bool is_time_of_day(std::string_view text)
@@ -229,7 +231,7 @@ notification_settings parse_notification_form(const http::request& request)
 }
 
 // Saves the form of notifications. The outcome has no `error` if that worked.
-async::task<form_feedback> save_notification_form(gateway& g, http::request& request, const visitor& who)
+async::task<form_feedback> save_notification_form(gateway& app, http::request& request, const visitor& who)
 {
     form_feedback out;
     auto work = [&]() -> async::task<void> {
@@ -237,14 +239,14 @@ async::task<form_feedback> save_notification_form(gateway& g, http::request& req
         const auto params = validate_settings(*out.notifications);
         const auto by = who.as_actor(request);
         const auto zone = browser_time_zone(request); // the zone in which the person means these hours
-        co_await g.db.transact([&](db::transaction& tx) {
+        co_await app.db.transact([&](db::transaction& tx) {
             set_time_zone_if_missing(tx, who.session_id, zone);
             save_notification_settings(tx, by, who.user_id, params,
-                g.pages.text(who.language,
+                app.pages.text(who.language,
                     say("I agree to receive offers and discounts by email from the authors of my courses")));
         });
     };
-    const auto error = co_await catch_form_error_text(g.pages, who, work());
+    const auto error = co_await catch_form_error_text(app.pages, who, work());
     if (error.empty())
         co_return out;
     const bool has_both = out.notifications && out.notifications->quiet_from && out.notifications->quiet_to;
@@ -285,62 +287,64 @@ notification_settings validate_settings(notification_settings params)
     return params;
 }
 
-async::task<http::response> profile_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> profile_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto last = feedback_from_query(request);
-    co_return co_await render_profile_page(g, who, last);
+    co_return co_await render_profile_page(app, who, last);
 }
 
-async::task<http::response> mini_app_profile_fragment(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> mini_app_profile_fragment(
+    gateway& app, http::request& request, const visitor& who)
 {
     const auto last = feedback_from_query(request);
-    co_return co_await render_mini_app_profile(g, who, last);
+    co_return co_await render_mini_app_profile(app, who, last);
 }
 
 // Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and sending the
 // form again changes nothing more.
-async::task<http::response> profile_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> profile_form(gateway& app, http::request& request, const visitor& who)
 {
     form_feedback last;
     auto work = [&]() -> async::task<void> {
         last.me = parse_profile_form(request);
         const auto params = validate_settings(*last.me, who.time_zone);
         const auto by = who.as_actor(request);
-        co_await g.db.transact([&](db::transaction& tx) { save_profile(tx, by, who.user_id, params); });
+        co_await app.db.transact([&](db::transaction& tx) { save_profile(tx, by, who.user_id, params); });
     };
-    const auto error = co_await site::catch_form_error(g.pages, who, work());
+    const auto error = co_await site::catch_form_error(app.pages, who, work());
     if (error.empty())
         co_return http::response::redirect("/profile?saved=1");
     const bool is_name = error.field == "first_name" || error.field == "last_name";
     last.field = is_name || error.field == "time_zone" ? error.field : "language";
     last.error = is_name ? say("Use 100 characters or fewer.") : say("Select an option from the list.");
-    co_return co_await render_profile_page(g, who, last);
+    co_return co_await render_profile_page(app, who, last);
 }
 
-async::task<http::response> notification_settings_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> notification_settings_form(
+    gateway& app, http::request& request, const visitor& who)
 {
-    const auto last = co_await save_notification_form(g, request, who);
+    const auto last = co_await save_notification_form(app, request, who);
     if (last.error.empty())
         co_return http::response::redirect("/profile?saved=notifications#notifications");
-    co_return co_await render_profile_page(g, who, last);
+    co_return co_await render_profile_page(app, who, last);
 }
 
-async::task<http::response> app_notifications_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> app_notifications_form(gateway& app, http::request& request, const visitor& who)
 {
-    const auto last = co_await save_notification_form(g, request, who);
+    const auto last = co_await save_notification_form(app, request, who);
     if (!last.error.empty())
-        co_return co_await render_mini_app_profile(g, who, last);
+        co_return co_await render_mini_app_profile(app, who, last);
     http::response out;
     out.status = 204;
     out.headers.set("Location", "/profile?saved=notifications");
     co_return out;
 }
 
-async::task<http::response> export_my_data_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> export_my_data_route(gateway& app, http::request& request, const visitor& who)
 {
     query_reader(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    auto out = http::response::text(200, co_await g.db.transact([&](db::transaction& tx) {
+    auto out = http::response::text(200, co_await app.db.transact([&](db::transaction& tx) {
         auto result = export_personal_data(tx, who.user_id, who.session_id);
         audit_download(
             tx, by, "user.download", audit_user_name(who.user_id), {{"file", "coursegate-about-me.json"}});
@@ -351,7 +355,7 @@ async::task<http::response> export_my_data_route(gateway& g, http::request& requ
     co_return out;
 }
 
-async::task<http::response> delete_account_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> delete_account_form(gateway& app, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);
     auto f = submitted_form(request);
@@ -359,9 +363,9 @@ async::task<http::response> delete_account_form(gateway& g, http::request& reque
     f.reject_unread_fields();
     if (!is_meant)
         co_return co_await render_deletion_error(
-            g, who, say("Your account was not deleted: the email address does not match."));
+            app, who, say("Your account was not deleted: the email address does not match."));
     const auto by = who.as_actor(request);
-    const bool done = co_await g.db.transact([&](db::transaction& tx) {
+    const bool done = co_await app.db.transact([&](db::transaction& tx) {
         if (is_only_admin(tx, who.user_id))
             return false;
         queue_security_alert(tx, who.user_id, security_change::changed, say("Your account was deleted"));
@@ -370,10 +374,10 @@ async::task<http::response> delete_account_form(gateway& g, http::request& reque
     });
     if (!done)
         co_return co_await render_deletion_error(
-            g, who, say("Your account was not deleted: you are the only admin. Add another admin first."));
+            app, who, say("Your account was not deleted: you are the only admin. Add another admin first."));
     auto anonymous = reader_of(request);
     anonymous.language = who.language;
-    auto out = g.pages.render("account_deleted", nlohmann::json::object(), anonymous);
+    auto out = app.pages.render("account_deleted", nlohmann::json::object(), anonymous);
     out.headers.add("Set-Cookie", format_expired_cookie(session_cookie));
     clear_last_method_cookie(out);
     out.headers.set("Clear-Site-Data", "\"storage\""); // such as the offline copy of the person's tickets

@@ -62,15 +62,15 @@ std::optional<merge_plan> plan_self_merge(
 
 } // namespace
 
-async::task<http::response> self_merge_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> self_merge_page(gateway& app, http::request& request, const visitor& who)
 {
-    const auto other = read_other_account(g, request, who);
+    const auto other = read_other_account(app, request, who);
     if (other)
         require_fresh_sign_in(who);
     std::optional<merge_plan> plan;
     std::string_view error;
     try {
-        co_await g.db.transact([&](db::transaction& tx) {
+        co_await app.db.transact([&](db::transaction& tx) {
             error = is_owners_session(tx, who) ? std::string_view() : staff_session_text;
             plan = plan_self_merge(tx, who, other);
         });
@@ -78,7 +78,7 @@ async::task<http::response> self_merge_page(gateway& g, http::request& request, 
     catch (const request_error& rejection) {
         error = rejection.field() == "stepik_user_id" ? both_have_stepik : both_have_roles;
     }
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     nlohmann::json data;
     data["error"] = error.empty() ? std::string() : tr.text(error);
     data["is_suggested"] = request.query.get("suggested").has_value();
@@ -93,15 +93,15 @@ async::task<http::response> self_merge_page(gateway& g, http::request& request, 
             if (data["plan"][side] == data["plan"][side + "_email"])
                 data["plan"][side] = "";
     }
-    co_return g.pages.render("self_merge", data, reader_of(who));
+    co_return app.pages.render("self_merge", data, reader_of(who));
 }
 
-async::task<http::response> begin_self_merge_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> begin_self_merge_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto next = submitted_form(request).text_or("next", ""); // set if we have suggested the merge
     const auto path = with_next_param(std::string(self_merge_path), next);
     require_fresh_sign_in(who, path);
-    const bool counts = co_await g.db.transact([&](db::transaction& tx) {
+    const bool counts = co_await app.db.transact([&](db::transaction& tx) {
         const bool is_own = is_owners_session(tx, who);
         if (is_own && !is_sign_in_still_valid(tx, who.user_id, to_microseconds(who.auth.signed_in_at)))
             throw reauth_required(auth_challenge::sign_in, path);
@@ -110,7 +110,7 @@ async::task<http::response> begin_self_merge_form(gateway& g, http::request& req
     if (!counts)
         co_return http::response::redirect(path);
     auto out = http::response::redirect(with_next_param("/login?again=1", path));
-    remember_other_account(g,
+    remember_other_account(app,
         {.user_id = who.user_id,
             .at = to_microseconds(who.auth.signed_in_at),
             .is_by_telegram = is_telegram_sign_in(who.auth.signed_in_by),
@@ -121,7 +121,7 @@ async::task<http::response> begin_self_merge_form(gateway& g, http::request& req
 
 // One transaction, including the requests to other daemons. After a crash between COMMIT and the response the accounts
 // are merged and the browser is signed out; every sign-in method that moved leads to the one account.
-async::task<http::response> self_merge_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> self_merge_form(gateway& app, http::request& request, const visitor& who)
 {
     const std::string path(self_merge_path);
     require_fresh_sign_in(who, path);
@@ -129,12 +129,12 @@ async::task<http::response> self_merge_form(gateway& g, http::request& request, 
     const auto shown_to_leave = f.text("from");
     const auto next = f.text_or("next", "");
     f.reject_unread_fields();
-    const auto other = read_other_account(g, request, who);
+    const auto other = read_other_account(app, request, who);
     const auto token = generate_token();
     auto session = prepare_session(request, token, who.auth.signed_in_by);
     auto by = who.as_actor(request);
     by.why = say("The owner has signed in to both accounts.");
-    const bool is_done = co_await g.db.transact([&](db::transaction& tx) {
+    const bool is_done = co_await app.db.transact([&](db::transaction& tx) {
         const auto plan = plan_self_merge(tx, who, other);
         if (!plan || base::to_string(plan->source.id) != shown_to_leave)
             return false;

@@ -28,14 +28,14 @@ const upstream_daemon* daemon_of_include(
 }
 
 async::task<std::optional<site::page_part>> fetch_include(
-    gateway& g, http::request& request, const visitor& who, upstream_client& all, std::string target)
+    gateway& app, http::request& request, const visitor& who, upstream_client& all, std::string target)
 {
     for (auto at = target.find("&amp;"); at != target.npos; at = target.find("&amp;", at + 1))
         target.erase(at + 1, 4);
     const auto* daemon = daemon_of_include(all, target, who);
     if (daemon == nullptr)
         co_return std::nullopt;
-    auto response = co_await fetch_fragment(g, request, who, all, *daemon, target);
+    auto response = co_await fetch_fragment(app, request, who, all, *daemon, target);
     const auto status = response.rest.status;
     if (status != 200 && status != 422 && status != 429) // with the last two, a form explains its error
         co_return std::nullopt;
@@ -44,7 +44,7 @@ async::task<std::optional<site::page_part>> fetch_include(
 
 } // namespace
 
-async::task<upstream_response> fetch_fragment(gateway& g, http::request& request, const visitor& who,
+async::task<upstream_response> fetch_fragment(gateway& app, http::request& request, const visitor& who,
     upstream_client& all, const upstream_daemon& daemon, std::string target)
 {
     site::caller by;
@@ -56,11 +56,11 @@ async::task<upstream_response> fetch_fragment(gateway& g, http::request& request
     onward.url = std::move(target);
     auto body_hash = base::sha256(onward.body);
     auto response = co_await all.send(daemon, std::move(onward), by, std::move(body_hash), fragment_timeout);
-    co_return co_await read_upstream_response(g, std::move(response), by.who);
+    co_return co_await read_upstream_response(app, std::move(response), by.who);
 }
 
 async::task<void> expand_includes(
-    gateway& g, http::request& request, const visitor& who, upstream_client& all, site::page_part& page)
+    gateway& app, http::request& request, const visitor& who, upstream_client& all, site::page_part& page)
 {
     constexpr std::string_view opening = "<!--include ", closing = "<!--/include-->";
     auto& html = page.body;
@@ -73,7 +73,7 @@ async::task<void> expand_includes(
                 break;
             const auto from = at + opening.size();
             const auto target = html.substr(from, html.find("-->", from) - from);
-            const auto part = co_await fetch_include(g, request, who, all, target);
+            const auto part = co_await fetch_include(app, request, who, all, target);
             if (part) {
                 html.replace(at, end + closing.size() - at, part->body);
                 page.scripts.insert(page.scripts.end(), part->scripts.begin(), part->scripts.end());

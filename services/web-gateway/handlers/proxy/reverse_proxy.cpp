@@ -59,7 +59,7 @@ upstream_route_ptr options_route_of(upstream_route of)
 }
 
 async::task<upstream_response> call_upstream(
-    gateway& g, http::request& request, const visitor& who, const upstream_route& to)
+    gateway& app, http::request& request, const visitor& who, const upstream_route& to)
 {
     auto onward = build_upstream_request(request, to.route);
     site::caller by;
@@ -67,13 +67,13 @@ async::task<upstream_response> call_upstream(
     by.address = who.through ? std::string() : request.remote_address;
     by.request_id = request.request_id;
     auto hash = [&] { return base::sha256(onward.body); };
-    auto body_hash = co_await g.user_limits.offload_if_large(onward.body.size(), hash);
+    auto body_hash = co_await app.user_limits.offload_if_large(onward.body.size(), hash);
     auto response = co_await to.client.send(to.daemon, std::move(onward), by, std::move(body_hash));
-    co_return co_await read_upstream_response(g, std::move(response), who);
+    co_return co_await read_upstream_response(app, std::move(response), who);
 }
 
 // Builds the response that tells the caller of a daemon's failure.
-using error_renderer = http::response (*)(const gateway& g, int status, const reader& seen_by);
+using error_renderer = http::response (*)(const gateway& app, int status, const reader& seen_by);
 
 // An anonymous visitor has a language and no name.
 reader reader_for_request(const http::request& request, const visitor& who)
@@ -82,27 +82,27 @@ reader reader_for_request(const http::request& request, const visitor& who)
 }
 
 async::task<upstream_response> call_upstream_or_error(
-    gateway& g, http::request& request, const visitor& who, const upstream_route& to, error_renderer failed)
+    gateway& app, http::request& request, const visitor& who, const upstream_route& to, error_renderer failed)
 {
     upstream_response out;
     try {
-        out = co_await call_upstream(g, request, who, to);
+        out = co_await call_upstream(app, request, who, to);
         if (out.part)
-            co_await expand_includes(g, request, who, to.client, *out.part);
+            co_await expand_includes(app, request, who, to.client, *out.part);
     }
     catch (const upstream_error& no) {
         request.log.error("no valid response from the upstream service",
             {{"daemon", to.daemon.name}, {"route", to.route.path}, {"detail", no.what()}});
-        out.rest = failed(g, no.status, reader_for_request(request, who));
+        out.rest = failed(app, no.status, reader_for_request(request, who));
     }
     co_return out;
 }
 
 // ---- Pages of the site ----
 
-http::response upstream_error_page(const gateway& g, int status, const reader& seen_by)
+http::response upstream_error_page(const gateway& app, int status, const reader& seen_by)
 {
-    return g.pages.error_page(status, seen_by);
+    return app.pages.error_page(status, seen_by);
 }
 
 // A fragment with data-embeds-player may frame the video player. Its script copies the frame from <template id="blank-player">.
@@ -111,12 +111,12 @@ bool embeds_player(const site::page_part& part)
     return part.body.find(" data-embeds-player") != std::string::npos;
 }
 
-http::response apply_route_policies(const gateway& g, const slices::route& route, http::response out)
+http::response apply_route_policies(const gateway& app, const slices::route& route, http::response out)
 {
     if (route.uses_wasm)
         http::set_csp_directive(out, "script-src", "'self' 'wasm-unsafe-eval'");
     if (route.uses_video)
-        g.urls.allow_live_streams(out);
+        app.urls.allow_live_streams(out);
     const auto allowlist = [](bool is_used) { return std::string(is_used ? "(self)" : "()"); };
     if (route.uses_camera || route.uses_microphone)
         out.headers.set("Permissions-Policy", "camera=" + allowlist(route.uses_camera) + ", microphone=" +
@@ -125,19 +125,20 @@ http::response apply_route_policies(const gateway& g, const slices::route& route
 }
 
 async::task<http::response> proxy_page(
-    gateway& g, http::request& request, const visitor& who, const upstream_route& to)
+    gateway& app, http::request& request, const visitor& who, const upstream_route& to)
 {
     if (to.route.fresh)
         require_fresh_sign_in(who);
     // The body moves on to the daemon, and the middleware needs it to refill a refused form. Files are not copied.
     auto sent = is_form_type(request.headers.get("Content-Type").value_or("")) ? request.body : std::string();
-    auto response = co_await call_upstream_or_error(g, request, who, to, upstream_error_page);
+    auto response = co_await call_upstream_or_error(app, request, who, to, upstream_error_page);
     request.body = std::move(sent);
     if (!response.part)
-        co_return apply_route_policies(g, to.route, std::move(response.rest));
-    auto around = response.part->is_wide ? admin_layout_data(g, who, request.path) : nlohmann::json::object();
+        co_return apply_route_policies(app, to.route, std::move(response.rest));
+    auto around =
+        response.part->is_wide ? admin_layout_data(app, who, request.path) : nlohmann::json::object();
     if (!response.part->is_wide && response.rest.status >= 400)
-        around = error_layout_data(g, request, who);
+        around = error_layout_data(app, request, who);
     around["here"] =
         with_tracking_source(request.path, request); // where to return after a change of language
     around["follows"] =
@@ -145,25 +146,25 @@ async::task<http::response> proxy_page(
     around["copies"] = response.part->body.find(" data-copy=\"") != std::string::npos;  // by copy.js
     around["shares"] = response.part->body.find(" data-share=\"") != std::string::npos; // by controls.js
     if (embeds_player(*response.part))
-        around["blank_player"] = g.urls.player_frame_json("", "");
-    auto out = g.pages.wrap_in_layout(
+        around["blank_player"] = app.urls.player_frame_json("", "");
+    auto out = app.pages.wrap_in_layout(
         *response.part, around, reader_for_request(request, who), response.rest.status);
     if (embeds_player(*response.part))
-        g.urls.allow_player(out);
+        app.urls.allow_player(out);
     if (auto when = response.rest.headers.get("Retry-After"))
         out.headers.set("Retry-After", std::move(*when));
-    co_return apply_route_policies(g, to.route, std::move(out));
+    co_return apply_route_policies(app, to.route, std::move(out));
 }
 
 // Sets `shelf` if the shop has something for the front page. Returns the rest of the shop's response.
 async::task<http::response> fetch_storefront(
-    gateway& g, http::request& request, const upstream_route& shop, std::optional<site::page_part>& shelf)
+    gateway& app, http::request& request, const upstream_route& shop, std::optional<site::page_part>& shelf)
 {
     visitor anonymous;
     anonymous.language = reader_of(request).language;
     anonymous.time_zone = browser_time_zone(request);
     auto taken = co_await fetch_fragment(
-        g, request, anonymous, shop.client, shop.daemon, shop.route.path + "?front=1");
+        app, request, anonymous, shop.client, shop.daemon, shop.route.path + "?front=1");
     if (taken.rest.status == 200)
         shelf = std::move(taken.part);
     co_return std::move(taken.rest);
@@ -184,14 +185,14 @@ bool is_health_section(const upstream_route& to)
 // The school's front page shows an anonymous visitor what is on sale. If nothing is, or the shop does not answer,
 // `plain` shows the page without it.
 async::task<http::response> home_page_with_storefront(
-    gateway& g, http::request& request, upstream_route_ptr shop, http::handler plain)
+    gateway& app, http::request& request, upstream_route_ptr shop, http::handler plain)
 {
     std::optional<site::page_part> shelf;
-    const auto signed_in = co_await find_visitor(g, request);
+    const auto signed_in = co_await find_visitor(app, request);
     if (!signed_in) {
-        const user_limits::work probe = [&] { return fetch_storefront(g, request, *shop, shelf); };
+        const user_limits::work probe = [&] { return fetch_storefront(app, request, *shop, shelf); };
         try {
-            co_await g.user_limits.run_for_anonymous(
+            co_await app.user_limits.run_for_anonymous(
                 shop->daemon.name, caller_network(request), request, probe);
         }
         catch (const std::runtime_error& no) { // down, slow, busy or broken
@@ -200,15 +201,15 @@ async::task<http::response> home_page_with_storefront(
     }
     if (!shelf)
         co_return co_await plain(request);
-    const user_limits::work render = [&] { return storefront_page(g, request, shelf->body); };
-    co_return co_await run_in_database_share(g, request, render);
+    const user_limits::work render = [&] { return storefront_page(app, request, shelf->body); };
+    co_return co_await run_in_database_share(app, request, render);
 }
 
 // ---- The Mini App: the same fragments, without a frame ----
 
-http::response upstream_error_in_app(const gateway& g, int, const reader& seen_by)
+http::response upstream_error_in_app(const gateway& app, int, const reader& seen_by)
 {
-    return app_error_response(g, 503, seen_by);
+    return app_error_response(app, 503, seen_by);
 }
 
 // The app sets a fragment by innerHTML, where no script runs. So app.js imports what these links name.
@@ -223,11 +224,11 @@ std::string mini_app_html(site::page_part part)
 }
 
 async::task<http::response> proxy_mini_app_fragment(
-    gateway& g, http::request& request, const visitor& who, const upstream_route& to)
+    gateway& app, http::request& request, const visitor& who, const upstream_route& to)
 {
     if (to.route.fresh)
         require_fresh_sign_in(who);
-    auto response = co_await call_upstream_or_error(g, request, who, to, upstream_error_in_app);
+    auto response = co_await call_upstream_or_error(app, request, who, to, upstream_error_in_app);
     if (response.part)
         co_return http::response::html(response.rest.status, mini_app_html(std::move(*response.part)));
     // The app's script follows no redirect: it shows the page that Location names.
@@ -246,11 +247,11 @@ http::response upstream_error_json(const gateway&, int status, const reader&)
 }
 
 async::task<http::response> proxy_api_call(
-    gateway& g, http::request& request, const visitor& who, const upstream_route& to)
+    gateway& app, http::request& request, const visitor& who, const upstream_route& to)
 {
-    auto response = co_await call_upstream_or_error(g, request, who, to, upstream_error_json);
+    auto response = co_await call_upstream_or_error(app, request, who, to, upstream_error_json);
     if (response.part)
-        co_return upstream_error_json(g, 502, {});
+        co_return upstream_error_json(app, 502, {});
     co_return std::move(response.rest);
 }
 
@@ -261,19 +262,20 @@ std::string provider_limit_key(const http::request& request)
 }
 
 async::task<http::response> proxy_webhook_throttled(
-    gateway& g, http::request& request, const upstream_route& to)
+    gateway& app, http::request& request, const upstream_route& to)
 {
     const visitor nobody;
-    const user_limits::work respond = [&] { return proxy_api_call(g, request, nobody, to); };
-    co_return co_await g.user_limits.run_for_anonymous(
+    const user_limits::work respond = [&] { return proxy_api_call(app, request, nobody, to); };
+    co_return co_await app.user_limits.run_for_anonymous(
         to.daemon.name, provider_limit_key(request), request, respond);
 }
 
 // The daemon itself authenticates a provider, by the request's signature.
-async::task<http::response> proxy_provider_webhook(gateway& g, http::request& request, upstream_route_ptr to)
+async::task<http::response> proxy_provider_webhook(
+    gateway& app, http::request& request, upstream_route_ptr to)
 {
     try {
-        co_return co_await proxy_webhook_throttled(g, request, *to);
+        co_return co_await proxy_webhook_throttled(app, request, *to);
     }
     catch (const request_error& error) {
         co_return http::response::error(400, error.slug(), error.message(), error.field());
@@ -286,9 +288,9 @@ async::task<http::response> proxy_provider_webhook(gateway& g, http::request& re
 // Only the daemon knows whether the secret in a provider's URL is valid. It answers OPTIONS at that URL with 204 or
 // 404 (site::inner_route::has_valid_secret), and changes nothing.
 async::task<std::optional<body_sender>> identify_webhook_sender(
-    gateway& g, http::request& request, upstream_route_ptr to)
+    gateway& app, http::request& request, upstream_route_ptr to)
 {
-    const auto response = co_await proxy_provider_webhook(g, request, options_route_of(*to));
+    const auto response = co_await proxy_provider_webhook(app, request, options_route_of(*to));
     if (response.status == 204)
         co_return body_sender{provider_limit_key(request)};
     if (response.status == 400 || response.status == 404)
@@ -313,8 +315,8 @@ access_level access_level_of(const slices::route& r)
 page_handler make_upstream_page(const upstream_route_ptr& to, decltype(&proxy_page) proxy)
 {
     const auto forward_to = [proxy](upstream_route_ptr target) {
-        return [proxy, target](gateway& g, http::request& request, const visitor& who) {
-            return proxy(g, request, who, *target);
+        return [proxy, target](gateway& app, http::request& request, const visitor& who) {
+            return proxy(app, request, who, *target);
         };
     };
     const page_handler show(forward_to(to), to->daemon.name);
@@ -322,32 +324,32 @@ page_handler make_upstream_page(const upstream_route_ptr& to, decltype(&proxy_pa
                                                : show;
 }
 
-guarded_handler make_proxy_handler(gateway& g, const upstream_route_ptr& to)
+guarded_handler make_proxy_handler(gateway& app, const upstream_route_ptr& to)
 {
     if (is_health_section(*to))
-        return with_staff_auth(g, to->route.needs, redirect_to_health);
+        return with_staff_auth(app, to->route.needs, redirect_to_health);
     const auto show = make_upstream_page(to, proxy_page);
     switch (to->route.open_to) {
     case slices::audience::anybody:
-        return with_optional_auth(g, show);
+        return with_optional_auth(app, show);
     case slices::audience::students:
-        return with_session_auth(g, show);
+        return with_session_auth(app, show);
     case slices::audience::staff:
-        return with_staff_auth(g, to->route.needs, show);
+        return with_staff_auth(app, to->route.needs, show);
     case slices::audience::authors:
-        return with_role_auth(g, {role::author, role::admin}, show, to->route.needs);
+        return with_role_auth(app, {role::author, role::admin}, show, to->route.needs);
     case slices::audience::admins:
-        return with_role_auth(g, {role::admin}, show);
+        return with_role_auth(app, {role::admin}, show);
     case slices::audience::tools: {
         const api_handler handle(
-            [to](gateway& gate, api_call& c) { return proxy_api_call(gate, c.request, c.who, *to); },
+            [to](gateway& gate, api_call& call) { return proxy_api_call(gate, call.request, call.who, *to); },
             to->daemon.name, to->route.waits);
         return with_api_auth(
-            g, {to->route.scope, access_level_of(to->route), false, to->route.needs}, handle);
+            app, {to->route.scope, access_level_of(to->route), false, to->route.needs}, handle);
     }
     case slices::audience::providers:
-        return {[&g, to](http::request& request) { return proxy_provider_webhook(g, request, to); },
-            [&g, to](http::request& request) { return identify_webhook_sender(g, request, to); }};
+        return {[&app, to](http::request& request) { return proxy_provider_webhook(app, request, to); },
+            [&app, to](http::request& request) { return identify_webhook_sender(app, request, to); }};
     }
     throw std::logic_error("unhandled route audience");
 }
@@ -361,22 +363,23 @@ std::size_t body_limit_of(const slices::route& r)
     return r.open_to == slices::audience::anybody ? anonymous_proxy_body_limit : user_body_limit;
 }
 
-http::route make_route(gateway& g, const slices::route& r, std::string pattern, guarded_handler target)
+http::route make_route(gateway& app, const slices::route& r, std::string pattern, guarded_handler target)
 {
     return {r.method, std::move(pattern), std::move(target.handler), body_limit_of(r), {},
-        body_check_for_senders(g, std::move(target.find_sender))};
+        body_check_for_senders(app, std::move(target.find_sender))};
 }
 
 // Adds two routes: the app's shell at the page's URL, and the fragment that the shell shows there.
-void add_mini_app_routes(gateway& g, const upstream_route_ptr& to, std::vector<http::route>& out)
+void add_mini_app_routes(gateway& app, const upstream_route_ptr& to, std::vector<http::route>& out)
 {
     const auto show = make_upstream_page(to, proxy_mini_app_fragment);
     const auto& r = to->route;
     const bool is_page = r.method == "GET";
     if (is_page)
-        out.push_back({"GET", "/app" + r.path, [&g](http::request& request) { return app_shell(g, request); },
-            anonymous_proxy_body_limit});
-    out.push_back(make_route(g, r, (is_page ? "/app/parts" : "/app") + r.path, with_mini_app_auth(g, show)));
+        out.push_back({"GET", "/app" + r.path,
+            [&app](http::request& request) { return app_shell(app, request); }, anonymous_proxy_body_limit});
+    out.push_back(
+        make_route(app, r, (is_page ? "/app/parts" : "/app") + r.path, with_mini_app_auth(app, show)));
 }
 
 void require_no_route_conflict(
@@ -391,12 +394,12 @@ void require_no_route_conflict(
 } // namespace
 
 async::task<std::vector<health_section>> fetch_health_sections(
-    gateway& g, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& who)
 {
     std::vector<health_section> out;
-    if (g.upstreams == nullptr)
+    if (app.upstreams == nullptr)
         co_return out;
-    for (const auto& daemon : g.upstreams->daemons())
+    for (const auto& daemon : app.upstreams->daemons())
         for (const auto& e : daemon.navigation) {
             if (e.place != slices::menu_location::health || !may_open_menu_entry(who, e))
                 continue;
@@ -404,7 +407,7 @@ async::task<std::vector<health_section>> fetch_health_sections(
             reader.route_needs = e.needs;
             out.push_back({daemon.name});
             try {
-                auto response = co_await fetch_fragment(g, request, reader, *g.upstreams, daemon, e.path);
+                auto response = co_await fetch_fragment(app, request, reader, *app.upstreams, daemon, e.path);
                 if (response.part && response.rest.status == 200)
                     out.back().html = std::move(response.part->body);
             }
@@ -416,24 +419,24 @@ async::task<std::vector<health_section>> fetch_health_sections(
 }
 
 std::vector<http::route> with_upstream_routes(
-    gateway& g, upstream_client& upstreams, std::vector<http::route> own)
+    gateway& app, upstream_client& upstreams, std::vector<http::route> own)
 {
-    g.upstreams = &upstreams;
+    app.upstreams = &upstreams;
     std::vector<http::route> out;
     for (const auto& daemon : upstreams.daemons())
         for (const auto& r : daemon.routes) {
             require_no_route_conflict(own, daemon, r);
             const auto to = std::make_shared<const upstream_route>(upstream_route{upstreams, daemon, r});
-            out.push_back(make_route(g, r, r.path, make_proxy_handler(g, to)));
+            out.push_back(make_route(app, r, r.path, make_proxy_handler(app, to)));
             if (is_legacy_api_path(r.path))
                 use_legacy_errors(out.back());
             if (r.app)
-                add_mini_app_routes(g, to, out);
+                add_mini_app_routes(app, to, out);
             if (r.role == slices::page_role::shop && r.open_to == slices::audience::anybody)
                 for (auto& home : own)
                     if (home.method == "GET" && home.pattern == "/")
-                        home.handler = [&g, to, plain = home.handler](http::request& request) {
-                            return home_page_with_storefront(g, request, to, plain);
+                        home.handler = [&app, to, plain = home.handler](http::request& request) {
+                            return home_page_with_storefront(app, request, to, plain);
                         };
         }
     own.insert(own.end(), std::make_move_iterator(out.begin()), std::make_move_iterator(out.end()));

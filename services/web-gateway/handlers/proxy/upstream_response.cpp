@@ -57,14 +57,14 @@ async::task<bool> read_up_to(http::streaming_response& from, std::size_t limit, 
 // The daemon has fetched the whole file before it answers. So the whole length counts for the caller's bandwidth
 // limit, however little of the file the caller reads.
 std::chrono::microseconds download_throttle_delay(
-    gateway& g, const http::streaming_response& from, const visitor& who)
+    gateway& app, const http::streaming_response& from, const visitor& who)
 {
     const auto declared = from.headers.get("Content-Length").value_or("");
     std::uint32_t bytes = 0;
     std::from_chars(declared.data(), declared.data() + declared.size(), bytes);
     if (who.user_id.is_nil())
         return {};
-    return g.user_limits.downloads.reserve(
+    return app.user_limits.downloads.reserve(
         base::to_string(who.user_id), bytes, bandwidth_limiter::clock::now());
 }
 
@@ -105,7 +105,7 @@ async::task<void> relay_event_stream(std::shared_ptr<http::streaming_response> f
 } // namespace
 
 async::task<upstream_response> read_upstream_response(
-    gateway& g, http::streaming_response from, const visitor& who)
+    gateway& app, http::streaming_response from, const visitor& who)
 {
     upstream_response out;
     out.rest = copy_status_and_headers(from);
@@ -114,7 +114,7 @@ async::task<upstream_response> read_upstream_response(
     if (type.starts_with("text/event-stream")) {
         std::shared_ptr<live_pages::page> page;
         if (!who.user_id.is_nil())
-            page = std::make_shared<live_pages::page>(g.students.live, who.user_id, who.session_id);
+            page = std::make_shared<live_pages::page>(app.students.live, who.user_id, who.session_id);
         auto held = std::make_shared<http::streaming_response>(std::move(from));
         out.rest.stream = [held, page](
                               http::stream_writer& to) { return relay_event_stream(held, page, to); };
@@ -130,7 +130,7 @@ async::task<upstream_response> read_upstream_response(
         body.clear();
     }
     else if (!is_whole) {
-        const auto pause = download_throttle_delay(g, from, who);
+        const auto pause = download_throttle_delay(app, from, who);
         if (pause.count() > 0)
             co_await async::sleep_for(pause);
         auto held = std::make_shared<http::streaming_response>(std::move(from));

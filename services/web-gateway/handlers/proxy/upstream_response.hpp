@@ -24,6 +24,6 @@ struct upstream_response
 // the session of `who`, and after ten minutes; the client then reconnects and passes all checks again. Throws
 // upstream_error.
 async::task<upstream_response> read_upstream_response(
-    gateway& g, http::streaming_response from, const visitor& who);
+    gateway& app, http::streaming_response from, const visitor& who);
 
 } // namespace coursegate::web_gateway

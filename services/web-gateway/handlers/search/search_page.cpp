@@ -148,7 +148,7 @@ nlohmann::json groups_json(db::transaction& tx, const page_translator& tr, const
 
 } // namespace
 
-async::task<http::response> search_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> search_page(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const auto words = validate_line(query.text("q").value_or(""), "q", max_query_length);
@@ -157,10 +157,10 @@ async::task<http::response> search_page(gateway& g, http::request& request, cons
     const auto all_path = std::string(search_path) + "?q=" + base::percent_encode(words);
     nlohmann::json data{{"site_search", words}, {"all_path", only_kind.empty() ? std::string() : all_path}};
     if (!words.empty()) {
-        const page_translator tr(g.pages, who);
+        const page_translator tr(app.pages, who);
         auto body = [&](db::transaction& tx) {
             set_search_timeout(tx);
-            const auto pages = list_searchable_pages(tx, g, who);
+            const auto pages = list_searchable_pages(tx, app, who);
             auto wanted = make_search_request(tx, input::parse_search_query(words), false);
             auto groups = find_groups(tx, who, pages, wanted);
             if (groups.empty()) {
@@ -171,10 +171,10 @@ async::task<http::response> search_page(gateway& g, http::request& request, cons
             return nlohmann::json{{"none", shown.empty()},
                 {"is_similar", wanted.allows_typos && !shown.empty()}, {"groups", shown}};
         };
-        const auto alone = co_await g.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
-        data.update(co_await g.db.snapshot(body));
+        const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
+        data.update(co_await app.db.snapshot(body));
     }
-    co_return render_admin_page(g, who, search_path, "search", std::move(data));
+    co_return render_admin_page(app, who, search_path, "search", std::move(data));
 }
 
 } // namespace coursegate::web_gateway

@@ -38,10 +38,10 @@ constexpr auto builtin_course_tabs = std::to_array<builtin_page>({
     {"/team", say("Team"), site::right::member},
 });
 
-bool may_open_daemon_page(const gateway& g, const site::visitor& who, const std::string& path)
+bool may_open_daemon_page(const gateway& app, const site::visitor& who, const std::string& path)
 {
-    if (g.upstreams != nullptr)
-        for (const auto& daemon : g.upstreams->daemons())
+    if (app.upstreams != nullptr)
+        for (const auto& daemon : app.upstreams->daemons())
             for (const auto& r : daemon.routes)
                 if (r.method == "GET" && r.path == path)
                     return may_open_menu_entry(who, {path, {}, r.open_to, r.needs});
@@ -51,11 +51,11 @@ bool may_open_daemon_page(const gateway& g, const site::visitor& who, const std:
 } // namespace
 
 std::vector<searchable_page> list_searchable_pages(
-    db::transaction& tx, const gateway& g, const site::visitor& who)
+    db::transaction& tx, const gateway& app, const site::visitor& who)
 {
     std::vector<searchable_page> out;
     const auto page_titled = [&](std::string_view english) {
-        const auto title = g.pages.text(who.language, english);
+        const auto title = app.pages.text(who.language, english);
         return searchable_page{title, title + " " + std::string(english), {}};
     };
     const auto add_page = [&](std::string_view english, std::string_view path) {
@@ -70,7 +70,7 @@ std::vector<searchable_page> list_searchable_pages(
                 page.links.push_back({tab.path + std::to_string(c.id) + after_id, c.name()});
     };
 
-    for (auto entry : all_menu_entries(g)) {
+    for (auto entry : all_menu_entries(app)) {
         if (!may_open_menu_entry(who, entry) || entry.place == slices::menu_location::health)
             continue;
         if (entry.place == slices::menu_location::course) {
@@ -89,7 +89,7 @@ std::vector<searchable_page> list_searchable_pages(
         if (rights_of(who, page.needs).is_staff())
             add_page(page.title, page.path);
     for (const auto& page : list_staff_subpages(tx))
-        if (may_open_daemon_page(g, who, page.path))
+        if (may_open_daemon_page(app, who, page.path))
             add_page(page.page_name, page.path);
     for (const auto& tab : builtin_course_tabs)
         add_course_tab({"/admin/courses/", std::string(tab.title), slices::audience::staff, tab.needs},

@@ -79,11 +79,11 @@ email_template email_template_for(std::string_view kind)
 
 // The code comes first, so that a phone's notification shows it. The email is the same for every address.
 mail::email_message render_sign_in_email(
-    const gateway& g, const mail::queued_email& due, const std::string& secret)
+    const gateway& app, const mail::queued_email& due, const std::string& secret)
 {
     const auto digits = secret.substr(0, email_code_digits);
     const auto text = [&](std::string_view msgid) {
-        return g.pages.text(due.language, msgid, {{"code", digits}});
+        return app.pages.text(due.language, msgid, {{"code", digits}});
     };
     mail::email_message out;
     out.to = due.to;
@@ -92,7 +92,7 @@ mail::email_message render_sign_in_email(
         text(say("Enter this code to sign in. It expires in 10 minutes.")) + "\n\n" + digits + "\n\n" +
         text(say("Or use this link. It can be used once and expires in one hour:")) + "\n" +
         mail::link_paragraph(text(say("Sign in")),
-            g.urls.site + "/login/email/link?token=" + secret.substr(email_code_digits)) +
+            app.urls.site + "/login/email/link?token=" + secret.substr(email_code_digits)) +
         "\n" +
         text(
             say("Do not share the code or the link. If you did not request this email, you can ignore it.")) +
@@ -101,26 +101,27 @@ mail::email_message render_sign_in_email(
 }
 
 mail::email_message render_account_email(
-    const gateway& g, const mail::queued_email& due, const std::string& secret, const std::string& email)
+    const gateway& app, const mail::queued_email& due, const std::string& secret, const std::string& email)
 {
     if (due.kind == sign_in_email_kind)
-        return render_sign_in_email(g, due, secret);
+        return render_sign_in_email(app, due, secret);
     if (due.kind == invitation_email_kind)
         return mail::to_email_message(due);
     const auto content = email_template_for(due.kind);
     const auto text = [&](std::string_view msgid) {
-        return g.pages.text(due.language, msgid, {{"email", email}});
+        return app.pages.text(due.language, msgid, {{"email", email}});
     };
     std::string changes;
     if (due.kind == security_alert_email_kind) {
         changes = "\n";
         for (const auto& change : parse_security_changes(secret))
-            changes += "\n- " + translate_error(g.pages, due.language, change);
+            changes += "\n- " + translate_error(app.pages, due.language, change);
     }
     const auto token = changes.empty() ? secret : std::string();
-    const auto action = content.link_path.empty() ? "\n" + token + "\n"
-                                                  : mail::link_paragraph(text(content.button),
-                                                        g.urls.site + std::string(content.link_path) + token);
+    const auto action = content.link_path.empty()
+                            ? "\n" + token + "\n"
+                            : mail::link_paragraph(text(content.button),
+                                  app.urls.site + std::string(content.link_path) + token);
     const auto after = "\n" + text(content.after) + "\n";
     mail::email_message out;
     out.to = due.to;
@@ -131,22 +132,22 @@ mail::email_message render_account_email(
 
 } // namespace
 
-mail::queue_hooks account_email_hooks(const gateway& g)
+mail::queue_hooks account_email_hooks(const gateway& app)
 {
     mail::queue_hooks out;
-    out.render = [&g](db::transaction& tx, const mail::queued_email& due) {
+    out.render = [&app](db::transaction& tx, const mail::queued_email& due) {
         return std::optional(render_account_email(
-            g, due, decrypt_email_token(g.keys, due).expose(), current_recipient_email(tx, due)));
+            app, due, decrypt_email_token(app.keys, due).expose(), current_recipient_email(tx, due)));
     };
     return out;
 }
 
-async::task<void> send_security_alerts(gateway& g)
+async::task<void> send_security_alerts(gateway& app)
 {
     bool goes_on = true;
     while (goes_on) {
-        goes_on = co_await g.db.transact([&](db::transaction& tx) {
-            return dispatch_next_security_alert(tx, g.keys, g.passwords.can_send_email());
+        goes_on = co_await app.db.transact([&](db::transaction& tx) {
+            return dispatch_next_security_alert(tx, app.keys, app.passwords.can_send_email());
         });
     }
 }

@@ -8,10 +8,10 @@
 
 namespace coursegate::web_gateway {
 
-// The hooks for the mail queue. `g` must outlive the queue.
-mail::queue_hooks account_email_hooks(const gateway& g);
+// The hooks for the mail queue. `app` must outlive the queue.
+mail::queue_hooks account_email_hooks(const gateway& app);
 
 // Sends the due notifications of storage/accounts/security_alerts. Every gateway runs it on a timer.
-async::task<void> send_security_alerts(gateway& g);
+async::task<void> send_security_alerts(gateway& app);
 
 } // namespace coursegate::web_gateway

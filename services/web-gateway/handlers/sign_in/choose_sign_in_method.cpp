@@ -28,9 +28,9 @@ std::string permanent_method_path(const std::string& next)
 }
 
 async::task<std::optional<http::response>> redirect_if_delegated_session(
-    gateway& g, const visitor& who, std::string next)
+    gateway& app, const visitor& who, std::string next)
 {
-    const bool is_lent = co_await g.db.transact(
+    const bool is_lent = co_await app.db.transact(
         [&](db::transaction& tx) { return find_session_issuer(tx, who.session_id).has_value(); });
     if (!is_lent)
         co_return std::nullopt;
@@ -38,10 +38,10 @@ async::task<std::optional<http::response>> redirect_if_delegated_session(
         "/profile/sign-in-methods?needed=1&next=" + base::percent_encode(next));
 }
 
-async::task<http::response> permanent_method_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> permanent_method_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto next = safe_redirect_path(request.query.get("next").value_or(""));
-    const bool has_one = co_await g.db.transact([&](db::transaction& tx) {
+    const bool has_one = co_await app.db.transact([&](db::transaction& tx) {
         return has_permanent_sign_in_method(tx, who.user_id) && !find_session_issuer(tx, who.session_id);
     });
     if (has_one)
@@ -49,18 +49,18 @@ async::task<http::response> permanent_method_page(gateway& g, http::request& req
     nlohmann::json data;
     data["next"] = next;
     data["is_needed"] = request.query.get("needed").has_value();
-    data["by_email_code"] = g.passwords.can_send_email();
+    data["by_email_code"] = app.passwords.can_send_email();
     data["methods"] = nlohmann::json::array();
-    for (const auto provider : enabled_providers(g)) {
+    for (const auto provider : enabled_providers(app)) {
         nlohmann::json one;
         one["method"] = name_of(provider);
-        one["label"] = g.pages.text(
+        one["label"] = app.pages.text(
             who.language, say("Sign in with {method}"), {{"method", std::string(title_of(provider))}});
         data["methods"].push_back(std::move(one));
     }
-    data["by_bot"] = has_bot(g) && !enabled_providers(g).contains(identity_provider::telegram);
-    data["by_password"] = is_sign_in_method_enabled(g, "password") && !is_placeholder_email(who.email);
-    co_return g.pages.render("choose_sign_in_method", data, reader_of(who));
+    data["by_bot"] = has_bot(app) && !enabled_providers(app).contains(identity_provider::telegram);
+    data["by_password"] = is_sign_in_method_enabled(app, "password") && !is_placeholder_email(who.email);
+    co_return app.pages.render("choose_sign_in_method", data, reader_of(who));
 }
 
 } // namespace coursegate::web_gateway

@@ -30,17 +30,17 @@ struct telegram_state
 };
 
 // Without the signature, a stranger could name a bot of their own, and read the return link there.
-std::string sign_telegram_state(const gateway& g, const std::string& fields)
+std::string sign_telegram_state(const gateway& app, const std::string& fields)
 {
     return fields + "." +
-           base::to_hex(g.keys.hmac("expiring_telegram_state", fields).substr(0, short_hmac_bytes));
+           base::to_hex(app.keys.hmac("expiring_telegram_state", fields).substr(0, short_hmac_bytes));
 }
 
 // "<Telegram ID>.<expiry in Unix seconds>.<bot>.<signature>". Nullopt unless we have signed it.
-std::optional<telegram_state> read_telegram_state(const gateway& g, const std::string& text)
+std::optional<telegram_state> read_telegram_state(const gateway& app, const std::string& text)
 {
     const auto fields = text.substr(0, text.rfind('.'));
-    if (!base::equal_in_constant_time(text, sign_telegram_state(g, fields)))
+    if (!base::equal_in_constant_time(text, sign_telegram_state(app, fields)))
         return std::nullopt;
     const auto after_id = fields.substr(fields.find('.') + 1);
     return telegram_state{.telegram_id = std::stoll(fields),
@@ -50,30 +50,30 @@ std::optional<telegram_state> read_telegram_state(const gateway& g, const std::s
 
 } // namespace
 
-std::string connect_telegram_path(const gateway& g, std::int64_t telegram_id, const std::string& bot,
+std::string connect_telegram_path(const gateway& app, std::int64_t telegram_id, const std::string& bot,
     std::optional<std::int64_t> lesson_id, base::time_point now)
 {
     const auto expiry =
         std::chrono::floor<std::chrono::seconds>((now + telegram_state_ttl).time_since_epoch());
-    const auto state = sign_telegram_state(g, fmt::format("{}.{}.{}", telegram_id, expiry.count(), bot));
+    const auto state = sign_telegram_state(app, fmt::format("{}.{}.{}", telegram_id, expiry.count(), bot));
     return "/connect/telegram?state=" + base::percent_encode(state) +
            (lesson_id ? "&lesson=" + std::to_string(*lesson_id) : "");
 }
 
-std::string stepik_sign_in_url(const gateway& g, const std::string& path)
+std::string stepik_sign_in_url(const gateway& app, const std::string& path)
 {
-    return enabled_providers(g).contains(identity_provider::stepik)
-               ? g.urls.site + provider_sign_in_path(identity_provider::stepik, path)
+    return enabled_providers(app).contains(identity_provider::stepik)
+               ? app.urls.site + provider_sign_in_path(identity_provider::stepik, path)
                : std::string();
 }
 
 // A session always gets the same link for one state, so a reload or a crash changes nothing.
-async::task<http::response> connect_telegram_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> connect_telegram_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto signed_state = request.query.get("state").value_or("");
-    const auto state = read_telegram_state(g, signed_state);
+    const auto state = read_telegram_state(app, signed_state);
     if (!state || state->expires_at <= base::now())
-        co_return render_message_page(g, reader_of(who), 404, say("Invalid or expired link"),
+        co_return render_message_page(app, reader_of(who), 404, say("Invalid or expired link"),
             say("To get a new link, return to Telegram, and reopen the app or send /link to the bot."),
             "/dashboard");
     require_fresh_sign_in(who);
@@ -83,9 +83,9 @@ async::task<http::response> connect_telegram_page(gateway& g, http::request& req
         .session_id = who.session_id,
         .lesson_id = query_reader(request).id("lesson")};
     const auto token =
-        base::to_hex(g.keys.hmac("telegram_return", base::to_string(who.session_id) + signed_state)
+        base::to_hex(app.keys.hmac("telegram_return", base::to_string(who.session_id) + signed_state)
                 .substr(0, short_hmac_bytes));
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         link.allows_merge = can_offer_merge(tx, who);
         save_return_link(tx, base::sha256(token), link, who.auth.signed_in_at + fresh_sign_in_window);
     });
@@ -94,8 +94,8 @@ async::task<http::response> connect_telegram_page(gateway& g, http::request& req
     data["account"] = display_email(who.email);
     data["start"] = "link_" + token;
     data["bot_url"] =
-        state->bot.empty() ? "" : g.urls.telegram_links + "/" + base::percent_encode(state->bot);
-    co_return g.pages.render("connect_telegram", data, reader_of(who));
+        state->bot.empty() ? "" : app.urls.telegram_links + "/" + base::percent_encode(state->bot);
+    co_return app.pages.render("connect_telegram", data, reader_of(who));
 }
 
 } // namespace coursegate::web_gateway

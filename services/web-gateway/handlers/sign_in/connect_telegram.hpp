@@ -11,13 +11,13 @@
 namespace coursegate::web_gateway {
 
 // `bot` is the username of the bot to return to; empty if it is unknown.
-std::string connect_telegram_path(const gateway& g, std::int64_t telegram_id, const std::string& bot,
+std::string connect_telegram_path(const gateway& app, std::int64_t telegram_id, const std::string& bot,
     std::optional<std::int64_t> lesson_id = {}, base::time_point now = base::now());
 
 // The URL that leads to `path` by way of Stepik's consent. Empty without sign-in with Stepik.
-std::string stepik_sign_in_url(const gateway& g, const std::string& path);
+std::string stepik_sign_in_url(const gateway& app, const std::string& path);
 
 // GET /connect/telegram?state=&lesson=
-async::task<http::response> connect_telegram_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> connect_telegram_page(gateway& app, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -45,7 +45,7 @@ bool last_method_was_telegram(const http::request& request)
     return last_sign_in_method(request) == "telegram";
 }
 
-nlohmann::json last_method_json(const gateway& g, const http::request& request, const std::string& next)
+nlohmann::json last_method_json(const gateway& app, const http::request& request, const std::string& next)
 {
     const auto language = reader_of(request).language;
     const auto last = last_sign_in_method(request).value_or("");
@@ -54,61 +54,62 @@ nlohmann::json last_method_json(const gateway& g, const http::request& request, 
     const auto offer = [&](std::string_view sentence, std::string_view label, const std::string& address,
                            std::string_view title = {}) {
         const values args{{"method", std::string(title)}};
-        out["last"] = {{"sentence", g.pages.text(language, sentence, args)},
-            {"label", g.pages.text(language, label, args)}, {"address", address}};
+        out["last"] = {{"sentence", app.pages.text(language, sentence, args)},
+            {"label", app.pages.text(language, label, args)}, {"address", address}};
     };
-    if (const auto w = parse_provider(last); w && enabled_providers(g).contains(*w))
+    if (const auto w = parse_provider(last); w && enabled_providers(app).contains(*w))
         offer(say("You last signed in with {method} on this browser."), say("Sign in with {method}"),
             provider_sign_in_path(*w, next), title_of(*w));
-    else if (last == "password" && is_sign_in_method_enabled(g, "password"))
+    else if (last == "password" && is_sign_in_method_enabled(app, "password"))
         offer(say("You last signed in with a password on this browser."), say("Sign in with password"),
             with_next_param("/login/password", next));
-    else if (last == "mail_link" && is_sign_in_method_enabled(g, "email"))
+    else if (last == "mail_link" && is_sign_in_method_enabled(app, "email"))
         offer(say("You last signed in with email on this browser."), say("Sign in with email"),
             with_next_param("/login", next));
     return out;
 }
 
 http::response existing_account_prompt(
-    const gateway& g, const http::request& request, identity_provider provider, const std::string& next)
+    const gateway& app, const http::request& request, identity_provider provider, const std::string& next)
 {
     const auto who = reader_of(request);
     auto data = last_method_json(
-        g, request, with_next_param("/login/add-method?method=" + std::string(name_of(provider)), next));
+        app, request, with_next_param("/login/add-method?method=" + std::string(name_of(provider)), next));
     if (last_sign_in_method(request) == name_of(provider)) { // its button would lead back here
         data.erase("last");
         data["same"]["method"] = title_of(provider);
     }
-    data["unknown"] = g.pages.text(who.language, say("We found no account for this {method} sign-in."),
+    data["unknown"] = app.pages.text(who.language, say("We found no account for this {method} sign-in."),
         {{"method", std::string(title_of(provider))}});
     data["anew"] = with_next_param(provider_sign_in_path(provider, "") + "?anew=1", next);
     data["here"] = with_next_param("/login", next);
-    auto out = g.pages.render("existing_account_prompt", data, who);
+    auto out = app.pages.render("existing_account_prompt", data, who);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
 
-http::response unlinked_telegram_page(const gateway& g, const http::request& request, const std::string& next)
+http::response unlinked_telegram_page(
+    const gateway& app, const http::request& request, const std::string& next)
 {
-    return sign_in_error_page(g, request, 403,
+    return sign_in_error_page(app, request, 403,
         say("This {method} account is not linked to any user. Sign in another way and confirm linking it. "
             "After that, you can sign in with {method}."),
         title_of(identity_provider::telegram), with_next_param("/login/add-method?method=telegram", next));
 }
 
-async::task<http::response> add_sign_in_method_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> add_sign_in_method_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto next = safe_redirect_path(request.query.get("next").value_or(""));
     const auto w = parse_provider(request.query.get("method").value_or(""));
-    const auto linked = co_await g.db.transact(
+    const auto linked = co_await app.db.transact(
         [&](db::transaction& tx) { return list_verified_identities(tx, who.user_id); });
-    if (!w || !enabled_providers(g).contains(*w) || linked.contains(*w))
+    if (!w || !enabled_providers(app).contains(*w) || linked.contains(*w))
         co_return http::response::redirect(next);
     nlohmann::json data;
     data["method"] = title_of(*w);
     data["method_name"] = name_of(*w);
     data["next"] = next;
-    co_return g.pages.render("add_sign_in_method", data, reader_of(who));
+    co_return app.pages.render("add_sign_in_method", data, reader_of(who));
 }
 
 } // namespace coursegate::web_gateway

@@ -22,18 +22,18 @@ bool last_method_was_telegram(const http::request& request); // the last time
 
 // For the existing-account prompt: {"last": {"sentence", "address", "label"}, "sign_in"}. `last` is missing if the
 // last method is unknown or disabled.
-nlohmann::json last_method_json(const gateway& g, const http::request& request, const std::string& next);
+nlohmann::json last_method_json(const gateway& app, const http::request& request, const std::string& next);
 
 // The question for a person whom `provider` has verified. Nothing is stored: continuing as a new user asks `provider`
 // again.
 http::response existing_account_prompt(
-    const gateway& g, const http::request& request, identity_provider provider, const std::string& next);
+    const gateway& app, const http::request& request, identity_provider provider, const std::string& next);
 
 // For a Telegram account that no user has linked: leads to another sign-in method, and then to the page below.
 http::response unlinked_telegram_page(
-    const gateway& g, const http::request& request, const std::string& next);
+    const gateway& app, const http::request& request, const std::string& next);
 
 // GET /login/add-method?method=&next=: after "yes", offers to link the method that the person tried first.
-async::task<http::response> add_sign_in_method_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> add_sign_in_method_page(gateway& app, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

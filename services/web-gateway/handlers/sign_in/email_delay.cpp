@@ -6,14 +6,14 @@
 
 namespace coursegate::web_gateway {
 
-async::task<bool> is_email_delayed(gateway& g, const http::request& request)
+async::task<bool> is_email_delayed(gateway& app, const http::request& request)
 {
-    if (!g.passwords.mail)
+    if (!app.passwords.mail)
         co_return false;
-    const auto source = email_request_keys(g, request, "", "").source;
+    const auto source = email_request_keys(app, request, "", "").source;
     // Only sign-in codes are queued for every address. A count of other kinds would reveal accounts.
-    co_return co_await g.db.transact([&](db::transaction& tx) {
-        return mail::may_be_delayed(tx, source, sign_in_email_kind, g.passwords.mail->daily_budget);
+    co_return co_await app.db.transact([&](db::transaction& tx) {
+        return mail::may_be_delayed(tx, source, sign_in_email_kind, app.passwords.mail->daily_budget);
     });
 }
 

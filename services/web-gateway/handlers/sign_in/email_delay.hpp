@@ -8,6 +8,6 @@
 namespace coursegate::web_gateway {
 
 // The answer is about the visitor's network and the mail server, so it is the same for every address.
-async::task<bool> is_email_delayed(gateway& g, const http::request& request);
+async::task<bool> is_email_delayed(gateway& app, const http::request& request);
 
 } // namespace coursegate::web_gateway

@@ -64,17 +64,18 @@ email_form parse_email_form(const http::request& request)
 }
 
 // The token follows from the email's ID and our key, so that a correct code can lead to the link's page.
-std::string derive_link_token(const gateway& g, const base::uuid& sign_in_id)
+std::string derive_link_token(const gateway& app, const base::uuid& sign_in_id)
 {
-    return base::to_hex(g.keys.hmac("email_sign_in_link", base::to_string(sign_in_id)));
+    return base::to_hex(app.keys.hmac("email_sign_in_link", base::to_string(sign_in_id)));
 }
 
-email_secrets derive_email_secrets(const gateway& g, const http::request& request, const std::string& digits)
+email_secrets derive_email_secrets(
+    const gateway& app, const http::request& request, const std::string& digits)
 {
     const auto browser = identify_browser(request).id;
     email_secrets out;
     out.browser_hash = base::sha256(browser);
-    out.code_hmac = g.keys.hmac("email_sign_in_code", browser + "/" + digits);
+    out.code_hmac = app.keys.hmac("email_sign_in_code", browser + "/" + digits);
     return out;
 }
 
@@ -88,7 +89,7 @@ http::response uncached_redirect(const std::string& path)
 // ---- The email ----
 
 // Returns how long to wait if the address has got too many emails.
-std::optional<std::chrono::seconds> queue_code_email(db::transaction& tx, const gateway& g,
+std::optional<std::chrono::seconds> queue_code_email(db::transaction& tx, const gateway& app,
     const http::request& request, const attempt_keys& keys, const email_sign_in& pending)
 {
     const auto s = load_sign_in_state(tx, keys, "");
@@ -96,43 +97,43 @@ std::optional<std::chrono::seconds> queue_code_email(db::transaction& tx, const 
         return wait;
     record_sign_in_failure(tx, keys);
     const auto digits = base::random_digits(email_code_digits);
-    const auto token = derive_link_token(g, pending.sign_in_id);
-    auto secrets = derive_email_secrets(g, request, digits);
+    const auto token = derive_link_token(app, pending.sign_in_id);
+    auto secrets = derive_email_secrets(app, request, digits);
     secrets.link_hash = base::sha256(token);
     save_email_sign_in(tx, pending, secrets);
-    queue_sign_in_email(tx, g.keys, pending.email, reader_of(request).language, base::secret(digits + token),
-        keys.source, s.now + email_code_ttl);
+    queue_sign_in_email(tx, app.keys, pending.email, reader_of(request).language,
+        base::secret(digits + token), keys.source, s.now + email_code_ttl);
     return std::nullopt;
 }
 
 // A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway sends the
 // email, whose link works without the lost response.
-async::task<http::response> request_email_code(gateway& g, http::request& request, const email_form& f)
+async::task<http::response> request_email_code(gateway& app, http::request& request, const email_form& f)
 {
-    if (const auto error_text = login_csrf_error(g, request, login_purpose, f.csrf); !error_text.empty())
+    if (const auto error_text = login_csrf_error(app, request, login_purpose, f.csrf); !error_text.empty())
         co_return co_await login_page_with_email_error(
-            g, request, 403, f.email, f.next, translate_for_request(g, request, error_text));
-    if (const auto problem = email_validation_message(g, request, f.email); !problem.empty())
-        co_return co_await login_page_with_email_error(g, request, 422, f.email, f.next, problem);
+            app, request, 403, f.email, f.next, translate_for_request(app, request, error_text));
+    if (const auto problem = email_validation_message(app, request, f.email); !problem.empty())
+        co_return co_await login_page_with_email_error(app, request, 422, f.email, f.next, problem);
     email_sign_in pending;
     pending.sign_in_id = base::new_uuid();
     pending.email = normalized_email_or_empty(f.email);
     pending.next = f.next.empty() ? std::string() : safe_redirect_path(f.next);
-    const auto keys = email_request_keys(g, request, f.email, "email_letter");
-    auto mine = co_await begin_throttled_attempt(g, request, keys, attempt_kind::email);
+    const auto keys = email_request_keys(app, request, f.email, "email_letter");
+    auto mine = co_await begin_throttled_attempt(app, request, keys, attempt_kind::email);
     auto wait = mine.wait;
     if (!wait) {
-        wait = co_await g.db.transact(
-            [&](db::transaction& tx) { return queue_code_email(tx, g, request, keys, pending); });
+        wait = co_await app.db.transact(
+            [&](db::transaction& tx) { return queue_code_email(tx, app, request, keys, pending); });
         mine.record_failure();
     }
     if (!wait)
         co_return uncached_redirect(
             with_next_param("/login/email?id=" + base::to_string(pending.sign_in_id), pending.next));
-    log_failed_sign_in(g, request, "email", "must_wait", f.email);
-    const auto error = too_many_attempts_message(g, request, *wait) + " " +
-                       translate_for_request(g, request, too_many_emails_text);
-    auto page = co_await login_page_with_email_error(g, request, 429, f.email, f.next, error);
+    log_failed_sign_in(app, request, "email", "must_wait", f.email);
+    const auto error = too_many_attempts_message(app, request, *wait) + " " +
+                       translate_for_request(app, request, too_many_emails_text);
+    auto page = co_await login_page_with_email_error(app, request, 429, f.email, f.next, error);
     co_return with_retry_after(*wait, std::move(page));
 }
 
@@ -145,7 +146,7 @@ bool needs_account_prompt(const http::request& request, email_match_status how)
 }
 
 // False if the person must first choose; then nothing has changed.
-bool complete_email_sign_in(db::transaction& tx, const gateway& g, const http::request& request,
+bool complete_email_sign_in(db::transaction& tx, const gateway& app, const http::request& request,
     const email_sign_in& pending, bool creates_new_account)
 {
     const auto found = match_account_by_email(tx, pending.email);
@@ -153,14 +154,14 @@ bool complete_email_sign_in(db::transaction& tx, const gateway& g, const http::r
         (!creates_new_account && needs_account_prompt(request, found.status)))
         return false;
     const bool has_asked = find_email_sign_in_by_browser(
-        tx, pending.sign_in_id, derive_email_secrets(g, request, "").browser_hash)
+        tx, pending.sign_in_id, derive_email_secrets(app, request, "").browser_hash)
                                .has_value();
     consume_email_sign_in(tx, pending.sign_in_id);
     visitor who;
     who.user_id = find_or_create_by_email(
-        tx, g.keys, who.as_actor(request), pending.email, found, reader_of(request).language);
+        tx, app.keys, who.as_actor(request), pending.email, found, reader_of(request).language);
     auto session = prepare_session(
-        request, derive_session_token(g, request, derive_link_token(g, pending.sign_in_id)), "mail_link");
+        request, derive_session_token(app, request, derive_link_token(app, pending.sign_in_id)), "mail_link");
     session.user_id = who.user_id;
     start_session(tx, who.as_actor(request), session);
     if (!has_asked)
@@ -169,134 +170,136 @@ bool complete_email_sign_in(db::transaction& tx, const gateway& g, const http::r
 }
 
 async::task<http::response> redirect_after_verification(
-    gateway& g, const http::request& request, const email_sign_in& pending, bool is_in)
+    gateway& app, const http::request& request, const email_sign_in& pending, bool is_in)
 {
-    const auto token = derive_link_token(g, pending.sign_in_id);
+    const auto token = derive_link_token(app, pending.sign_in_id);
     if (!is_in)
         co_return uncached_redirect("/login/email/link?token=" + token);
     count_sign_in("signed_in");
-    const auto session_token = derive_session_token(g, request, token);
-    const auto first = co_await landing_path(g, session_token, pending.next);
+    const auto session_token = derive_session_token(app, request, token);
+    const auto first = co_await landing_path(app, session_token, pending.next);
     auto out = signed_in_response(session_token, first, "mail_link");
-    trust_browser(g, pending.email, out);
+    trust_browser(app, pending.email, out);
     co_return out;
 }
 
 // ---- The code ----
 
 async::task<std::optional<email_sign_in>> find_pending_sign_in(
-    gateway& g, const http::request& request, std::string id)
+    gateway& app, const http::request& request, std::string id)
 {
     const auto sign_in_id = base::parse_uuid(id);
     if (!sign_in_id.has_value())
         co_return std::nullopt;
-    const auto browser = derive_email_secrets(g, request, "").browser_hash;
-    co_return co_await g.db.transact(
+    const auto browser = derive_email_secrets(app, request, "").browser_hash;
+    co_return co_await app.db.transact(
         [&](db::transaction& tx) { return find_email_sign_in_by_browser(tx, *sign_in_id, browser); });
 }
 
-async::task<http::response> render_code_page(gateway& g, const http::request& request,
+async::task<http::response> render_code_page(gateway& app, const http::request& request,
     const email_sign_in& pending, std::string_view error, int status)
 {
     nlohmann::json data;
-    data["purpose"] = co_await sign_in_prompt_for(g, request, pending.next);
+    data["purpose"] = co_await sign_in_prompt_for(app, request, pending.next);
     data["id"] = base::to_string(pending.sign_in_id);
     data["email"] = pending.email;
     data["next"] = pending.next;
-    data["error"] = error.empty() ? std::string() : translate_for_request(g, request, error);
-    const bool is_delayed = co_await is_email_delayed(g, request);
+    data["error"] = error.empty() ? std::string() : translate_for_request(app, request, error);
+    const bool is_delayed = co_await is_email_delayed(app, request);
     data["is_delayed"] = is_delayed;
-    data["methods"] = provider_buttons_json(g, reader_of(request).language, pending.next);
+    data["methods"] = provider_buttons_json(app, reader_of(request).language, pending.next);
     data["sign_in"] = with_next_param("/login", pending.next);
     data["here"] = with_next_param("/login/email?id=" + base::to_string(pending.sign_in_id), pending.next);
-    co_return render_login_form(g, request, login_purpose, "email_code", data, status);
+    co_return render_login_form(app, request, login_purpose, "email_code", data, status);
 }
 
 // The email has been used, perhaps in another tab, or has expired. The sign-in page leads a signed-in person on.
-async::task<http::response> handle_expired_code(gateway& g, const http::request& request, const email_form& f)
+async::task<http::response> handle_expired_code(
+    gateway& app, const http::request& request, const email_form& f)
 {
     if (const auto id = base::parse_uuid(f.id); id.has_value()) {
-        const auto token = derive_session_token(g, request, derive_link_token(g, *id));
-        const bool is_in = co_await is_session_active(g, token);
+        const auto token = derive_session_token(app, request, derive_link_token(app, *id));
+        const bool is_in = co_await is_session_active(app, token);
         if (is_in) {
-            const auto first = co_await landing_path(g, token, f.next);
+            const auto first = co_await landing_path(app, token, f.next);
             co_return signed_in_response(token, first, "mail_link");
         }
     }
     co_return uncached_redirect(with_next_param("/login", f.next));
 }
 
-async::task<http::response> handle_code_page(gateway& g, http::request& request, const email_form& f)
+async::task<http::response> handle_code_page(gateway& app, http::request& request, const email_form& f)
 {
-    const auto pending = co_await find_pending_sign_in(g, request, f.id);
+    const auto pending = co_await find_pending_sign_in(app, request, f.id);
     if (!pending)
         co_return uncached_redirect(with_next_param("/login", f.next));
-    co_return co_await render_code_page(g, request, *pending, "", 200);
+    co_return co_await render_code_page(app, request, *pending, "", 200);
 }
 
 // A crash before COMMIT leaves the email unused and the attempt uncounted, and tells nothing about the code. After a
 // crash between COMMIT and the response, the same browser sends the form again and gets the session.
-async::task<http::response> verify_submitted_code(gateway& g, http::request& request, const email_form& f)
+async::task<http::response> verify_submitted_code(gateway& app, http::request& request, const email_form& f)
 {
-    if (!login_csrf_error(g, request, login_purpose, f.csrf).empty())
+    if (!login_csrf_error(app, request, login_purpose, f.csrf).empty())
         co_return uncached_redirect(with_next_param("/login", f.next));
-    const auto pending = co_await find_pending_sign_in(g, request, f.id);
+    const auto pending = co_await find_pending_sign_in(app, request, f.id);
     if (!pending)
-        co_return co_await handle_expired_code(g, request, f);
+        co_return co_await handle_expired_code(app, request, f);
     auto digits = f.code;
     std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });
     if (digits.size() != email_code_digits) // no guess
-        co_return co_await render_code_page(g, request, *pending, code_length_text, 422);
-    const auto entered = derive_email_secrets(g, request, digits);
+        co_return co_await render_code_page(app, request, *pending, code_length_text, 422);
+    const auto entered = derive_email_secrets(app, request, digits);
     email_code_result tried;
-    const bool is_in = co_await g.db.transact([&](db::transaction& tx) {
+    const bool is_in = co_await app.db.transact([&](db::transaction& tx) {
         tried = verify_email_code(tx, pending->email, entered);
-        return tried.matching && complete_email_sign_in(tx, g, request, *tried.matching, false);
+        return tried.matching && complete_email_sign_in(tx, app, request, *tried.matching, false);
     });
     if (tried.matching)
-        co_return co_await redirect_after_verification(g, request, *tried.matching, is_in);
-    const auto still_open = co_await find_pending_sign_in(g, request, f.id);
+        co_return co_await redirect_after_verification(app, request, *tried.matching, is_in);
+    const auto still_open = co_await find_pending_sign_in(app, request, f.id);
     if (!still_open) // the button was pressed twice
-        co_return co_await handle_expired_code(g, request, f);
-    log_failed_sign_in(g, request, "email", "wrong", pending->email);
+        co_return co_await handle_expired_code(app, request, f);
+    log_failed_sign_in(app, request, "email", "wrong", pending->email);
     co_return co_await render_code_page(
-        g, request, *pending, tried.may_try_again ? wrong_email_code_text : code_expired_text, 422);
+        app, request, *pending, tried.may_try_again ? wrong_email_code_text : code_expired_text, 422);
 }
 
 // ---- The link ----
 
 // A signed-in user is redirected; nobody is signed in by a used or expired link.
-async::task<http::response> handle_expired_link(gateway& g, http::request& request, const std::string& token)
+async::task<http::response> handle_expired_link(
+    gateway& app, http::request& request, const std::string& token)
 {
-    const auto next = co_await g.db.transact(
+    const auto next = co_await app.db.transact(
         [&](db::transaction& tx) { return email_link_return_path(tx, base::sha256(token)); });
-    const auto here = co_await find_visitor(g, request);
+    const auto here = co_await find_visitor(app, request);
     if (here)
         co_return uncached_redirect(safe_redirect_path(next));
-    log_failed_sign_in(g, request, "email", "refused");
-    co_return sign_in_error_page(g, request, 404, email_link_expired_text, "", next);
+    log_failed_sign_in(app, request, "email", "refused");
+    co_return sign_in_error_page(app, request, 404, email_link_expired_text, "", next);
 }
 
-async::task<http::response> handle_link_page(gateway& g, http::request& request, const email_form& f)
+async::task<http::response> handle_link_page(gateway& app, http::request& request, const email_form& f)
 {
     auto how = email_match_status::is_new;
-    const auto pending = co_await g.db.transact([&](db::transaction& tx) {
+    const auto pending = co_await app.db.transact([&](db::transaction& tx) {
         auto found = find_email_sign_in_by_link(tx, base::sha256(f.token));
         if (found)
             how = match_account_by_email(tx, found->email).status;
         return found;
     });
     if (!pending)
-        co_return co_await handle_expired_link(g, request, f.token);
+        co_return co_await handle_expired_link(app, request, f.token);
     const bool asks = needs_account_prompt(request, how);
-    auto data = asks ? last_method_json(g, request, pending->next) : nlohmann::json::object();
-    data["purpose"] = co_await sign_in_prompt_for(g, request, pending->next);
+    auto data = asks ? last_method_json(app, request, pending->next) : nlohmann::json::object();
+    data["purpose"] = co_await sign_in_prompt_for(app, request, pending->next);
     data["token"] = f.token;
     data["email"] = pending->email;
     data["here"] = "/login/email/link?token=" + f.token;
     data["may_begin"] = how != email_match_status::is_reserved;
     const values args{{"email", pending->email}};
-    data["unknown"] = g.pages.text(reader_of(request).language,
+    data["unknown"] = app.pages.text(reader_of(request).language,
         how == email_match_status::is_new
             ? say("There is no account for {email} yet.")
             : say("{email} belongs to an account but has not been verified. Sign in with Stepik, Telegram, "
@@ -304,41 +307,41 @@ async::task<http::response> handle_link_page(gateway& g, http::request& request,
                   "profile."),
         args);
     co_return render_login_form(
-        g, request, login_purpose, asks ? "existing_account_prompt" : "email_link", data);
+        app, request, login_purpose, asks ? "existing_account_prompt" : "email_link", data);
 }
 
 // A crash before COMMIT leaves the link unused. After a crash between COMMIT and the response, the same browser
 // sends the form again and gets the session that was started.
-async::task<http::response> redeem_email_link(gateway& g, http::request& request, const email_form& f)
+async::task<http::response> redeem_email_link(gateway& app, http::request& request, const email_form& f)
 {
     if (!is_well_formed_token(f.token))
-        co_return g.pages.error_page(403, reader_of(request));
-    if (!login_csrf_error(g, request, login_purpose, f.csrf).empty())
+        co_return app.pages.error_page(403, reader_of(request));
+    if (!login_csrf_error(app, request, login_purpose, f.csrf).empty())
         co_return uncached_redirect("/login/email/link?token=" + f.token);
     std::optional<email_sign_in> pending;
     std::string next;
-    const bool is_in = co_await g.db.transact([&](db::transaction& tx) {
+    const bool is_in = co_await app.db.transact([&](db::transaction& tx) {
         pending = find_email_sign_in_by_link(tx, base::sha256(f.token));
         next = email_link_return_path(tx, base::sha256(f.token));
-        return pending && complete_email_sign_in(tx, g, request, *pending, f.creates_new_account);
+        return pending && complete_email_sign_in(tx, app, request, *pending, f.creates_new_account);
     });
     if (pending)
-        co_return co_await redirect_after_verification(g, request, *pending, is_in);
-    const auto session_token = derive_session_token(g, request, f.token);
-    const bool was_in = co_await is_session_active(g, session_token);
+        co_return co_await redirect_after_verification(app, request, *pending, is_in);
+    const auto session_token = derive_session_token(app, request, f.token);
+    const bool was_in = co_await is_session_active(app, session_token);
     if (was_in) {
-        const auto first = co_await landing_path(g, session_token, next);
+        const auto first = co_await landing_path(app, session_token, next);
         co_return signed_in_response(session_token, first, "mail_link");
     }
-    co_return co_await handle_expired_link(g, request, f.token);
+    co_return co_await handle_expired_link(app, request, f.token);
 }
 
 using email_step = async::task<http::response> (*)(gateway&, http::request&, const email_form&);
 
-async::task<http::response> run_email_step(gateway& g, http::request& request, email_step step)
+async::task<http::response> run_email_step(gateway& app, http::request& request, email_step step)
 {
-    if (!is_sign_in_method_enabled(g, "email"))
-        co_return g.pages.error_page(404, reader_of(request));
+    if (!is_sign_in_method_enabled(app, "email"))
+        co_return app.pages.error_page(404, reader_of(request));
     auto f = parse_email_form(request);
     if (request.method != "POST") {
         f.id = request.query.get("id").value_or("");
@@ -347,47 +350,47 @@ async::task<http::response> run_email_step(gateway& g, http::request& request, e
     }
     constexpr auto try_again = say("The account was just updated. Please try again.");
     try {
-        co_return co_await step(g, request, f);
+        co_return co_await step(app, request, f);
     }
     catch (const request_error&) { // another sign-in method made an account with this address meanwhile
-        co_return sign_in_error_page(g, request, 409, try_again, "", f.next);
+        co_return sign_in_error_page(app, request, 409, try_again, "", f.next);
     }
     catch (const db::constraint_violation&) {
-        co_return sign_in_error_page(g, request, 409, try_again, "", f.next);
+        co_return sign_in_error_page(app, request, 409, try_again, "", f.next);
     }
     catch (const async::busy&) {
-        co_return with_retry_after(std::chrono::seconds(10), g.pages.error_page(503, reader_of(request)));
+        co_return with_retry_after(std::chrono::seconds(10), app.pages.error_page(503, reader_of(request)));
     }
     catch (const base::dependency_down&) {
     }
-    co_return database_unavailable_page(g, request);
+    co_return database_unavailable_page(app, request);
 }
 
 } // namespace
 
-async::task<http::response> send_email_code_form(gateway& g, http::request& request)
+async::task<http::response> send_email_code_form(gateway& app, http::request& request)
 {
-    return run_email_step(g, request, request_email_code);
+    return run_email_step(app, request, request_email_code);
 }
 
-async::task<http::response> email_code_page(gateway& g, http::request& request)
+async::task<http::response> email_code_page(gateway& app, http::request& request)
 {
-    return run_email_step(g, request, handle_code_page);
+    return run_email_step(app, request, handle_code_page);
 }
 
-async::task<http::response> email_code_form(gateway& g, http::request& request)
+async::task<http::response> email_code_form(gateway& app, http::request& request)
 {
-    return run_email_step(g, request, verify_submitted_code);
+    return run_email_step(app, request, verify_submitted_code);
 }
 
-async::task<http::response> email_link_page(gateway& g, http::request& request)
+async::task<http::response> email_link_page(gateway& app, http::request& request)
 {
-    return run_email_step(g, request, handle_link_page);
+    return run_email_step(app, request, handle_link_page);
 }
 
-async::task<http::response> email_link_form(gateway& g, http::request& request)
+async::task<http::response> email_link_form(gateway& app, http::request& request)
 {
-    return run_email_step(g, request, redeem_email_link);
+    return run_email_step(app, request, redeem_email_link);
 }
 
 } // namespace coursegate::web_gateway

@@ -25,24 +25,24 @@ constexpr auto only_method_text =
 
 } // namespace
 
-async::task<http::response> linked_accounts_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> linked_accounts_page(gateway& app, http::request& request, const visitor& who)
 {
     bool is_unlisted = false; // the Stepik account that is linked is in no course here
     bool email_signs_in = false;
-    const auto linked = co_await g.db.transact([&](db::transaction& tx) {
+    const auto linked = co_await app.db.transact([&](db::transaction& tx) {
         auto out = list_identities(tx, who.user_id);
         const auto stepik = out.find(identity_provider::stepik);
         is_unlisted = stepik != out.end() && !is_enrolled_in_any_course(tx, std::stoll(stepik->second));
-        email_signs_in = g.passwords.can_send_email_to(who.email) &&
+        email_signs_in = app.passwords.can_send_email_to(who.email) &&
                          find_email_recipient(tx, who.email, who.user_id).can_sign_in;
         return out;
     });
-    const auto on = enabled_providers(g);
+    const auto on = enabled_providers(app);
     nlohmann::json data;
     data["methods"] = nlohmann::json::array();
     for (const auto provider : all_identity_providers) {
         const auto at = linked.find(provider);
-        const bool by_bot = provider == identity_provider::telegram && has_bot(g);
+        const bool by_bot = provider == identity_provider::telegram && has_bot(app);
         if (at == linked.end() && on.count(provider) == 0 && !by_bot)
             continue;
         const values args{{"method", std::string(title_of(provider))}};
@@ -53,11 +53,11 @@ async::task<http::response> linked_accounts_page(gateway& g, http::request& requ
         one["by_site"] = on.count(provider) > 0;
         one["by_bot"] = by_bot;
         one["shown"] = at != linked.end() ? at->second : std::string();
-        one["link"] = g.pages.text(who.language, say("Link {method}"), args);
-        one["unlink"] = g.pages.text(who.language, say("Unlink {method}"), args);
+        one["link"] = app.pages.text(who.language, say("Link {method}"), args);
+        one["unlink"] = app.pages.text(who.language, say("Unlink {method}"), args);
         if (provider == identity_provider::stepik && at != linked.end() && on.count(provider) > 0) {
             one["switch"]["is_unlisted"] = is_unlisted;
-            one["switch"]["site"] = g.providers.stepik_site;
+            one["switch"]["site"] = app.providers.stepik_site;
         }
         data["methods"].push_back(std::move(one));
     }
@@ -68,23 +68,23 @@ async::task<http::response> linked_accounts_page(gateway& g, http::request& requ
         data["mailbox"]["is_warning"] = request.query.get("replaced").has_value();
     }
     data["none"] = data["methods"].empty();
-    co_return g.pages.render("identities", data, reader_of(who));
+    co_return app.pages.render("identities", data, reader_of(who));
 }
 
 // A crash before COMMIT leaves the account linked. After COMMIT the person sees the result at the next visit.
-async::task<http::response> unlink_identity_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> unlink_identity_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto w = parse_provider(request.path_parameters.at("method"));
     if (!w)
-        co_return g.pages.error_page(404, reader_of(who));
+        co_return app.pages.error_page(404, reader_of(who));
     require_fresh_sign_in(who);
     const auto by = who.as_actor(request);
-    const enabled_sign_in_methods on{enabled_providers(g), is_sign_in_method_enabled(g, "password"),
-        is_sign_in_method_enabled(g, "email")};
-    const auto done = co_await g.db.transact(
+    const enabled_sign_in_methods on{enabled_providers(app), is_sign_in_method_enabled(app, "password"),
+        is_sign_in_method_enabled(app, "email")};
+    const auto done = co_await app.db.transact(
         [&](db::transaction& tx) { return unlink_identity(tx, by, who.user_id, *w, on, who.session_id); });
     if (done == unlink_result::last_method)
-        co_return render_message_page(g, reader_of(who), 409, unlink_failed_text, only_method_text,
+        co_return render_message_page(app, reader_of(who), 409, unlink_failed_text, only_method_text,
             "/profile/identities", title_of(*w));
     co_return http::response::redirect("/profile/identities");
 }

@@ -33,18 +33,18 @@ constexpr std::chrono::hours trusted_cookie_ttl{180 * 24};
 // The trusted browsers of an address share this many counters, so signing in again yields no more attempts.
 constexpr int trusted_counter_buckets = 4;
 
-std::string sign_browser_id(const gateway& g, const std::string& account, const std::string& number)
+std::string sign_browser_id(const gateway& app, const std::string& account, const std::string& number)
 {
-    return number + "." + base::to_hex(g.keys.hmac("known_browser", account + "\n" + number));
+    return number + "." + base::to_hex(app.keys.hmac("known_browser", account + "\n" + number));
 }
 
 // Empty if the browser has not signed in to this account.
-std::string trusted_browser_id(const gateway& g, const http::request& request, const std::string& account)
+std::string trusted_browser_id(const gateway& app, const http::request& request, const std::string& account)
 {
     const auto header = request.headers.get("Cookie");
     const auto mark = find_cookie(header.value_or(""), trusted_cookie).value_or("");
     const auto number = mark.substr(0, mark.find('.'));
-    const bool fits = base::equal_in_constant_time(mark, sign_browser_id(g, account, number));
+    const bool fits = base::equal_in_constant_time(mark, sign_browser_id(app, account, number));
     return fits ? number : std::string();
 }
 
@@ -55,9 +55,9 @@ std::string account_key_for_email(const std::string& email)
     return base::to_lower(known.empty() ? input::normalize_ascii(email) : known);
 }
 
-std::string login_csrf_token(const gateway& g, std::string_view purpose, const std::string& browser)
+std::string login_csrf_token(const gateway& app, std::string_view purpose, const std::string& browser)
 {
-    return base::to_hex(g.keys.hmac(purpose, browser));
+    return base::to_hex(app.keys.hmac(purpose, browser));
 }
 
 } // namespace
@@ -79,42 +79,42 @@ void set_browser_cookie(http::response& response, const browser_cookie& b)
         response.headers.add("Set-Cookie", format_set_cookie(login_cookie, b.id, std::chrono::hours(24)));
 }
 
-http::response render_login_form(const gateway& g, const http::request& request, std::string_view purpose,
+http::response render_login_form(const gateway& app, const http::request& request, std::string_view purpose,
     std::string_view page, const nlohmann::json& data, int status)
 {
     // Reuse the browser's number if it has one: a second tab must not invalidate the first tab's form.
     const auto browser = identify_browser(request);
     auto who = reader_of(request);
-    who.csrf = login_csrf_token(g, purpose, browser.id);
+    who.csrf = login_csrf_token(app, purpose, browser.id);
     auto shown = data;
     if (data.contains("token") && request.method == "GET")
         shown["here"] = request.target; // a change of language comes back to the one-time link
-    auto out = g.pages.render(page, shown, who, status);
+    auto out = app.pages.render(page, shown, who, status);
     set_browser_cookie(out, browser);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
 
 std::string_view login_csrf_error(
-    const gateway& g, const http::request& request, std::string_view purpose, const std::string& csrf)
+    const gateway& app, const http::request& request, std::string_view purpose, const std::string& csrf)
 {
     const auto browser = read_browser_cookie(request);
     if (!browser)
         return say("Your browser did not save our cookie. To sign in, enable cookies and use HTTPS.");
-    if (!base::equal_in_constant_time(csrf, login_csrf_token(g, purpose, *browser)))
+    if (!base::equal_in_constant_time(csrf, login_csrf_token(app, purpose, *browser)))
         return say("This page has expired. Please try again.");
     return {};
 }
 
-std::string translate_for_request(const gateway& g, const http::request& request, std::string_view sentence)
+std::string translate_for_request(const gateway& app, const http::request& request, std::string_view sentence)
 {
-    return g.pages.text(reader_of(request).language, sentence);
+    return app.pages.text(reader_of(request).language, sentence);
 }
 
 std::string too_many_attempts_message(
-    const gateway& g, const http::request& request, std::chrono::seconds wait)
+    const gateway& app, const http::request& request, std::chrono::seconds wait)
 {
-    return g.pages.text(reader_of(request).language,
+    return app.pages.text(reader_of(request).language,
         say("Too many attempts. Please try again in {n} minute."),
         say("Too many attempts. Please try again in {n} minutes."),
         std::chrono::ceil<std::chrono::minutes>(wait).count());
@@ -127,14 +127,14 @@ http::response with_retry_after(std::chrono::seconds wait, http::response page)
 }
 
 attempt_keys attempt_keys_of(
-    const gateway& g, const http::request& request, const std::string& email, const std::string& what)
+    const gateway& app, const http::request& request, const std::string& email, const std::string& what)
 {
     const auto account = account_key_for_email(email);
-    const auto number = trusted_browser_id(g, request, account);
+    const auto number = trusted_browser_id(app, request, account);
     const bool has_proved = number.size() == 1;
     attempt_keys out;
     out.is_known = has_proved || (what == "sign_in" && !number.empty()); // skips the throttle queue
-    out.account = g.keys.hmac(what + "_account", has_proved ? account + "\n" + number : account);
+    out.account = app.keys.hmac(what + "_account", has_proved ? account + "\n" + number : account);
     return out;
 }
 
@@ -145,43 +145,43 @@ std::string email_limit_key(const std::string& email)
 }
 
 attempt_keys email_request_keys(
-    const gateway& g, const http::request& request, const std::string& email, const std::string& what)
+    const gateway& app, const http::request& request, const std::string& email, const std::string& what)
 {
-    const auto number = trusted_browser_id(g, request, account_key_for_email(email));
+    const auto number = trusted_browser_id(app, request, account_key_for_email(email));
     attempt_keys out;
     out.is_known = number.size() == 1;
     out.account =
-        g.keys.hmac(what + "_account", email_limit_key(email) + (out.is_known ? "\n" + number : ""));
+        app.keys.hmac(what + "_account", email_limit_key(email) + (out.is_known ? "\n" + number : ""));
     out.source =
-        base::to_hex(g.keys.hmac("mail_source", http::networks_of(request.remote_address).back().name));
+        base::to_hex(app.keys.hmac("mail_source", http::networks_of(request.remote_address).back().name));
     return out;
 }
 
-void trust_browser(const gateway& g, const std::string& email, http::response& response)
+void trust_browser(const gateway& app, const std::string& email, http::response& response)
 {
     const auto count = static_cast<unsigned char>(base::random_bytes(1).front()) % trusted_counter_buckets;
-    const auto mark = sign_browser_id(g, account_key_for_email(email), std::to_string(count));
+    const auto mark = sign_browser_id(app, account_key_for_email(email), std::to_string(count));
     response.headers.add("Set-Cookie", format_set_cookie(trusted_cookie, mark, trusted_cookie_ttl));
 }
 
-void trust_browser_for_account(const gateway& g, const std::string& email, const base::uuid& user_id,
+void trust_browser_for_account(const gateway& app, const std::string& email, const base::uuid& user_id,
     std::string_view method, http::response& response)
 {
     const auto number = base::to_string(user_id) + "/" + std::string(method);
     response.headers.add(
         "Set-Cookie", format_set_cookie(trusted_cookie,
-                          sign_browser_id(g, account_key_for_email(email), number), trusted_cookie_ttl));
+                          sign_browser_id(app, account_key_for_email(email), number), trusted_cookie_ttl));
 }
 
 std::optional<std::pair<base::uuid, attempt_keys>> trusted_browser_attempt_keys(
-    const gateway& g, const http::request& request, const std::string& email)
+    const gateway& app, const http::request& request, const std::string& email)
 {
-    const auto number = trusted_browser_id(g, request, account_key_for_email(email));
+    const auto number = trusted_browser_id(app, request, account_key_for_email(email));
     const auto slash = number.find('/');
     const auto user_id = base::parse_uuid(number.substr(0, slash));
     if (slash == number.npos || !user_id.has_value())
         return std::nullopt;
-    return std::pair(*user_id, attempt_keys{g.keys.hmac("sign_in_account", "\n" + number), true});
+    return std::pair(*user_id, attempt_keys{app.keys.hmac("sign_in_account", "\n" + number), true});
 }
 
 void throttled_attempt::record_failure()
@@ -190,11 +190,11 @@ void throttled_attempt::record_failure()
 }
 
 async::task<throttled_attempt> begin_throttled_attempt(
-    gateway& g, const http::request& request, const attempt_keys& keys, attempt_kind at)
+    gateway& app, const http::request& request, const attempt_keys& keys, attempt_kind at)
 {
     constexpr double emails = 4; // emails allowed per allowed failure
     throttled_attempt out;
-    out.throttle = &g.user_limits.throttle;
+    out.throttle = &app.user_limits.throttle;
     out.account = keys.account;
     out.is_known = keys.is_known;
     for (const auto& n : http::networks_of(request.remote_address)) {
@@ -214,10 +214,10 @@ async::task<throttled_attempt> begin_throttled_attempt(
     const auto wait_for_slot = [&]() -> async::task<fair_queue::permit> {
         if (delay.count() > 0)
             co_await async::sleep_for(std::chrono::ceil<std::chrono::microseconds>(delay));
-        co_return co_await g.user_limits.sign_in_attempts.acquire(out.network, out.is_known);
+        co_return co_await app.user_limits.sign_in_attempts.acquire(out.network, out.is_known);
     };
     try {
-        out.slot = co_await g.user_limits.yield_share_during(request, wait_for_slot());
+        out.slot = co_await app.user_limits.yield_share_during(request, wait_for_slot());
     }
     catch (const async::busy&) {
         out.wait = std::chrono::seconds(10);

@@ -38,19 +38,20 @@ inline constexpr std::string_view login_purpose = "login_csrf";
 
 // Renders `page` with a csrf field that is bound to this browser and to `purpose`, such as "login_csrf". The
 // response is never cached.
-http::response render_login_form(const gateway& g, const http::request& request, std::string_view purpose,
+http::response render_login_form(const gateway& app, const http::request& request, std::string_view purpose,
     std::string_view page, const nlohmann::json& data, int status = 200);
 
 // Empty if the form came from the browser that it was shown to, else the error to show (a catalogue key). `csrf` is
 // empty if the request had no form.
 std::string_view login_csrf_error(
-    const gateway& g, const http::request& request, std::string_view purpose, const std::string& csrf);
+    const gateway& app, const http::request& request, std::string_view purpose, const std::string& csrf);
 
-std::string translate_for_request(const gateway& g, const http::request& request, std::string_view sentence);
+std::string translate_for_request(
+    const gateway& app, const http::request& request, std::string_view sentence);
 
 // The "Too many attempts" message, and a page with Retry-After added.
 std::string too_many_attempts_message(
-    const gateway& g, const http::request& request, std::chrono::seconds wait);
+    const gateway& app, const http::request& request, std::chrono::seconds wait);
 http::response with_retry_after(std::chrono::seconds wait, http::response page);
 
 // One household or one server has 2^64 IPv6 addresses, so its network counts as one address.
@@ -59,7 +60,7 @@ std::string network_of(const std::string& address);
 // The keys for the limits: the target account of an attempt, and whether the browser is known to it. `what` separates
 // the kinds of attempts ("sign_in").
 attempt_keys attempt_keys_of(
-    const gateway& g, const http::request& request, const std::string& email, const std::string& what);
+    const gateway& app, const http::request& request, const std::string& email, const std::string& what);
 
 // What the hourly limit on requested emails counts. All +tags of a mailbox count together, but apart from the plain
 // address: their links open other accounts, so a flood of them must not lock its owner out. libs/mail limits the other
@@ -68,22 +69,22 @@ std::string email_limit_key(const std::string& email);
 
 // attempt_keys_of() for a request that sends an email to `email`.
 attempt_keys email_request_keys(
-    const gateway& g, const http::request& request, const std::string& email, const std::string& what);
+    const gateway& app, const http::request& request, const std::string& email, const std::string& what);
 
 // Marks the browser as known to the account that has verified this email. From now on its attempts at that account
 // have priority, and other people's guesses do not lock it out.
-void trust_browser(const gateway& g, const std::string& email, http::response& response);
+void trust_browser(const gateway& app, const std::string& email, http::response& response);
 
 // For an account that has not verified its address: an author may have written anybody's there. The cookie is the same
 // whether or not another account has the address. `method`: "code" or "password". Each has its own count, because an
 // author knows the code.
-void trust_browser_for_account(const gateway& g, const std::string& email, const base::uuid& user_id,
+void trust_browser_for_account(const gateway& app, const std::string& email, const base::uuid& user_id,
     std::string_view method, http::response& response);
 
 // The account at which such a browser may go on trying when the address has no attempts left, and the keys of these
 // attempts. The caller must compare them with the secrets of no other account.
 std::optional<std::pair<base::uuid, attempt_keys>> trusted_browser_attempt_keys(
-    const gateway& g, const http::request& request, const std::string& email);
+    const gateway& app, const http::request& request, const std::string& email);
 
 // One attempt at a secret that can be guessed, or one request for an email. Hold it until the attempt ends.
 struct throttled_attempt
@@ -108,7 +109,7 @@ enum class attempt_kind
 };
 
 // Waits for this attempt's slot. It returns at once, unless many attempts from the same network have failed lately.
-async::task<throttled_attempt> begin_throttled_attempt(gateway& g, const http::request& request,
+async::task<throttled_attempt> begin_throttled_attempt(gateway& app, const http::request& request,
     const attempt_keys& keys, attempt_kind at = attempt_kind::secret);
 
 // The email in its stored form; empty if it is not a valid address.

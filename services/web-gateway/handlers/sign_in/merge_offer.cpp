@@ -19,13 +19,13 @@ std::int64_t to_microseconds(base::time_point t)
 }
 
 std::optional<other_account> read_other_account(
-    const gateway& g, const http::request& request, const visitor& who)
+    const gateway& app, const http::request& request, const visitor& who)
 {
     const auto header = request.headers.get("Cookie");
     const auto box = base::from_base64(find_cookie(header.value_or(""), merge_cookie).value_or(""));
     if (!box.has_value())
         return std::nullopt;
-    const auto kept = g.keys.decrypt({"cookie", merge_cookie, "other"}, *box);
+    const auto kept = app.keys.decrypt({"cookie", merge_cookie, "other"}, *box);
     if (!kept.has_value())
         return std::nullopt;
     const auto fields = nlohmann::json::parse(kept->expose());
@@ -43,12 +43,12 @@ bool is_owners_session(db::transaction& tx, const visitor& who)
            !find_session_issuer(tx, who.session_id);
 }
 
-void remember_other_account(const gateway& g, const other_account& other, http::response& out)
+void remember_other_account(const gateway& app, const other_account& other, http::response& out)
 {
     const base::secret fields(nlohmann::json::array(
         {base::to_string(other.user_id), other.at, other.is_by_telegram, other.is_offered, other.session_id})
             .dump());
-    const auto box = base::to_base64(g.keys.encrypt({"cookie", merge_cookie, "other"}, fields));
+    const auto box = base::to_base64(app.keys.encrypt({"cookie", merge_cookie, "other"}, fields));
     out.headers.add("Set-Cookie", format_set_cookie(merge_cookie, box, fresh_sign_in_window));
 }
 
@@ -58,10 +58,10 @@ bool can_offer_merge(db::transaction& tx, const visitor& who)
 }
 
 // The session stays, so a person who declines is where they were. A crash loses only the proof.
-async::task<std::optional<http::response>> offer_merge(gateway& g, const http::request& request,
+async::task<std::optional<http::response>> offer_merge(gateway& app, const http::request& request,
     const visitor& who, const identity& proved, const std::string& next)
 {
-    const auto owner = co_await g.db.transact([&](db::transaction& tx) -> std::optional<base::uuid> {
+    const auto owner = co_await app.db.transact([&](db::transaction& tx) -> std::optional<base::uuid> {
         const auto out = find_identity_owner(tx, proved);
         if (!out || needs_fresh_sign_in(who) || !can_offer_merge(tx, who) ||
             !can_merge_while_linking(tx, who.user_id, *out))
@@ -74,7 +74,7 @@ async::task<std::optional<http::response>> offer_merge(gateway& g, const http::r
         co_return std::nullopt;
     auto out = http::response::redirect(with_next_param(std::string(self_merge_path), next));
     out.headers.set("Cache-Control", "no-store");
-    remember_other_account(g,
+    remember_other_account(app,
         {.user_id = *owner,
             .at = to_microseconds(who.auth.now),
             .is_by_telegram = proved.provider == identity_provider::telegram,

@@ -20,17 +20,17 @@ struct other_account
 
 std::int64_t to_microseconds(base::time_point t);
 
-void remember_other_account(const gateway& g, const other_account& other, http::response& out);
+void remember_other_account(const gateway& app, const other_account& other, http::response& out);
 // Nullopt unless the proof is fresh.
 std::optional<other_account> read_other_account(
-    const gateway& g, const http::request& request, const visitor& who);
+    const gateway& app, const http::request& request, const visitor& who);
 
 // False if the session began with a code or a link from staff.
 bool is_owners_session(db::transaction& tx, const visitor& who);
 
 // For a signed-in person who has just proved an identity of another account: counts that as a sign-in to it, and leads
 // to the question, and from there to `next`. Nullopt if these accounts cannot be merged this way.
-async::task<std::optional<http::response>> offer_merge(gateway& g, const http::request& request,
+async::task<std::optional<http::response>> offer_merge(gateway& app, const http::request& request,
     const visitor& who, const identity& proved, const std::string& next);
 
 // False if the session began with a code or a link from staff, or with a link that anybody could have sent.

@@ -72,57 +72,57 @@ std::optional<identity_provider> provider_from_path(const http::request& request
     return parse_provider(rest.substr(0, rest.find('/')));
 }
 
-http::response provider_not_found_page(const gateway& g, const http::request& request)
+http::response provider_not_found_page(const gateway& app, const http::request& request)
 {
-    return g.pages.error_page(404, reader_of(request));
+    return app.pages.error_page(404, reader_of(request));
 }
 
 // The widget's script takes a consent from the page's fragment. So the page needs the state, or a link from
 // elsewhere could bring somebody else's consent into a pending attempt.
-std::string widget_path_with_state(const gateway& g, const std::string& cookie)
+std::string widget_path_with_state(const gateway& app, const std::string& cookie)
 {
-    return std::string(widget_path) + "?state=" + derive_oauth_state(g, cookie);
+    return std::string(widget_path) + "?state=" + derive_oauth_state(app, cookie);
 }
 
 // The page that the widget's button would open in a popup. It leads back to the widget's page with the consent in
 // the fragment, and the script goes on from there. Without a consent that page shows the button.
-std::string telegram_consent_url(const gateway& g, const std::string& cookie)
+std::string telegram_consent_url(const gateway& app, const std::string& cookie)
 {
-    const std::string token = g.providers.telegram_bot_token.expose();
-    return g.providers.telegram_frame + "/auth?bot_id=" + token.substr(0, token.find(':')) +
-           "&origin=" + base::percent_encode(origin_of(g.providers.site)) +
-           "&return_to=" + base::percent_encode(g.providers.site + widget_path_with_state(g, cookie));
+    const std::string token = app.providers.telegram_bot_token.expose();
+    return app.providers.telegram_frame + "/auth?bot_id=" + token.substr(0, token.find(':')) +
+           "&origin=" + base::percent_encode(origin_of(app.providers.site)) +
+           "&return_to=" + base::percent_encode(app.providers.site + widget_path_with_state(app, cookie));
 }
 
 async::task<base::result<std::string>> provider_redirect_url(
-    const gateway& g, identity_provider idp, const std::string& cookie, bool is_linking)
+    const gateway& app, identity_provider idp, const std::string& cookie, bool is_linking)
 {
     if (idp == identity_provider::stepik)
-        co_return g.providers.stepik->authorization_url(
-            g.providers.callback_url(idp), derive_oauth_state(g, cookie), derive_pkce_verifier(g, cookie));
-    if (uses_telegram_widget(g, idp))
-        co_return is_linking || g.providers.site.empty() ? widget_path_with_state(g, cookie)
-                                                         : telegram_consent_url(g, cookie);
+        co_return app.providers.stepik->authorization_url(app.providers.callback_url(idp),
+            derive_oauth_state(app, cookie), derive_pkce_verifier(app, cookie));
+    if (uses_telegram_widget(app, idp))
+        co_return is_linking || app.providers.site.empty() ? widget_path_with_state(app, cookie)
+                                                           : telegram_consent_url(app, cookie);
     oidc_auth_request start;
-    start.redirect_uri = g.providers.callback_url(idp);
-    start.state = derive_oauth_state(g, cookie);
-    start.nonce = derive_nonce(g, cookie);
-    start.challenge = code_challenge_of(derive_pkce_verifier(g, cookie));
-    auto& provider = idp == identity_provider::google ? *g.providers.google : *g.providers.telegram;
+    start.redirect_uri = app.providers.callback_url(idp);
+    start.state = derive_oauth_state(app, cookie);
+    start.nonce = derive_nonce(app, cookie);
+    start.challenge = code_challenge_of(derive_pkce_verifier(app, cookie));
+    auto& provider = idp == identity_provider::google ? *app.providers.google : *app.providers.telegram;
     co_return co_await provider.authorization_url(start);
 }
 
 // Responds to a browser that comes back without a pending attempt: a reloaded page, or a button pressed twice. A
 // signed-in user is redirected; nobody is signed in by it.
 async::task<http::response> handle_expired_attempt(
-    gateway& g, http::request& request, identity_provider provider)
+    gateway& app, http::request& request, identity_provider provider)
 {
     const auto next = saved_return_path(request);
-    const auto here = co_await find_visitor(g, request);
+    const auto here = co_await find_visitor(app, request);
     if (here)
         co_return http::response::redirect(safe_redirect_path(next));
-    log_failed_sign_in(g, request, name_of(provider), "refused");
-    co_return sign_in_error_page(g, request, 403, attempt_expired_text, title_of(provider), next);
+    log_failed_sign_in(app, request, name_of(provider), "refused");
+    co_return sign_in_error_page(app, request, 403, attempt_expired_text, title_of(provider), next);
 }
 
 // True if the attempt has begun at "Confirm your identity".
@@ -132,7 +132,7 @@ bool is_reauthentication(const sign_in_attempt& a)
 }
 
 // Says why the attempt has failed, and leads back to where it began.
-http::response failed_attempt_response(const gateway& g, const http::request& request,
+http::response failed_attempt_response(const gateway& app, const http::request& request,
     const sign_in_attempt& a, int status, std::string_view sentence)
 {
     if (is_reauthentication(a))
@@ -142,35 +142,35 @@ http::response failed_attempt_response(const gateway& g, const http::request& re
                         : sentence == misconfigured_text  ? reauth_failure::misconfigured
                                                           : reauth_failure::expired);
     if (!a.session_id)
-        return sign_in_error_page(g, request, status, sentence, title_of(a.provider), a.next);
-    return render_message_page(g, reader_of(request), status, link_failed_text, sentence,
+        return sign_in_error_page(app, request, status, sentence, title_of(a.provider), a.next);
+    return render_message_page(app, reader_of(request), status, link_failed_text, sentence,
         a.next.empty() ? identities_path : a.next, title_of(a.provider));
 }
 
 // A crash leaves an unused attempt, which expires in ten minutes.
 async::task<http::response> redirect_to_provider(
-    gateway& g, http::request& request, identity_provider provider, sign_in_attempt a)
+    gateway& app, http::request& request, identity_provider provider, sign_in_attempt a)
 {
     const auto cookie = generate_token();
     a.cookie_hash = base::sha256(cookie);
     a.provider = provider;
-    const auto address = co_await g.user_limits.yield_share_during(
-        request, provider_redirect_url(g, provider, cookie, a.session_id.has_value()));
+    const auto address = co_await app.user_limits.yield_share_during(
+        request, provider_redirect_url(app, provider, cookie, a.session_id.has_value()));
     if (!address.has_value()) {
         request.log.warning(
             "could not start sign-in", {{"method", name_of(provider)}, {"detail", address.error().detail}});
-        co_return failed_attempt_response(g, request, a, 502, provider_down_text);
+        co_return failed_attempt_response(app, request, a, 502, provider_down_text);
     }
     const bool remembered =
-        co_await g.db.transact([&](db::transaction& tx) { return save_sign_in_attempt(tx, a); });
+        co_await app.db.transact([&](db::transaction& tx) { return save_sign_in_attempt(tx, a); });
     if (!remembered)
         co_return render_message_page(
-            g, reader_of(request), 403, link_failed_text, session_ended_text, "/login");
+            app, reader_of(request), 403, link_failed_text, session_ended_text, "/login");
     auto out = http::response::redirect(*address);
     auto numbers = read_attempt_cookie(request);
     numbers.insert(numbers.begin(), cookie);
     set_attempt_cookie(out, numbers);
-    save_return_path(request, out, derive_oauth_state(g, cookie), a.next);
+    save_return_path(request, out, derive_oauth_state(app, cookie), a.next);
     out.headers.set("Cache-Control", "no-store");
     co_return out;
 }
@@ -188,7 +188,7 @@ enum class sign_in_result
 
 // A verified email claims the account that waits for its owner, or gets a new one. It never opens an account that
 // somebody uses: the address may have a new owner by now. Nullopt: such an account has the address.
-std::optional<base::uuid> claim_or_create_account(db::transaction& tx, const gateway& g,
+std::optional<base::uuid> claim_or_create_account(db::transaction& tx, const gateway& app,
     const http::request& request, const identity& who, bool creates_new_account)
 {
     const auto& email = who.verified_emails.front();
@@ -207,12 +207,12 @@ std::optional<base::uuid> claim_or_create_account(db::transaction& tx, const gat
         params.locale = reader_of(request).language;
         params.is_code_given = false;
         params.is_email_proved = true;
-        id = create_user(tx, g.keys, by, params).user.id;
+        id = create_user(tx, app.keys, by, params).user.id;
     }
     return link_identity(tx, by, id, who) == link_result::linked ? std::optional(id) : std::nullopt;
 }
 
-sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& g, const http::request& request,
+sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& app, const http::request& request,
     const identity& who, const sign_in_attempt& a, new_session session)
 {
     visitor signing;
@@ -233,7 +233,7 @@ sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& g, cons
         is_provisional_account(tx, *owner))
         return sign_in_result::returning_browser;
     if (!owner && !who.verified_emails.empty()) {
-        owner = claim_or_create_account(tx, g, request, who, a.replaces);
+        owner = claim_or_create_account(tx, app, request, who, a.replaces);
         if (!owner)
             return is_email_available(tx, who.verified_emails.front()) ? sign_in_result::email_unverified
                                                                        : sign_in_result::email_known;
@@ -247,8 +247,8 @@ sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& g, cons
         params.first_name = who.first_name;
         params.last_name = who.last_name;
         params.locale = reader_of(request).language;
-        owner = sign_up_user(tx, g.keys, by, params,
-            {{}, "telegram-" + who.subject, boomstream::placeholder_email_domain(g.urls.site)});
+        owner = sign_up_user(tx, app.keys, by, params,
+            {{}, "telegram-" + who.subject, boomstream::placeholder_email_domain(app.urls.site)});
         link_identity(tx, by, *owner, who);
     }
     if (!owner)
@@ -259,45 +259,45 @@ sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& g, cons
     return sign_in_result::signed_in;
 }
 
-http::response email_exists_page(const gateway& g, const http::request& request, identity_provider provider,
+http::response email_exists_page(const gateway& app, const http::request& request, identity_provider provider,
     const std::string& next, bool may_begin)
 {
     const auto who = reader_of(request);
     nlohmann::json data;
     data["sentence"] =
-        g.pages.text(who.language, email_exists_text, {{"method", std::string(title_of(provider))}});
+        app.pages.text(who.language, email_exists_text, {{"method", std::string(title_of(provider))}});
     data["sign_in"] = data["here"] = with_next_param("/login", next);
     data["anew"] =
         may_begin ? with_next_param(provider_sign_in_path(provider, "") + "?anew=1", next) : std::string();
-    auto out = g.pages.render("sign_in_error", data, who, 403);
+    auto out = app.pages.render("sign_in_error", data, who, 403);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
 
 // A crash before COMMIT stores nothing, and the attempt is used up: the person starts again.
 async::task<http::response> complete_provider_sign_in(
-    gateway& g, http::request& request, const identity& who, const sign_in_attempt& a)
+    gateway& app, http::request& request, const identity& who, const sign_in_attempt& a)
 {
     const auto token = generate_token(); // never reuse a token that the browser brought
     const auto session = prepare_session(request, token, name_of(who.provider));
-    const auto done = co_await g.db.transact(
-        [&](db::transaction& tx) { return sign_in_with_identity(tx, g, request, who, a, session); });
+    const auto done = co_await app.db.transact(
+        [&](db::transaction& tx) { return sign_in_with_identity(tx, app, request, who, a, session); });
     if (done == sign_in_result::signed_in) {
         count_sign_in("signed_in");
-        const auto first = co_await landing_path(g, token, a.next);
+        const auto first = co_await landing_path(app, token, a.next);
         co_return signed_in_response(token, first, name_of(who.provider));
     }
     if (done == sign_in_result::returning_browser)
-        co_return existing_account_prompt(g, request, who.provider, a.next);
-    log_failed_sign_in(g, request, name_of(who.provider), "unknown",
+        co_return existing_account_prompt(app, request, who.provider, a.next);
+    log_failed_sign_in(app, request, name_of(who.provider), "unknown",
         who.verified_emails.empty() ? std::string(name_of(who.provider)) + "/" + who.subject
                                     : who.verified_emails.front());
     if (who.provider == identity_provider::telegram)
-        co_return unlinked_telegram_page(g, request, a.next);
+        co_return unlinked_telegram_page(app, request, a.next);
     if (done != sign_in_result::no_account)
         co_return email_exists_page(
-            g, request, who.provider, a.next, done == sign_in_result::email_unverified);
-    co_return failed_attempt_response(g, request, a, 403, no_account_text);
+            app, request, who.provider, a.next, done == sign_in_result::email_unverified);
+    co_return failed_attempt_response(app, request, a, 403, no_account_text);
 }
 
 // Whether the account's address still signs in although `who` does not have it. It may have come from the external
@@ -314,25 +314,25 @@ bool has_unrelated_email(db::transaction& tx, const visitor& here, const identit
 // Both sides are verified: the external account by the round trip, and our account by the session that started the
 // trip and still belongs to this browser.
 async::task<http::response> complete_identity_link(
-    gateway& g, http::request& request, const identity& who, const sign_in_attempt& a)
+    gateway& app, http::request& request, const identity& who, const sign_in_attempt& a)
 {
-    const auto here = co_await find_visitor(g, request);
+    const auto here = co_await find_visitor(app, request);
     if (!here || here->session_id != *a.session_id)
         co_return render_message_page(
-            g, reader_of(request), 403, link_failed_text, session_ended_text, "/login");
+            app, reader_of(request), 403, link_failed_text, session_ended_text, "/login");
     const auto by = here->as_actor(request);
     ownership_proof shown;
     shown.session_id = here->session_id;
     bool suggests_merge = false;
     bool warns_of_email = false;
-    const auto done = co_await g.db.transact([&](db::transaction& tx) {
+    const auto done = co_await app.db.transact([&](db::transaction& tx) {
         const auto outcome = link_identity(tx, by, here->user_id, who, shown, a.replaces);
         if (outcome == link_result::linked || outcome == link_result::already_linked)
             request_enrollment_syncs(tx, by, who, here->user_id);
         suggests_merge = outcome == link_result::linked && can_offer_merge(tx, *here) &&
                          has_other_account(tx, here->user_id, who.verified_emails);
         warns_of_email = outcome == link_result::linked && a.replaces &&
-                         g.passwords.can_send_email_to(here->email) && has_unrelated_email(tx, *here, who);
+                         app.passwords.can_send_email_to(here->email) && has_unrelated_email(tx, *here, who);
         return outcome;
     });
     if (done == link_result::linked || done == link_result::already_linked) {
@@ -346,62 +346,62 @@ async::task<http::response> complete_identity_link(
     }
     const bool is_anothers = done == link_result::linked_to_other_user;
     if (is_anothers)
-        if (auto question = co_await offer_merge(g, request, *here, who, a.next))
+        if (auto question = co_await offer_merge(app, request, *here, who, a.next))
             co_return std::move(*question);
-    co_return render_message_page(g, reader_of(*here), 409, link_failed_text,
+    co_return render_message_page(app, reader_of(*here), 409, link_failed_text,
         is_anothers ? linked_to_other_text : already_linked_text,
         std::string(is_anothers ? self_merge_path : identities_path), title_of(who.provider));
 }
 
 async::task<http::response> handle_provider_callback(
-    gateway& g, http::request& request, identity_provider provider)
+    gateway& app, http::request& request, identity_provider provider)
 {
     // Check the state before consuming the attempt, so that a link from another site can't spoil a sign-in.
-    const auto cookie = find_attempt_by_state(g, request);
+    const auto cookie = find_attempt_by_state(app, request);
     if (!cookie)
-        co_return co_await handle_expired_attempt(g, request, provider);
+        co_return co_await handle_expired_attempt(app, request, provider);
     const auto hash = base::sha256(*cookie);
-    const auto attempt = co_await g.db.transact(
+    const auto attempt = co_await app.db.transact(
         [&](db::transaction& tx) { return consume_sign_in_attempt(tx, hash, provider); });
     if (!attempt || (attempt->is_late && !attempt->session_id))
-        co_return co_await handle_expired_attempt(g, request, provider);
+        co_return co_await handle_expired_attempt(app, request, provider);
     if (attempt->is_late)
-        co_return failed_attempt_response(g, request, *attempt, 403, attempt_expired_text);
+        co_return failed_attempt_response(app, request, *attempt, 403, attempt_expired_text);
     if (request.query.get("error"))
-        co_return failed_attempt_response(g, request, *attempt, 403, consent_denied_text);
+        co_return failed_attempt_response(app, request, *attempt, 403, consent_denied_text);
     const auto not_verified = [&](const base::error& why) {
-        log_failed_sign_in(g, request, name_of(provider), "not_verified", {}, why.detail);
+        log_failed_sign_in(app, request, name_of(provider), "not_verified", {}, why.detail);
         // The provider rejects our client ID or secret.
         if (why.code == std::errc::permission_denied || why.code == stepik::stepik_errc::wrong_secret)
-            return failed_attempt_response(g, request, *attempt, 502, misconfigured_text);
+            return failed_attempt_response(app, request, *attempt, 502, misconfigured_text);
         // The browser's proof is old or invalid.
         if (why.code == oidc_errc::refused || why.code == stepik::stepik_errc::refused)
-            return failed_attempt_response(g, request, *attempt, 403, attempt_expired_text);
-        return failed_attempt_response(g, request, *attempt, 502, provider_down_text);
+            return failed_attempt_response(app, request, *attempt, 403, attempt_expired_text);
+        return failed_attempt_response(app, request, *attempt, 502, provider_down_text);
     };
     std::optional<visitor> again;
     if (is_reauthentication(*attempt))
-        again = co_await find_visitor(g, request);
+        again = co_await find_visitor(app, request);
     if (provider == identity_provider::stepik && !attempt->session_id && !again) {
-        auto session = co_await verify_stepik_callback(g, request, *cookie);
+        auto session = co_await verify_stepik_callback(app, request, *cookie);
         if (!session.has_value())
             co_return not_verified(session.error());
         co_return co_await handle_stepik_sign_in(
-            g, request, std::move(*session), attempt->next, attempt->replaces);
+            app, request, std::move(*session), attempt->next, attempt->replaces);
     }
-    const auto who = co_await verify_provider_callback(g, request, provider, *cookie);
+    const auto who = co_await verify_provider_callback(app, request, provider, *cookie);
     if (!who.has_value())
         co_return not_verified(who.error());
     if (again)
-        co_return co_await complete_provider_reauth(g, request, *again, *who);
+        co_return co_await complete_provider_reauth(app, request, *again, *who);
     if (attempt->session_id)
-        co_return co_await complete_identity_link(g, request, *who, *attempt);
-    co_return co_await complete_provider_sign_in(g, request, *who, *attempt);
+        co_return co_await complete_identity_link(app, request, *who, *attempt);
+    co_return co_await complete_provider_sign_in(app, request, *who, *attempt);
 }
 
-bool is_provider_enabled(const gateway& g, identity_provider provider)
+bool is_provider_enabled(const gateway& app, identity_provider provider)
 {
-    return enabled_providers(g).count(provider) > 0;
+    return enabled_providers(app).count(provider) > 0;
 }
 
 } // namespace
@@ -442,23 +442,23 @@ std::string identity_providers::callback_url(identity_provider provider) const
     return site + "/login/" + std::string(name_of(provider)) + "/callback";
 }
 
-bool is_sign_in_method_enabled(const gateway& g, const std::string& method)
+bool is_sign_in_method_enabled(const gateway& app, const std::string& method)
 {
-    return !g.providers.disabled_methods.contains(method) &&
-           (method != "email" || g.passwords.can_send_email());
+    return !app.providers.disabled_methods.contains(method) &&
+           (method != "email" || app.passwords.can_send_email());
 }
 
-std::set<identity_provider> enabled_providers(const gateway& g)
+std::set<identity_provider> enabled_providers(const gateway& app)
 {
     std::set<identity_provider> out;
-    if (g.providers.google)
+    if (app.providers.google)
         out.insert(identity_provider::google);
-    if (g.providers.telegram || uses_telegram_widget(g, identity_provider::telegram))
+    if (app.providers.telegram || uses_telegram_widget(app, identity_provider::telegram))
         out.insert(identity_provider::telegram);
-    if (g.providers.stepik)
+    if (app.providers.stepik)
         out.insert(identity_provider::stepik);
     std::erase_if(out, [&](identity_provider provider) {
-        return g.providers.disabled_methods.contains(std::string(name_of(provider)));
+        return app.providers.disabled_methods.contains(std::string(name_of(provider)));
     });
     return out;
 }
@@ -468,12 +468,12 @@ std::string provider_sign_in_path(identity_provider provider, const std::string&
     return with_next_param("/login/" + std::string(name_of(provider)), next);
 }
 
-nlohmann::json provider_buttons_json(const gateway& g, const std::string& language, const std::string& next)
+nlohmann::json provider_buttons_json(const gateway& app, const std::string& language, const std::string& next)
 {
     nlohmann::json out;
     auto& first = out["first"] = nlohmann::json::array();
     auto& others = out["others"] = nlohmann::json::array();
-    const auto on = enabled_providers(g);
+    const auto on = enabled_providers(app);
     for (const auto provider :
         {identity_provider::stepik, identity_provider::telegram, identity_provider::google})
     {
@@ -482,7 +482,7 @@ nlohmann::json provider_buttons_json(const gateway& g, const std::string& langua
         const values args{{"method", std::string(title_of(provider))}};
         nlohmann::json one;
         one["address"] = provider_sign_in_path(provider, next);
-        one["label"] = g.pages.text(language, say("Sign in with {method}"), args);
+        one["label"] = app.pages.text(language, say("Sign in with {method}"), args);
         one["main"] = first.empty();
         one["is_stepik"] = provider == identity_provider::stepik;
         (provider == identity_provider::google ? others : first).push_back(std::move(one));
@@ -490,38 +490,38 @@ nlohmann::json provider_buttons_json(const gateway& g, const std::string& langua
     return out;
 }
 
-async::task<http::response> start_provider_sign_in(gateway& g, http::request& request)
+async::task<http::response> start_provider_sign_in(gateway& app, http::request& request)
 {
     const auto w = provider_from_path(request);
-    if (!w || !is_provider_enabled(g, *w))
-        co_return provider_not_found_page(g, request);
+    if (!w || !is_provider_enabled(app, *w))
+        co_return provider_not_found_page(app, request);
     sign_in_attempt a;
     if (const auto next = request.query.get("next"))
         a.next = safe_redirect_path(*next);
     a.replaces = request.query.get("anew").has_value();
     try {
-        co_return co_await redirect_to_provider(g, request, *w, a);
+        co_return co_await redirect_to_provider(app, request, *w, a);
     }
     catch (const base::dependency_down&) {
     }
-    co_return database_unavailable_page(g, request);
+    co_return database_unavailable_page(app, request);
 }
 
-async::task<http::response> provider_callback_page(gateway& g, http::request& request)
+async::task<http::response> provider_callback_page(gateway& app, http::request& request)
 {
     const auto w = provider_from_path(request);
     try {
         // This sign-in did not start here: it comes from a login_url button of the bot.
-        if (w == identity_provider::telegram && !g.providers.telegram_bot_token.empty() &&
-            !g.providers.disabled_methods.contains("telegram") && request.query.get("hash") &&
+        if (w == identity_provider::telegram && !app.providers.telegram_bot_token.empty() &&
+            !app.providers.disabled_methods.contains("telegram") && request.query.get("hash") &&
             !request.query.get("state"))
-            co_return co_await handle_widget_callback(g, request);
-        if (!w || !is_provider_enabled(g, *w))
-            co_return provider_not_found_page(g, request);
-        auto out = co_await handle_provider_callback(g, request, *w);
+            co_return co_await handle_widget_callback(app, request);
+        if (!w || !is_provider_enabled(app, *w))
+            co_return provider_not_found_page(app, request);
+        auto out = co_await handle_provider_callback(app, request, *w);
         // A tab that fails leaves the attempts of the other tabs. A tab that goes on ends them: those tabs then
         // go on in this session, and don't replace it under the page that is already open.
-        const auto own = find_attempt_by_state(g, request);
+        const auto own = find_attempt_by_state(app, request);
         auto others = read_attempt_cookie(request);
         std::erase(others, own.value_or(""));
         if ((own && out.status == 303) || !request.query.get("state"))
@@ -531,50 +531,50 @@ async::task<http::response> provider_callback_page(gateway& g, http::request& re
     }
     catch (const request_error&) {
         // Another user got the email at the same moment.
-        co_return sign_in_error_page(g, request, 409, attempt_expired_text, "", saved_return_path(request));
+        co_return sign_in_error_page(app, request, 409, attempt_expired_text, "", saved_return_path(request));
     }
     catch (const db::constraint_violation&) {
-        co_return sign_in_error_page(g, request, 409, attempt_expired_text, "", saved_return_path(request));
+        co_return sign_in_error_page(app, request, 409, attempt_expired_text, "", saved_return_path(request));
     }
     catch (const base::dependency_down&) {
     }
-    co_return database_unavailable_page(g, request);
+    co_return database_unavailable_page(app, request);
 }
 
 // The only page that runs a third party's script. The script finds nothing there: the page is rendered as for
 // an anonymous visitor, so none of its forms is worth sending, and it may contact only Telegram. The frame
 // opens a popup, which must be able to reach the frame again (Cross-Origin-Opener-Policy).
-async::task<http::response> telegram_widget_page(gateway& g, http::request& request)
+async::task<http::response> telegram_widget_page(gateway& app, http::request& request)
 {
-    if (!uses_telegram_widget(g, identity_provider::telegram))
-        co_return provider_not_found_page(g, request);
-    const auto cookie = find_attempt_by_state(g, request);
+    if (!uses_telegram_widget(app, identity_provider::telegram))
+        co_return provider_not_found_page(app, request);
+    const auto cookie = find_attempt_by_state(app, request);
     if (!cookie)
-        co_return sign_in_error_page(g, request, 403, attempt_expired_text, "", saved_return_path(request));
+        co_return sign_in_error_page(app, request, 403, attempt_expired_text, "", saved_return_path(request));
     nlohmann::json data;
-    data["script"] = g.providers.telegram_widget_url + "/js/telegram-widget.js?22";
-    data["bot"] = g.urls.telegram_bot.get();
-    const auto state = derive_oauth_state(g, *cookie);
+    data["script"] = app.providers.telegram_widget_url + "/js/telegram-widget.js?22";
+    data["bot"] = app.urls.telegram_bot.get();
+    const auto state = derive_oauth_state(app, *cookie);
     data["callback"] = "/login/telegram/callback?state=" + state;
     data["another_method"] = "/login?resume=1&state=" + state;
-    data["here"] = widget_path_with_state(g, *cookie);
+    data["here"] = widget_path_with_state(app, *cookie);
     data["strangers_script"] = true; // leaves out our own scripts
-    auto out = g.pages.render("telegram_widget", data, reader_of(request));
+    auto out = app.pages.render("telegram_widget", data, reader_of(request));
     out.headers.set("Cache-Control", "no-store");
     out.headers.set("Cross-Origin-Opener-Policy", "same-origin-allow-popups");
     http::set_csp_directive(out, "default-src", "'none'");
     for (const auto* name : {"style-src", "font-src", "img-src", "form-action"})
         http::set_csp_directive(out, name, "'self'");
-    http::set_csp_directive(out, "script-src", origin_of(g.providers.telegram_widget_url));
-    http::set_csp_directive(out, "frame-src", g.providers.telegram_frame);
+    http::set_csp_directive(out, "script-src", origin_of(app.providers.telegram_widget_url));
+    http::set_csp_directive(out, "frame-src", app.providers.telegram_frame);
     co_return out;
 }
 
-async::task<http::response> link_identity_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> link_identity_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto w = parse_provider(request.path_parameters.at("method"));
-    if (!w || !is_provider_enabled(g, *w))
-        co_return provider_not_found_page(g, request);
+    if (!w || !is_provider_enabled(app, *w))
+        co_return provider_not_found_page(app, request);
     require_fresh_sign_in(who);
     auto f = submitted_form(request);
     sign_in_attempt a;
@@ -583,7 +583,7 @@ async::task<http::response> link_identity_form(gateway& g, http::request& reques
     if (const auto next = f.text_if_sent("next"))
         a.next = safe_redirect_path(*next);
     f.reject_unread_fields();
-    co_return co_await redirect_to_provider(g, request, *w, a);
+    co_return co_await redirect_to_provider(app, request, *w, a);
 }
 
 } // namespace coursegate::web_gateway

@@ -57,25 +57,26 @@ struct identity_providers
 };
 
 // `method`: "email", "code" or "password". Email also needs a mail server.
-bool is_sign_in_method_enabled(const gateway& g, const std::string& method);
+bool is_sign_in_method_enabled(const gateway& app, const std::string& method);
 
 // The providers that are set up and not disabled.
-std::set<identity_provider> enabled_providers(const gateway& g);
+std::set<identity_provider> enabled_providers(const gateway& app);
 
 // The path that starts a sign-in through `provider`. `next`: where to go afterwards, or empty.
 std::string provider_sign_in_path(identity_provider provider, const std::string& next);
 
 // For the sign-in page: {"first": [{"address", "label", "main", "is_stepik"}], "others": …}.
-nlohmann::json provider_buttons_json(const gateway& g, const std::string& language, const std::string& next);
+nlohmann::json provider_buttons_json(
+    const gateway& app, const std::string& language, const std::string& next);
 
 // Public: /login/<way>, /login/<way>/callback.
-async::task<http::response> start_provider_sign_in(gateway& g, http::request& request);
-async::task<http::response> provider_callback_page(gateway& g, http::request& request);
+async::task<http::response> start_provider_sign_in(gateway& app, http::request& request);
+async::task<http::response> provider_callback_page(gateway& app, http::request& request);
 
 // /login/telegram/widget: the page with Telegram's legacy widget, when only the bot is set up.
-async::task<http::response> telegram_widget_page(gateway& g, http::request& request);
+async::task<http::response> telegram_widget_page(gateway& app, http::request& request);
 
 // For signed-in users: redirects the browser to the provider, to link an account there. {method} is in the path.
-async::task<http::response> link_identity_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> link_identity_form(gateway& app, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

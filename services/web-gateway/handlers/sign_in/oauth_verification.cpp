@@ -74,20 +74,20 @@ base::result<identity> telegram_identity(const id_token_claims& c)
 
 // `state` is our own parameter and arrives beside the signed fields, so it is removed before the check. A
 // crash after COMMIT leaves the consent used up: the person presses the button again.
-async::task<base::result<identity>> verify_widget_callback(const gateway& g, const http::request& request)
+async::task<base::result<identity>> verify_widget_callback(const gateway& app, const http::request& request)
 {
     auto fields = request.query.all();
     std::erase_if(fields, [](const auto& f) { return f.first == "state"; });
     widget_login login;
     try {
-        login = verify_widget_login(fields, g.providers.telegram_bot_token, base::now());
+        login = verify_widget_login(fields, app.providers.telegram_bot_token, base::now());
     }
     catch (const request_error& error) {
         co_return base::fail(oidc_errc::refused, error.message());
     }
     const auto proof = base::sha256(login.signature);
     const bool is_first =
-        co_await g.db.transact([&](db::transaction& tx) { return consume_telegram_consent(tx, proof); });
+        co_await app.db.transact([&](db::transaction& tx) { return consume_telegram_consent(tx, proof); });
     if (!is_first)
         co_return base::fail(oidc_errc::refused, "this authorization has already been used");
     identity out;
@@ -129,66 +129,66 @@ void set_attempt_cookie(http::response& response, const std::vector<std::string>
                                                      : format_set_cookie(attempt_cookie, value, attempt_ttl));
 }
 
-std::optional<std::string> find_attempt_by_state(const gateway& g, const http::request& request)
+std::optional<std::string> find_attempt_by_state(const gateway& app, const http::request& request)
 {
     const auto state = request.query.get("state").value_or("");
     for (const auto& number : read_attempt_cookie(request))
-        if (base::equal_in_constant_time(state, derive_oauth_state(g, number)))
+        if (base::equal_in_constant_time(state, derive_oauth_state(app, number)))
             return number;
     return std::nullopt;
 }
 
-std::string derive_oauth_state(const gateway& g, const std::string& cookie)
+std::string derive_oauth_state(const gateway& app, const std::string& cookie)
 {
-    return base::to_base64url(g.keys.hmac("sign_in_state", cookie));
+    return base::to_base64url(app.keys.hmac("sign_in_state", cookie));
 }
 
-std::string derive_nonce(const gateway& g, const std::string& cookie)
+std::string derive_nonce(const gateway& app, const std::string& cookie)
 {
-    return base::to_base64url(g.keys.hmac("sign_in_nonce", cookie));
+    return base::to_base64url(app.keys.hmac("sign_in_nonce", cookie));
 }
 
-std::string derive_pkce_verifier(const gateway& g, const std::string& cookie)
+std::string derive_pkce_verifier(const gateway& app, const std::string& cookie)
 {
-    return base::to_base64url(g.keys.hmac("sign_in_verifier", cookie));
+    return base::to_base64url(app.keys.hmac("sign_in_verifier", cookie));
 }
 
-bool uses_telegram_widget(const gateway& g, identity_provider provider)
+bool uses_telegram_widget(const gateway& app, identity_provider provider)
 {
-    return provider == identity_provider::telegram && !g.providers.telegram &&
-           !g.providers.telegram_bot_token.empty() && !g.urls.telegram_bot.empty();
+    return provider == identity_provider::telegram && !app.providers.telegram &&
+           !app.providers.telegram_bot_token.empty() && !app.urls.telegram_bot.empty();
 }
 
 async::task<base::result<stepik_visitor>> verify_stepik_callback(
-    const gateway& g, const http::request& request, const std::string& cookie)
+    const gateway& app, const http::request& request, const std::string& cookie)
 {
     const auto code = authorization_code_of(request);
     if (!code.has_value())
         co_return code.error();
-    auto session = co_await g.user_limits.yield_share_during(
-        request, g.providers.stepik->exchange_code(*code, g.providers.callback_url(identity_provider::stepik),
-                     derive_pkce_verifier(g, cookie)));
+    auto session = co_await app.user_limits.yield_share_during(request,
+        app.providers.stepik->exchange_code(
+            *code, app.providers.callback_url(identity_provider::stepik), derive_pkce_verifier(app, cookie)));
     if (!session.has_value())
         co_return session;
     // The tokens are stored before the account is linked, so a crash can't leave a new link without them.
-    co_await g.db.transact(
-        [&](db::transaction& tx) { save_stepik_connection(tx, g.keys, session->who.id, session->tokens); });
+    co_await app.db.transact(
+        [&](db::transaction& tx) { save_stepik_connection(tx, app.keys, session->who.id, session->tokens); });
     co_return session;
 }
 
 async::task<base::result<identity>> verify_provider_callback(
-    const gateway& g, const http::request& request, identity_provider idp, const std::string& cookie)
+    const gateway& app, const http::request& request, identity_provider idp, const std::string& cookie)
 {
-    if (uses_telegram_widget(g, idp))
-        co_return co_await verify_widget_callback(g, request);
+    if (uses_telegram_widget(app, idp))
+        co_return co_await verify_widget_callback(app, request);
     if (idp == identity_provider::stepik) {
-        auto session = co_await verify_stepik_callback(g, request, cookie);
+        auto session = co_await verify_stepik_callback(app, request, cookie);
         if (!session.has_value())
             co_return session.error();
         const auto course_ids =
-            co_await g.db.transact([](db::transaction& tx) { return courses_using_student_tokens(tx); });
-        const auto with_emails = co_await g.user_limits.yield_share_during(
-            request, g.providers.stepik->load_account_details(std::move(*session), course_ids));
+            co_await app.db.transact([](db::transaction& tx) { return courses_using_student_tokens(tx); });
+        const auto with_emails = co_await app.user_limits.yield_share_during(
+            request, app.providers.stepik->load_account_details(std::move(*session), course_ids));
         co_return identity_of(with_emails);
     }
     const auto code = authorization_code_of(request);
@@ -197,11 +197,11 @@ async::task<base::result<identity>> verify_provider_callback(
     oidc_callback back;
     back.code = *code;
     back.issuer = request.query.get("iss");
-    back.redirect_uri = g.providers.callback_url(idp);
-    back.nonce = derive_nonce(g, cookie);
-    back.verifier = derive_pkce_verifier(g, cookie);
-    auto& provider = idp == identity_provider::google ? *g.providers.google : *g.providers.telegram;
-    const auto claims = co_await g.user_limits.yield_share_during(request, provider.exchange_code(back));
+    back.redirect_uri = app.providers.callback_url(idp);
+    back.nonce = derive_nonce(app, cookie);
+    back.verifier = derive_pkce_verifier(app, cookie);
+    auto& provider = idp == identity_provider::google ? *app.providers.google : *app.providers.telegram;
+    const auto claims = co_await app.user_limits.yield_share_during(request, provider.exchange_code(back));
     if (!claims.has_value())
         co_return claims.error();
     if (idp == identity_provider::google)

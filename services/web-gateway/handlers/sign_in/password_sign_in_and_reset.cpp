@@ -45,15 +45,15 @@ constexpr auto reset_link_heading = say("Invalid or expired link");
 constexpr auto reset_link_expired_text =
     say("The link has already been used or is more than an hour old. Request a new email.");
 
-http::response not_found_page(const gateway& g, const http::request& request)
+http::response not_found_page(const gateway& app, const http::request& request)
 {
-    return g.pages.error_page(404, reader_of(request));
+    return app.pages.error_page(404, reader_of(request));
 }
 
-http::response hashing_overloaded_page(const gateway& g, const http::request& request)
+http::response hashing_overloaded_page(const gateway& app, const http::request& request)
 {
     request.log.warning("the password hashing queue is full");
-    auto out = g.pages.error_page(503, reader_of(request));
+    auto out = app.pages.error_page(503, reader_of(request));
     out.headers.set("Retry-After", "5");
     out.headers.set("Cache-Control", "no-store");
     return out;
@@ -93,8 +93,9 @@ password_input parse_password_form(const http::request& request,
     return out;
 }
 
-http::response render_password_form(const gateway& g, const http::request& request, std::string_view purpose,
-    std::string_view page, const password_input& s, std::string error = {}, int status = 200)
+http::response render_password_form(const gateway& app, const http::request& request,
+    std::string_view purpose, std::string_view page, const password_input& s, std::string error = {},
+    int status = 200)
 {
     nlohmann::json data;
     data["email"] = s.email.size() <= 254 ? s.email : std::string();
@@ -105,16 +106,16 @@ http::response render_password_form(const gateway& g, const http::request& reque
     data["token"] = s.token;
     data["held"] = s.current_methods;
     data["error"] = std::move(error);
-    data["mails"] = g.passwords.can_send_email();
+    data["mails"] = app.passwords.can_send_email();
     data["here"] = data["sign_in"];
-    return render_login_form(g, request, purpose, page, data, status);
+    return render_login_form(app, request, purpose, page, data, status);
 }
 
-http::response rate_limited_page(const gateway& g, const http::request& request, std::string_view purpose,
+http::response rate_limited_page(const gateway& app, const http::request& request, std::string_view purpose,
     std::string_view page, const password_input& s, std::chrono::seconds wait)
 {
-    return with_retry_after(wait,
-        render_password_form(g, request, purpose, page, s, too_many_attempts_message(g, request, wait), 429));
+    return with_retry_after(wait, render_password_form(app, request, purpose, page, s,
+                                      too_many_attempts_message(app, request, wait), 429));
 }
 
 // ---- Signing in ----
@@ -176,13 +177,13 @@ password_attempt finish_password_attempt(db::transaction& tx, const http::reques
 // Rehashes the password while it is at hand, if the costs have grown since it was hashed. The person is
 // signed in already. If a crash or an outage prevents the rehash, the next sign-in does it.
 async::task<void> rehash_password_if_needed(
-    gateway& g, base::uuid user_id, std::string hash, base::secret password)
+    gateway& app, base::uuid user_id, std::string hash, base::secret password)
 {
     if (!needs_rehash(hash))
         co_return;
     try {
-        const auto renewed = co_await hash_password(g.passwords, std::move(password));
-        co_await g.db.transact(
+        const auto renewed = co_await hash_password(app.passwords, std::move(password));
+        co_await app.db.transact(
             [&](db::transaction& tx) { update_password_hash(tx, user_id, hash, renewed); });
     }
     catch (const base::dependency_down&) {
@@ -191,30 +192,31 @@ async::task<void> rehash_password_if_needed(
     }
 }
 
-async::task<http::response> sign_in_with_password(gateway& g, http::request& request, const password_input& s)
+async::task<http::response> sign_in_with_password(
+    gateway& app, http::request& request, const password_input& s)
 {
-    const auto keys = attempt_keys_of(g, request, s.email, "sign_in");
+    const auto keys = attempt_keys_of(app, request, s.email, "sign_in");
     const auto email = normalized_email_or_empty(s.email);
-    auto mine = co_await begin_throttled_attempt(g, request, keys);
+    auto mine = co_await begin_throttled_attempt(app, request, keys);
     password_candidates who;
     who.wait = mine.wait;
     if (!who.wait) {
-        const auto trusted_keys = trusted_browser_attempt_keys(g, request, s.email);
-        who = co_await g.db.transact(
+        const auto trusted_keys = trusted_browser_attempt_keys(app, request, s.email);
+        who = co_await app.db.transact(
             [&](db::transaction& tx) { return load_password_candidates(tx, keys, email, trusted_keys); });
     }
     if (who.wait) {
-        log_failed_sign_in(g, request, "password", "must_wait", s.email);
-        co_return rate_limited_page(g, request, sign_in_purpose, "password", s, *who.wait);
+        log_failed_sign_in(app, request, "password", "must_wait", s.email);
+        co_return rate_limited_page(app, request, sign_in_purpose, "password", s, *who.wait);
     }
     // An empty hash costs the same work and matches nothing. Without a mail server an author can set a password beside
     // somebody else's address, and must not learn from the time whether the address has another.
-    const std::size_t hashes = g.passwords.can_send_email() ? 1 : max_passwords_per_email;
+    const std::size_t hashes = app.passwords.can_send_email() ? 1 : max_passwords_per_email;
     who.passwords.resize(std::max(who.passwords.size(), hashes));
     const base::secret password(s.password);
     for (const auto& kept : who.passwords) {
-        const bool fits = co_await g.user_limits.yield_share_during(
-            request, verify_password(g.passwords, password, kept.hash, mine.network, mine.is_known));
+        const bool fits = co_await app.user_limits.yield_share_during(
+            request, verify_password(app.passwords, password, kept.hash, mine.network, mine.is_known));
         if (fits) {
             who.matching = kept;
             break;
@@ -222,37 +224,37 @@ async::task<http::response> sign_in_with_password(gateway& g, http::request& req
     }
     const auto token = generate_token();
     const auto session = prepare_session(request, token, "password");
-    const auto done = co_await g.db.transact(
+    const auto done = co_await app.db.transact(
         [&](db::transaction& tx) { return finish_password_attempt(tx, request, email, who, session); });
     if (done.wait) {
-        log_failed_sign_in(g, request, "password", "must_wait", s.email);
-        co_return rate_limited_page(g, request, sign_in_purpose, "password", s, *done.wait);
+        log_failed_sign_in(app, request, "password", "must_wait", s.email);
+        co_return rate_limited_page(app, request, sign_in_purpose, "password", s, *done.wait);
     }
     if (!done.is_valid) {
         mine.record_failure();
-        log_failed_sign_in(g, request, "password", "wrong", s.email);
-        co_return render_password_form(g, request, sign_in_purpose, "password", s,
-            translate_for_request(g, request, wrong_password_text), 422);
+        log_failed_sign_in(app, request, "password", "wrong", s.email);
+        co_return render_password_form(app, request, sign_in_purpose, "password", s,
+            translate_for_request(app, request, wrong_password_text), 422);
     }
     count_sign_in("signed_in");
-    co_await rehash_password_if_needed(g, who.matching->user_id, who.matching->hash, password);
-    const auto first = co_await landing_path(g, token, s.next);
+    co_await rehash_password_if_needed(app, who.matching->user_id, who.matching->hash, password);
+    const auto first = co_await landing_path(app, token, s.next);
     auto response = signed_in_response(token, first, "password");
     if (done.is_email_verified)
-        trust_browser(g, s.email, response);
+        trust_browser(app, s.email, response);
     else
-        trust_browser_for_account(g, s.email, who.matching->user_id, "password", response);
+        trust_browser_for_account(app, s.email, who.matching->user_id, "password", response);
     co_return response;
 }
 
 // ---- Emails ----
 
 // One transaction stores the link, its email, and the count for the limit.
-void queue_reset_link(db::transaction& tx, const gateway& g, const email_recipient& to,
+void queue_reset_link(db::transaction& tx, const gateway& app, const email_recipient& to,
     const std::string& token, const std::string& next, const std::string& source)
 {
     save_password_link(tx, to.sign_in_user_id(), base::sha256(token));
-    queue_credential_email(tx, g.keys, to, "password_link", token_with_next_param(token, next), source);
+    queue_credential_email(tx, app.keys, to, "password_link", token_with_next_param(token, next), source);
 }
 
 // ---- Setting ----
@@ -276,71 +278,72 @@ std::optional<base::uuid> redeem_reset_link(db::transaction& tx, const http::req
 }
 
 // A person who is already signed in is led to the profile, which shows that a password is set.
-async::task<http::response> expired_reset_link_page(gateway& g, http::request& request, std::string next)
+async::task<http::response> expired_reset_link_page(gateway& app, http::request& request, std::string next)
 {
-    const auto here = co_await find_visitor(g, request);
+    const auto here = co_await find_visitor(app, request);
     if (here)
         co_return http::response::redirect(next.empty() ? "/profile/password" : safe_redirect_path(next));
-    log_failed_sign_in(g, request, "password_link", "refused");
-    co_return render_message_page(g, reader_of(request), 404, reset_link_heading, reset_link_expired_text,
+    log_failed_sign_in(app, request, "password_link", "refused");
+    co_return render_message_page(app, reader_of(request), 404, reset_link_heading, reset_link_expired_text,
         with_next_param("/login/password/email", next));
 }
 
 // If the form was sent twice, the second request finds the session that the first one started.
 async::task<http::response> handle_repeated_reset(
-    gateway& g, http::request& request, const std::string& session_token, const std::string& next)
+    gateway& app, http::request& request, const std::string& session_token, const std::string& next)
 {
-    const bool is_in = co_await is_session_active(g, session_token);
+    const bool is_in = co_await is_session_active(app, session_token);
     if (is_in) {
-        const auto first = co_await landing_path(g, session_token, next);
+        const auto first = co_await landing_path(app, session_token, next);
         co_return signed_in_response(session_token, first, "password");
     }
-    co_return co_await expired_reset_link_page(g, request, next);
+    co_return co_await expired_reset_link_page(app, request, next);
 }
 
 // Adds the other sign-in methods of the link's owner to the form.
 async::task<password_input> with_sign_in_methods(
-    gateway& g, http::request& request, password_input s, base::uuid owner)
+    gateway& app, http::request& request, password_input s, base::uuid owner)
 {
-    const auto here = co_await find_visitor(g, request);
+    const auto here = co_await find_visitor(app, request);
     std::vector<sign_in_method> methods;
-    co_await g.db.transact([&](db::transaction& tx) { methods = list_sign_in_methods(tx, owner); });
+    co_await app.db.transact([&](db::transaction& tx) { methods = list_sign_in_methods(tx, owner); });
     std::erase_if(
         methods, [](const sign_in_method& w) { return w.name == "password"; }); // about to be replaced
-    const page_translator tr(g.pages, reader_of(request));
+    const page_translator tr(app.pages, reader_of(request));
     s.current_methods = sign_in_method_checkboxes(
         tr, methods, here && here->user_id == owner ? here->auth.signed_in_by : std::string());
     co_return s;
 }
 
-async::task<http::response> set_password_by_link(gateway& g, http::request& request, const password_input& s)
+async::task<http::response> set_password_by_link(
+    gateway& app, http::request& request, const password_input& s)
 {
     const auto token_hash = base::sha256(s.token);
     std::vector<std::string> about;
-    const auto owner = co_await g.db.transact([&](db::transaction& tx) {
+    const auto owner = co_await app.db.transact([&](db::transaction& tx) {
         const auto found = find_password_link_owner(tx, token_hash);
         if (const auto who = found ? find_authenticated_user(tx, *found) : std::nullopt)
             about = {who->email, who->first_name, who->last_name};
         return found;
     });
-    const auto session_token = derive_session_token(g, request, s.token);
+    const auto session_token = derive_session_token(app, request, s.token);
     if (!owner) // before anything is hashed
-        co_return co_await handle_repeated_reset(g, request, session_token, s.next);
+        co_return co_await handle_repeated_reset(app, request, session_token, s.next);
     if (const auto error = validate_new_password(s.password, s.confirmation, about); !error.empty()) {
-        const auto again = co_await with_sign_in_methods(g, request, s, *owner);
-        co_return render_password_form(
-            g, request, set_purpose, "set_password", again, translate_for_request(g, request, error), 422);
+        const auto again = co_await with_sign_in_methods(app, request, s, *owner);
+        co_return render_password_form(app, request, set_purpose, "set_password", again,
+            translate_for_request(app, request, error), 422);
     }
     const base::secret password(s.password);
     const auto hash =
-        co_await g.user_limits.yield_share_during(request, hash_password(g.passwords, password));
+        co_await app.user_limits.yield_share_during(request, hash_password(app.passwords, password));
     const auto session = prepare_session(request, session_token, "password");
-    const auto done = co_await g.db.transact(
+    const auto done = co_await app.db.transact(
         [&](db::transaction& tx) { return redeem_reset_link(tx, request, s, hash, session); });
     if (!done)
-        co_return co_await handle_repeated_reset(g, request, session_token, s.next);
+        co_return co_await handle_repeated_reset(app, request, session_token, s.next);
     count_sign_in("signed_in");
-    const auto first = co_await landing_path(g, session_token, s.next);
+    const auto first = co_await landing_path(app, session_token, s.next);
     co_return signed_in_response(session_token, first, "password");
 }
 
@@ -348,57 +351,58 @@ async::task<http::response> set_password_by_link(gateway& g, http::request& requ
 using password_step = async::task<http::response> (*)(gateway&, http::request&, const password_input&);
 
 async::task<http::response> run_password_step(
-    gateway& g, http::request& request, const password_input& s, password_step u)
+    gateway& app, http::request& request, const password_input& s, password_step u)
 {
     try {
-        co_return co_await u(g, request, s);
+        co_return co_await u(app, request, s);
     }
     catch (const base::dependency_down&) {
     }
     catch (const async::busy&) {
-        co_return hashing_overloaded_page(g, request);
+        co_return hashing_overloaded_page(app, request);
     }
-    co_return database_unavailable_page(g, request);
+    co_return database_unavailable_page(app, request);
 }
 
-async::task<http::response> handle_reset_request(gateway& g, http::request& request, const password_input& s)
+async::task<http::response> handle_reset_request(
+    gateway& app, http::request& request, const password_input& s)
 {
-    const auto keys = email_request_keys(g, request, s.email, "password_email");
+    const auto keys = email_request_keys(app, request, s.email, "password_email");
     const auto email = normalized_email_or_empty(s.email);
     const auto token = generate_token();
-    auto mine = co_await begin_throttled_attempt(g, request, keys, attempt_kind::email);
+    auto mine = co_await begin_throttled_attempt(app, request, keys, attempt_kind::email);
     auto wait = mine.wait;
     if (!wait) {
-        wait = co_await g.db.transact([&](db::transaction& tx) {
-            return request_password_reset(tx, g, keys, email, token, std::nullopt, s.next);
+        wait = co_await app.db.transact([&](db::transaction& tx) {
+            return request_password_reset(tx, app, keys, email, token, std::nullopt, s.next);
         });
         mine.record_failure();
     }
     if (wait)
-        co_return rate_limited_page(g, request, reset_purpose, "password_reset", s, *wait);
+        co_return rate_limited_page(app, request, reset_purpose, "password_reset", s, *wait);
     nlohmann::json data;
-    const bool is_delayed = co_await is_email_delayed(g, request);
+    const bool is_delayed = co_await is_email_delayed(app, request);
     data["is_delayed"] = is_delayed;
     data["done"] = true;
     data["sign_in"] = data["here"] = with_next_param("/login", s.next);
-    co_return render_login_form(g, request, reset_purpose, "password_reset", data);
+    co_return render_login_form(app, request, reset_purpose, "password_reset", data);
 }
 
 async::task<http::response> render_set_password_page(
-    gateway& g, http::request& request, const password_input& s)
+    gateway& app, http::request& request, const password_input& s)
 {
     const auto hash = base::sha256(s.token);
     const auto owner =
-        co_await g.db.transact([&](db::transaction& tx) { return find_password_link_owner(tx, hash); });
+        co_await app.db.transact([&](db::transaction& tx) { return find_password_link_owner(tx, hash); });
     if (!owner)
-        co_return co_await expired_reset_link_page(g, request, s.next);
-    const auto listed = co_await with_sign_in_methods(g, request, s, *owner);
-    co_return render_password_form(g, request, set_purpose, "set_password", listed);
+        co_return co_await expired_reset_link_page(app, request, s.next);
+    const auto listed = co_await with_sign_in_methods(app, request, s, *owner);
+    co_return render_password_form(app, request, set_purpose, "set_password", listed);
 }
 
 } // namespace
 
-std::optional<std::chrono::seconds> request_password_reset(db::transaction& tx, const gateway& g,
+std::optional<std::chrono::seconds> request_password_reset(db::transaction& tx, const gateway& app,
     const attempt_keys& keys, const std::string& email, const std::string& token,
     const std::optional<base::uuid>& only, const std::string& next)
 {
@@ -406,7 +410,7 @@ std::optional<std::chrono::seconds> request_password_reset(db::transaction& tx, 
     if (const auto wait = lockout_remaining(s.failures, s.now))
         return wait;
     record_sign_in_failure(tx, keys); // each email counts as a failed attempt, so nobody can flood a mailbox
-    queue_reset_link(tx, g, find_email_recipient(tx, email, only), token, next,
+    queue_reset_link(tx, app, find_email_recipient(tx, email, only), token, next,
         keys.source); // same statements for an unknown email
     return std::nullopt;
 }
@@ -426,92 +430,93 @@ std::string_view validate_new_password(
     return {};
 }
 
-async::task<http::response> password_sign_in_page(gateway& g, http::request& request)
+async::task<http::response> password_sign_in_page(gateway& app, http::request& request)
 {
-    if (!is_sign_in_method_enabled(g, "password"))
-        co_return not_found_page(g, request);
+    if (!is_sign_in_method_enabled(app, "password"))
+        co_return not_found_page(app, request);
     password_input s;
     s.next = request.query.get("next").value_or("");
-    const auto who = co_await find_visitor(g, request);
+    const auto who = co_await find_visitor(app, request);
     if (who && s.next != self_merge_path) // a user who merges accounts signs in to the second one
         co_return http::response::redirect(safe_redirect_path(s.next));
-    co_return render_password_form(g, request, sign_in_purpose, "password", s);
+    co_return render_password_form(app, request, sign_in_purpose, "password", s);
 }
 
 // A crash before the second COMMIT stores neither the session nor the failure. A crash between COMMIT and the
 // response leaves a session whose token nobody knows; it shows in the person's list and expires.
-async::task<http::response> password_sign_in_form(gateway& g, http::request& request)
+async::task<http::response> password_sign_in_form(gateway& app, http::request& request)
 {
-    if (!is_sign_in_method_enabled(g, "password"))
-        co_return not_found_page(g, request);
+    if (!is_sign_in_method_enabled(app, "password"))
+        co_return not_found_page(app, request);
     const auto s = parse_password_form(
         request, {{"email", &password_input::email}, {"password", &password_input::password},
                      {"next", &password_input::next}});
-    if (const auto error_text = login_csrf_error(g, request, sign_in_purpose, s.csrf); !error_text.empty()) {
-        log_failed_sign_in(g, request, "password", "refused", s.email);
-        co_return render_password_form(
-            g, request, sign_in_purpose, "password", s, translate_for_request(g, request, error_text), 403);
+    if (const auto error_text = login_csrf_error(app, request, sign_in_purpose, s.csrf); !error_text.empty())
+    {
+        log_failed_sign_in(app, request, "password", "refused", s.email);
+        co_return render_password_form(app, request, sign_in_purpose, "password", s,
+            translate_for_request(app, request, error_text), 403);
     }
     if (is_malformed_email(s.email))
-        co_return render_password_form(
-            g, request, sign_in_purpose, "password", s, email_validation_message(g, request, s.email), 422);
-    co_return co_await run_password_step(g, request, s, sign_in_with_password);
+        co_return render_password_form(app, request, sign_in_purpose, "password", s,
+            email_validation_message(app, request, s.email), 422);
+    co_return co_await run_password_step(app, request, s, sign_in_with_password);
 }
 
-async::task<http::response> password_reset_page(gateway& g, http::request& request)
+async::task<http::response> password_reset_page(gateway& app, http::request& request)
 {
-    if (!g.passwords.can_send_email() || !is_sign_in_method_enabled(g, "password"))
-        co_return not_found_page(g, request);
+    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
+        co_return not_found_page(app, request);
     password_input s;
     s.next = request.query.get("next").value_or("");
-    co_return render_password_form(g, request, reset_purpose, "password_reset", s);
+    co_return render_password_form(app, request, reset_purpose, "password_reset", s);
 }
 
 // A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway sends the
 // email.
-async::task<http::response> password_reset_form(gateway& g, http::request& request)
+async::task<http::response> password_reset_form(gateway& app, http::request& request)
 {
-    if (!g.passwords.can_send_email() || !is_sign_in_method_enabled(g, "password"))
-        co_return not_found_page(g, request);
+    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
+        co_return not_found_page(app, request);
     const auto s =
         parse_password_form(request, {{"email", &password_input::email}, {"next", &password_input::next}});
-    if (const auto error_text = login_csrf_error(g, request, reset_purpose, s.csrf); !error_text.empty())
-        co_return render_password_form(g, request, reset_purpose, "password_reset", s,
-            translate_for_request(g, request, error_text), 403);
+    if (const auto error_text = login_csrf_error(app, request, reset_purpose, s.csrf); !error_text.empty())
+        co_return render_password_form(app, request, reset_purpose, "password_reset", s,
+            translate_for_request(app, request, error_text), 403);
     if (is_malformed_email(s.email))
-        co_return render_password_form(g, request, reset_purpose, "password_reset", s,
-            email_validation_message(g, request, s.email), 422);
-    co_return co_await run_password_step(g, request, s, handle_reset_request);
+        co_return render_password_form(app, request, reset_purpose, "password_reset", s,
+            email_validation_message(app, request, s.email), 422);
+    co_return co_await run_password_step(app, request, s, handle_reset_request);
 }
 
-async::task<http::response> set_password_page(gateway& g, http::request& request)
+async::task<http::response> set_password_page(gateway& app, http::request& request)
 {
-    if (!g.passwords.can_send_email() || !is_sign_in_method_enabled(g, "password"))
-        co_return not_found_page(g, request);
+    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
+        co_return not_found_page(app, request);
     password_input s;
     s.token = request.query.get("token").value_or("");
     s.next = request.query.get("next").value_or("");
     if (!is_well_formed_token(s.token))
-        co_return co_await expired_reset_link_page(g, request, s.next);
-    co_return co_await run_password_step(g, request, s, render_set_password_page);
+        co_return co_await expired_reset_link_page(app, request, s.next);
+    co_return co_await run_password_step(app, request, s, render_set_password_page);
 }
 
 // A crash before COMMIT keeps the link and the old password. After a crash between COMMIT and the response,
 // the same browser sends the form again and gets the session that was started.
-async::task<http::response> set_password_form(gateway& g, http::request& request)
+async::task<http::response> set_password_form(gateway& app, http::request& request)
 {
-    if (!g.passwords.can_send_email() || !is_sign_in_method_enabled(g, "password"))
-        co_return not_found_page(g, request);
+    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
+        co_return not_found_page(app, request);
     auto s = parse_password_form(
         request, {{"token", &password_input::token}, {"password", &password_input::password},
                      {"again", &password_input::confirmation}});
     s.next = request.query.get("next").value_or("");
     if (!is_well_formed_token(s.token))
-        co_return g.pages.error_page(403, reader_of(request));
-    if (const auto error_text = login_csrf_error(g, request, set_purpose, s.csrf); !error_text.empty())
-        co_return render_password_form(
-            g, request, set_purpose, "set_password", s, translate_for_request(g, request, error_text), 403);
-    co_return co_await run_password_step(g, request, s, set_password_by_link);
+        co_return app.pages.error_page(403, reader_of(request));
+    if (const auto error_text = login_csrf_error(app, request, set_purpose, s.csrf); !error_text.empty())
+        co_return render_password_form(app, request, set_purpose, "set_password", s,
+            translate_for_request(app, request, error_text), 403);
+    co_return co_await run_password_step(app, request, s, set_password_by_link);
 }
 
 } // namespace coursegate::web_gateway

@@ -15,21 +15,21 @@ namespace coursegate::web_gateway {
 
 // Public: /login/password. The response is the same for a wrong password, an account without a password, and an
 // unknown email. Limits and Retry-After are those of codes (domain/sign_in/account_lockout.hpp).
-async::task<http::response> password_sign_in_page(gateway& g, http::request& request);
-async::task<http::response> password_sign_in_form(gateway& g, http::request& request);
+async::task<http::response> password_sign_in_page(gateway& app, http::request& request);
+async::task<http::response> password_sign_in_form(gateway& app, http::request& request);
 
 // Public: /login/password/email. The same response whether the email has an account or not.
-async::task<http::response> password_reset_page(gateway& g, http::request& request);
-async::task<http::response> password_reset_form(gateway& g, http::request& request);
+async::task<http::response> password_reset_page(gateway& app, http::request& request);
+async::task<http::response> password_reset_form(gateway& app, http::request& request);
 
 // Public: /login/password/set. Opening the link shows a form; only the form uses it up. The token is in the query and
 // in the form, not in the path: paths are logged.
-async::task<http::response> set_password_page(gateway& g, http::request& request);
-async::task<http::response> set_password_form(gateway& g, http::request& request);
+async::task<http::response> set_password_page(gateway& app, http::request& request);
+async::task<http::response> set_password_form(gateway& app, http::request& request);
 
 // Returns how long to wait if the limit is reached. Nullopt: the email is queued, if the account exists. `only`: the
 // account of a person who is signed in. `next`: where the link redirects to.
-std::optional<std::chrono::seconds> request_password_reset(db::transaction& tx, const gateway& g,
+std::optional<std::chrono::seconds> request_password_reset(db::transaction& tx, const gateway& app,
     const attempt_keys& keys, const std::string& email, const std::string& token,
     const std::optional<base::uuid>& only = {}, const std::string& next = {});
 

@@ -51,12 +51,12 @@ constexpr auto reauth_failure_texts = std::to_array<std::pair<std::string_view, 
 });
 
 // Empty if the URL names no failure.
-std::string failure_message_from_query(const gateway& g, const http::request& request, const visitor& who)
+std::string failure_message_from_query(const gateway& app, const http::request& request, const visitor& who)
 {
     const auto w = parse_provider(request.query.get("method").value_or(""));
     for (const auto& [name, sentence] : reauth_failure_texts)
         if (request.query.get("failed") == name)
-            return g.pages.text(who.language, sentence, {{"method", std::string(w ? title_of(*w) : "")}});
+            return app.pages.text(who.language, sentence, {{"method", std::string(w ? title_of(*w) : "")}});
     return {};
 }
 
@@ -67,9 +67,9 @@ bool telegram_suffices_for_reauth(const visitor& who)
 }
 
 async::task<http::response> render_reauth_page(
-    gateway& g, const visitor& who, std::string error, bool is_mailed, int status = 200)
+    gateway& app, const visitor& who, std::string error, bool is_mailed, int status = 200)
 {
-    const auto own = co_await g.db.transact([&](db::transaction& tx) {
+    const auto own = co_await app.db.transact([&](db::transaction& tx) {
         available_methods out;
         out.has_password = password_hash_of(tx, who.user_id).has_value();
         out.linked = list_verified_identities(tx, who.user_id);
@@ -81,45 +81,46 @@ async::task<http::response> render_reauth_page(
     });
     nlohmann::json data;
     data["methods"] = nlohmann::json::array();
-    for (const auto provider : enabled_providers(g)) {
+    for (const auto provider : enabled_providers(app)) {
         if (!own.linked.contains(provider) ||
             (provider == identity_provider::telegram && !telegram_suffices_for_reauth(who)))
             continue;
         const values args{{"method", std::string(title_of(provider))}};
         nlohmann::json one;
         one["address"] = "/login/" + std::string(name_of(provider)) + "?next=" + resume_path;
-        one["label"] = g.pages.text(who.language, say("Sign in with {method}"), args);
+        one["label"] = app.pages.text(who.language, say("Sign in with {method}"), args);
         data["methods"].push_back(std::move(one));
     }
     const bool by_bot =
-        has_bot(g) && own.linked.contains(identity_provider::telegram) && telegram_suffices_for_reauth(who);
-    data["bot"] = by_bot ? g.urls.bot_link() + "?start=site" : std::string();
+        has_bot(app) && own.linked.contains(identity_provider::telegram) && telegram_suffices_for_reauth(who);
+    data["bot"] = by_bot ? app.urls.bot_link() + "?start=site" : std::string();
     data["email"] = display_email(who.email);
     data["has_password"] = own.has_password;
-    data["mails"] = own.by_email && g.passwords.can_send_email_to(who.email);
+    data["mails"] = own.by_email && app.passwords.can_send_email_to(who.email);
     data["not_by_telegram"] =
         !telegram_suffices_for_reauth(who) && is_telegram_sign_in(who.auth.signed_in_by);
     data["error"] = std::move(error);
     data["is_mailed"] = is_mailed;
-    if (own.by_code && is_sign_in_method_enabled(g, "code"))
+    if (own.by_code && is_sign_in_method_enabled(app, "code"))
         data["by_code"] = std::string("/login?again=1&next=") + resume_path;
     data["has_way"] = own.has_password || !data["methods"].empty() || by_bot || data["mails"].get<bool>() ||
                       data.contains("by_code");
     data["runs_site"] = who.has_role(role::admin);
     data["account"] = base::to_string(who.user_id);
     data["to_ask"] = own.contacts;
-    co_return g.pages.render("reauthentication", data, reader_of(who), status);
+    co_return app.pages.render("reauthentication", data, reader_of(who), status);
 }
 
 } // namespace
 
-async::task<http::response> reauth_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> reauth_page(gateway& app, http::request& request, const visitor& who)
 {
-    auto failure = failure_message_from_query(g, request, who);
+    auto failure = failure_message_from_query(app, request, who);
     if (!failure.empty() &&
         !needs_fresh_sign_in(who)) // a reload, or a second press, after the first has worked
         co_return http::response::redirect(resume_path);
-    co_return co_await render_reauth_page(g, who, std::move(failure), request.query.get("sent").has_value());
+    co_return co_await render_reauth_page(
+        app, who, std::move(failure), request.query.get("sent").has_value());
 }
 
 http::response reauth_failed_redirect(identity_provider provider, reauth_failure why)
@@ -134,13 +135,13 @@ http::response reauth_failed_redirect(identity_provider provider, reauth_failure
 // A crash before COMMIT keeps the old session. After a crash between COMMIT and the response, the browser is signed
 // out, and the person signs in.
 async::task<http::response> complete_provider_reauth(
-    gateway& g, http::request& request, const visitor& who, const identity& proved)
+    gateway& app, http::request& request, const visitor& who, const identity& proved)
 {
     const auto method = name_of(proved.provider);
     const auto token = generate_token();
     auto session = prepare_session(request, token, method);
     session.user_id = who.user_id;
-    const bool is_in = co_await g.db.transact([&](db::transaction& tx) {
+    const bool is_in = co_await app.db.transact([&](db::transaction& tx) {
         const bool is_own = find_identity_owner(tx, proved) == who.user_id &&
                             list_verified_identities(tx, who.user_id).contains(proved.provider);
         if (is_own)
@@ -148,7 +149,7 @@ async::task<http::response> complete_provider_reauth(
         return is_own;
     });
     if (!is_in) {
-        log_failed_sign_in(g, request, method, "unknown", std::string(method) + "/" + proved.subject);
+        log_failed_sign_in(app, request, method, "unknown", std::string(method) + "/" + proved.subject);
         co_return reauth_failed_redirect(proved.provider, reauth_failure::other_account);
     }
     count_sign_in("signed_in");
@@ -157,28 +158,28 @@ async::task<http::response> complete_provider_reauth(
 
 // Guesses count by account, so no stranger can use them up. A crash before COMMIT keeps the old session. After a crash
 // between COMMIT and the response, the browser is signed out, and the person signs in.
-async::task<http::response> reauth_password_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> reauth_password_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const base::secret password(f.text("password"));
     f.reject_unread_fields();
-    const auto keys = attempt_keys_of(g, request, base::to_string(who.user_id), "own_password");
+    const auto keys = attempt_keys_of(app, request, base::to_string(who.user_id), "own_password");
     std::string hash;
     std::optional<std::chrono::seconds> wait;
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         const auto s = load_sign_in_state(tx, keys, "");
         wait = lockout_remaining(s.failures, s.now);
         hash = password_hash_of(tx, who.user_id).value_or("");
     });
     if (wait)
-        co_return with_retry_after(*wait,
-            co_await render_reauth_page(g, who, too_many_attempts_message(g, request, *wait), false, 429));
-    const bool fits = co_await verify_password(g.passwords, password, hash, base::to_string(who.user_id));
+        co_return with_retry_after(*wait, co_await render_reauth_page(app, who,
+                                              too_many_attempts_message(app, request, *wait), false, 429));
+    const bool fits = co_await verify_password(app.passwords, password, hash, base::to_string(who.user_id));
     const auto token = generate_token();
     auto session = prepare_session(request, token, "password");
     session.user_id = who.user_id;
     const auto by = who.as_actor(request);
-    const bool is_in = co_await g.db.transact([&](db::transaction& tx) {
+    const bool is_in = co_await app.db.transact([&](db::transaction& tx) {
         const bool is_correct = fits && lock_password_if_current(tx, who.user_id, hash);
         if (is_correct)
             start_session(tx, by, session);
@@ -190,25 +191,25 @@ async::task<http::response> reauth_password_form(gateway& g, http::request& requ
         count_sign_in("signed_in");
         co_return signed_in_response(token, resume_path);
     }
-    log_failed_sign_in(g, request, "password", "wrong", who.email);
-    auto wrong = g.pages.text(who.language, say("Incorrect password."));
-    co_return co_await render_reauth_page(g, who, std::move(wrong), false, 422);
+    log_failed_sign_in(app, request, "password", "wrong", who.email);
+    auto wrong = app.pages.text(who.language, say("Incorrect password."));
+    co_return co_await render_reauth_page(app, who, std::move(wrong), false, 422);
 }
 
 // A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway sends the
 // email.
-async::task<http::response> reauth_email_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> reauth_email_form(gateway& app, http::request& request, const visitor& who)
 {
-    if (!g.passwords.can_send_email_to(who.email))
-        co_return g.pages.error_page(404, reader_of(who));
-    const auto keys = email_request_keys(g, request, who.email, "password_email");
+    if (!app.passwords.can_send_email_to(who.email))
+        co_return app.pages.error_page(404, reader_of(who));
+    const auto keys = email_request_keys(app, request, who.email, "password_email");
     const auto token = generate_token();
-    const auto wait = co_await g.db.transact([&](db::transaction& tx) {
-        return queue_sign_in_link_email(tx, g, keys, who.email, token, who.user_id);
+    const auto wait = co_await app.db.transact([&](db::transaction& tx) {
+        return queue_sign_in_link_email(tx, app, keys, who.email, token, who.user_id);
     });
     if (wait)
-        co_return with_retry_after(*wait,
-            co_await render_reauth_page(g, who, too_many_attempts_message(g, request, *wait), false, 429));
+        co_return with_retry_after(*wait, co_await render_reauth_page(app, who,
+                                              too_many_attempts_message(app, request, *wait), false, 429));
     co_return http::response::redirect("/login/reauthenticate?sent=1");
 }
 

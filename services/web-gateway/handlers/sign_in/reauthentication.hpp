@@ -7,11 +7,11 @@
 
 namespace coursegate::web_gateway {
 
-async::task<http::response> reauth_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> reauth_page(gateway& app, http::request& request, const visitor& who);
 // With the password.
-async::task<http::response> reauth_password_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> reauth_password_form(gateway& app, http::request& request, const visitor& who);
 // POST /login/reauthenticate/email: emails a link to the account's own address.
-async::task<http::response> reauth_email_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> reauth_email_form(gateway& app, http::request& request, const visitor& who);
 
 enum class reauth_failure
 {
@@ -27,6 +27,6 @@ http::response reauth_failed_redirect(identity_provider provider, reauth_failure
 // A provider has verified `proved`. Starts a new session only if that is the visitor's own linked account: it never
 // makes an account, and never signs in to another.
 async::task<http::response> complete_provider_reauth(
-    gateway& g, http::request& request, const visitor& who, const identity& proved);
+    gateway& app, http::request& request, const visitor& who, const identity& proved);
 
 } // namespace coursegate::web_gateway

@@ -144,25 +144,25 @@ std::string saved_lesson_return_path(const http::request& request)
     return is_lesson_link(next) ? next : std::string();
 }
 
-async::task<std::string> sign_in_prompt_for(gateway& g, const http::request& request, std::string next)
+async::task<std::string> sign_in_prompt_for(gateway& app, const http::request& request, std::string next)
 {
     const auto language = reader_of(request).language;
     const auto end = std::min(next.find_first_of("?#"), next.size());
     const auto path = next.substr(0, end);
     if (path == self_merge_path)
-        co_return g.pages.text(language, say("Now sign in to your other account."));
+        co_return app.pages.text(language, say("Now sign in to your other account."));
     if (path == "/help/ask")
-        co_return g.pages.text(language, say("Sign in to ask your question so we can reply."));
+        co_return app.pages.text(language, say("Sign in to ask your question so we can reply."));
     if (is_lesson_link(path))
-        co_return g.pages.text(language, say("Sign in to watch this lesson."));
+        co_return app.pages.text(language, say("Sign in to watch this lesson."));
     if (is_invitation_page(path))
-        co_return g.pages.text(language, say("Sign in to accept the invitation."));
+        co_return app.pages.text(language, say("Sign in to accept the invitation."));
     const auto product_id = product_id_from_path(path);
     if (!product_id)
         co_return std::string();
     std::optional<offer_on_sale> offer;
     try {
-        offer = co_await g.db.transact([&](db::transaction& tx) { return find_offer(tx, *product_id); });
+        offer = co_await app.db.transact([&](db::transaction& tx) { return find_offer(tx, *product_id); });
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
@@ -173,10 +173,10 @@ async::task<std::string> sign_in_prompt_for(gateway& g, const http::request& req
     const auto price = format_unambiguous_price(*offer, query, language);
     const values args{{"title", offer->title}, {"price", price}};
     if (const auto prompt = subscription_prompt(*offer, query, !price.empty()); !prompt.empty())
-        co_return g.pages.text(language, prompt, args);
+        co_return app.pages.text(language, prompt, args);
     if (std::ranges::any_of(offer->prices, [](const auto& one) { return one.second == 0; }))
-        co_return g.pages.text(language, say("Sign in to get “{title}” for free."), args);
-    co_return g.pages.text(language,
+        co_return app.pages.text(language, say("Sign in to get “{title}” for free."), args);
+    co_return app.pages.text(language,
         price.empty() ? say("Sign in to buy “{title}”.") : say("Sign in to buy “{title}” for {price}."),
         args);
 }
@@ -193,14 +193,14 @@ bool needs_receipt_email(const std::string& next)
            http::query::parse(next.substr(query + 1)).get("needs_email") == "1";
 }
 
-http::response sign_in_error_page(const gateway& g, const http::request& request, int status,
+http::response sign_in_error_page(const gateway& app, const http::request& request, int status,
     std::string_view sentence, std::string_view method_title, const std::string& next)
 {
     const auto who = reader_of(request);
     nlohmann::json data;
-    data["sentence"] = g.pages.text(who.language, sentence, {{"method", std::string(method_title)}});
+    data["sentence"] = app.pages.text(who.language, sentence, {{"method", std::string(method_title)}});
     data["sign_in"] = data["here"] = with_next_param("/login", next);
-    auto out = g.pages.render("sign_in_error", data, who, status);
+    auto out = app.pages.render("sign_in_error", data, who, status);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }

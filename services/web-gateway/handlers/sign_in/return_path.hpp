@@ -38,13 +38,13 @@ bool is_checkout_path(const std::string& next);
 
 // The sentence that says what signing in is for: "Sign in to buy “Python” for 1 500 ₽". Titles and prices come
 // from the database, never from `next`. Empty if there is nothing to say, or the database is down.
-async::task<std::string> sign_in_prompt_for(gateway& g, const http::request& request, std::string next);
+async::task<std::string> sign_in_prompt_for(gateway& app, const http::request& request, std::string next);
 
 // Whether `next` is a purchase that needs an email address for its receipt. The shop says so with ?needs_email=1.
 bool needs_receipt_email(const std::string& next);
 
 // A page with `sentence` (a catalogue key; {method} is `method_title`) that leads back to the sign-in page.
-http::response sign_in_error_page(const gateway& g, const http::request& request, int status,
+http::response sign_in_error_page(const gateway& app, const http::request& request, int status,
     std::string_view sentence, std::string_view method_title, const std::string& next);
 
 } // namespace coursegate::web_gateway

@@ -24,17 +24,17 @@ namespace {
 constexpr const char* second_factor_settings_path = "/profile/second-factor";
 
 async::task<http::response> render_two_factor_settings(
-    gateway& g, const visitor& who, std::string error, int status = 200)
+    gateway& app, const visitor& who, std::string error, int status = 200)
 {
     const bool is_enabled = who.auth.has_factor;
     second_factor now;
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         if (!is_enabled)
-            now.secret = pending_totp_secret(tx, g.keys, who.user_id, generate_totp_secret());
-        else if (auto found = load_second_factor(tx, g.keys, who.user_id))
+            now.secret = pending_totp_secret(tx, app.keys, who.user_id, generate_totp_secret());
+        else if (auto found = load_second_factor(tx, app.keys, who.user_id))
             now = std::move(*found);
     });
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     nlohmann::json data;
     data["error"] = std::move(error);
     data["once"] = base::to_string(base::new_uuid());
@@ -53,29 +53,29 @@ async::task<http::response> render_two_factor_settings(
         data["offer"]["says"] = drawn.uri;
         data["offer"]["secret"] = format_totp_secret(now.secret);
     }
-    co_return g.pages.render("second_factor", data, tr.seen_by, status);
+    co_return app.pages.render("second_factor", data, tr.seen_by, status);
 }
 
 std::vector<std::string> recovery_code_hmacs(
-    const gateway& g, const base::uuid& user_id, const std::vector<std::string>& codes)
+    const gateway& app, const base::uuid& user_id, const std::vector<std::string>& codes)
 {
     std::vector<std::string> out;
     for (const auto& code : codes)
-        out.push_back(recovery_code_hmac(g, user_id, code));
+        out.push_back(recovery_code_hmac(app, user_id, code));
     return out;
 }
 
 // The codes appear only in this response.
 stored_response issue_recovery_codes(
-    db::transaction& tx, const gateway& g, const actor& by, const base::uuid& user_id)
+    db::transaction& tx, const gateway& app, const actor& by, const base::uuid& user_id)
 {
     const auto codes = generate_recovery_codes();
-    set_recovery_codes(tx, by, user_id, recovery_code_hmacs(g, user_id, codes));
+    set_recovery_codes(tx, by, user_id, recovery_code_hmacs(app, user_id, codes));
     return json_response(201, {{"codes", codes}});
 }
 
 http::response render_recovery_codes(
-    const gateway& g, const http::request& request, const visitor& who, const stored_response& made)
+    const gateway& app, const http::request& request, const visitor& who, const stored_response& made)
 {
     nlohmann::json data;
     data["codes"] = nlohmann::json::array();
@@ -84,29 +84,29 @@ http::response render_recovery_codes(
         data["codes"].push_back({{"code", code}});
     data["next_action"] = pending_resume_path(request).empty() ? std::string(second_factor_settings_path)
                                                                : pending_resume_path(request);
-    return g.pages.render("recovery_codes", data, reader_of(who));
+    return app.pages.render("recovery_codes", data, reader_of(who));
 }
 
 } // namespace
 
-std::string recovery_code_hmac(const gateway& g, const base::uuid& user_id, std::string_view entered)
+std::string recovery_code_hmac(const gateway& app, const base::uuid& user_id, std::string_view entered)
 {
-    return g.keys.hmac("recovery_code", base::to_string(user_id) + "/" + normalize_recovery_code(entered));
+    return app.keys.hmac("recovery_code", base::to_string(user_id) + "/" + normalize_recovery_code(entered));
 }
 
-async::task<http::response> two_factor_settings_page(gateway& g, http::request&, const visitor& who)
+async::task<http::response> two_factor_settings_page(gateway& app, http::request&, const visitor& who)
 {
     if (!who.auth.has_factor) // the page shows the secret
         require_fresh_sign_in(who);
-    co_return co_await render_two_factor_settings(g, who, "");
+    co_return co_await render_two_factor_settings(app, who, "");
 }
 
 // One transaction stores the factor, the recovery codes and the encrypted response. A crash before COMMIT
 // keeps the offer. After COMMIT, sending the form again shows the same codes.
-async::task<http::response> enable_two_factor_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> enable_two_factor_form(gateway& app, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who, second_factor_settings_path);
-    auto elsewhere = co_await redirect_if_delegated_session(g, who, second_factor_settings_path);
+    auto elsewhere = co_await redirect_if_delegated_session(app, who, second_factor_settings_path);
     if (elsewhere)
         co_return std::move(*elsewhere);
     auto f = submitted_form(request);
@@ -115,9 +115,9 @@ async::task<http::response> enable_two_factor_form(gateway& g, http::request& re
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
     bool fits = true;
-    const auto made = co_await g.db.transact([&](db::transaction& tx) {
-        return run_idempotent(tx, g.keys, call, [&] {
-            const auto offered = load_second_factor(tx, g.keys, who.user_id);
+    const auto made = co_await app.db.transact([&](db::transaction& tx) {
+        return run_idempotent(tx, app.keys, call, [&] {
+            const auto offered = load_second_factor(tx, app.keys, who.user_id);
             const auto step = offered && !offered->since
                                   ? verify_totp_code(offered->secret, entered, base::now())
                                   : std::nullopt;
@@ -128,21 +128,21 @@ async::task<http::response> enable_two_factor_form(gateway& g, http::request& re
                 tx, who.user_id, security_change::changed, say("Two-factor authentication enabled"));
             enable_second_factor(tx, by, who.user_id, *step);
             record_second_factor_passed(tx, who.session_id);
-            return issue_recovery_codes(tx, g, by, who.user_id);
+            return issue_recovery_codes(tx, app, by, who.user_id);
         });
     });
     if (fits)
-        co_return render_recovery_codes(g, request, who, made);
+        co_return render_recovery_codes(app, request, who, made);
     if (who.auth.has_factor)
         co_return http::response::redirect(second_factor_settings_path);
-    auto wrong = g.pages.text(who.language,
+    auto wrong = app.pages.text(who.language,
         say("Incorrect code. Enter the current code from your authenticator app, and check that the "
             "time on your phone is correct."));
-    co_return co_await render_two_factor_settings(g, who, std::move(wrong), 422);
+    co_return co_await render_two_factor_settings(app, who, std::move(wrong), 422);
 }
 
 async::task<http::response> regenerate_recovery_codes_form(
-    gateway& g, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);
     auto f = submitted_form(request);
@@ -151,23 +151,23 @@ async::task<http::response> regenerate_recovery_codes_form(
     if (!who.auth.has_factor)
         co_return http::response::redirect(second_factor_settings_path);
     const auto by = who.as_actor(request);
-    const auto made = co_await g.db.transact([&](db::transaction& tx) {
-        return run_idempotent(tx, g.keys, call, [&] {
+    const auto made = co_await app.db.transact([&](db::transaction& tx) {
+        return run_idempotent(tx, app.keys, call, [&] {
             queue_security_alert(tx, who.user_id, security_change::changed, say("Recovery codes generated"));
-            return issue_recovery_codes(tx, g, by, who.user_id);
+            return issue_recovery_codes(tx, app, by, who.user_id);
         });
     });
-    co_return render_recovery_codes(g, request, who, made);
+    co_return render_recovery_codes(app, request, who, made);
 }
 
 // A crash before COMMIT leaves the factor on. After COMMIT, sending the form again finds it off.
-async::task<http::response> disable_two_factor_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> disable_two_factor_form(gateway& app, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);
     auto f = submitted_form(request);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         if (remove_second_factor(tx, by, who.user_id, "second_factor.disable"))
             queue_security_alert(
                 tx, who.user_id, security_change::changed, say("Two-factor authentication disabled"));
@@ -177,19 +177,19 @@ async::task<http::response> disable_two_factor_form(gateway& g, http::request& r
 
 // Ends all sessions, an intruder's as well as the person's. The person signs in again, and an admin must then
 // set up a new factor.
-async::task<http::response> reset_two_factor_route(gateway& g, api_call& c)
+async::task<http::response> reset_two_factor_route(gateway& app, api_call& call)
 {
-    const auto id = path_uuid(c.request, "id");
-    body_reader body(c.request);
-    c.by.why = body.optional_reason();
+    const auto id = path_uuid(call.request, "id");
+    body_reader body(call.request);
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_user_by_id_or_email(tx, base::to_string(id), "id");
-        if (!remove_second_factor(tx, c.by, id, "second_factor.reset"))
+        if (!remove_second_factor(tx, call.by, id, "second_factor.reset"))
             throw request_error(error_kind::not_found, slug::not_found,
                 "This user has not enabled two-factor authentication.", "id");
         queue_security_alert(tx, id, security_change::changed, say("Two-factor authentication reset"));
-        end_all_sessions(tx, c.by, id);
+        end_all_sessions(tx, call.by, id);
         stored_response out;
         out.status = 204;
         return out;

@@ -38,20 +38,22 @@ new_session prepare_session(
     return out;
 }
 
-std::string derive_session_token(const gateway& g, const http::request& request, const std::string& proof)
+std::string derive_session_token(const gateway& app, const http::request& request, const std::string& proof)
 {
     const auto header = request.headers.get("Cookie");
     const auto browser = find_cookie(header.value_or(""), login_cookie);
-    return browser ? base::to_hex(g.keys.hmac("session_by_proof", *browser + "/" + proof)) : generate_token();
+    return browser ? base::to_hex(app.keys.hmac("session_by_proof", *browser + "/" + proof))
+                   : generate_token();
 }
 
-async::task<bool> is_session_active(gateway& g, const std::string& token)
+async::task<bool> is_session_active(gateway& app, const std::string& token)
 {
     const auto hash = base::sha256(token);
-    co_return co_await g.db.transact([&](db::transaction& tx) { return find_session(tx, hash).has_value(); });
+    co_return co_await app.db.transact(
+        [&](db::transaction& tx) { return find_session(tx, hash).has_value(); });
 }
 
-async::task<std::string> landing_path(gateway& g, const std::string& token, std::string next)
+async::task<std::string> landing_path(gateway& app, const std::string& token, std::string next)
 {
     if (!next.empty())
         co_return next;
@@ -62,7 +64,7 @@ async::task<std::string> landing_path(gateway& g, const std::string& token, std:
     };
     bool is_staff = false;
     try {
-        is_staff = co_await g.db.transact(body);
+        is_staff = co_await app.db.transact(body);
     }
     catch (const std::runtime_error&) { // down or busy: the dashboard links to Today
     }
@@ -81,21 +83,22 @@ http::response signed_in_response(
     return out;
 }
 
-http::response render_message_page(const gateway& g, const reader& who, int status, std::string_view heading,
-    std::string_view sentence, const std::string& continue_url, std::string_view method_title)
+http::response render_message_page(const gateway& app, const reader& who, int status,
+    std::string_view heading, std::string_view sentence, const std::string& continue_url,
+    std::string_view method_title)
 {
     const values args{{"method", std::string(method_title)}};
-    const auto page = g.pages.message_page(
-        g.pages.text(who.language, heading), g.pages.text(who.language, sentence, args), continue_url, who);
-    auto out = g.pages.wrap_in_layout(page, {}, who, status);
+    const auto page = app.pages.message_page(app.pages.text(who.language, heading),
+        app.pages.text(who.language, sentence, args), continue_url, who);
+    auto out = app.pages.wrap_in_layout(page, {}, who, status);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
 
-http::response database_unavailable_page(const gateway& g, const http::request& request)
+http::response database_unavailable_page(const gateway& app, const http::request& request)
 {
     request.log.warning("the database is not available");
-    auto away = g.pages.error_page(503, reader_of(request));
+    auto away = app.pages.error_page(503, reader_of(request));
     away.headers.set("Retry-After", "5");
     away.headers.set("Cache-Control", "no-store");
     return away;

@@ -25,13 +25,13 @@ new_session prepare_session(
 
 // Derives the same token whenever this browser brings the same proof. So after a double click or a lost
 // response, a one-time link continues the session that it started. Also 64 hexadecimal digits.
-std::string derive_session_token(const gateway& g, const http::request& request, const std::string& proof);
+std::string derive_session_token(const gateway& app, const http::request& request, const std::string& proof);
 // False if the token's session has ended or never existed.
-async::task<bool> is_session_active(gateway& g, const std::string& token);
+async::task<bool> is_session_active(gateway& app, const std::string& token);
 
 // Where the session with this token begins: at `next` if the person came for a page, else at Today for staff and
 // members of a team. Empty for everybody else. Throws nothing, because the session has been started already.
-async::task<std::string> landing_path(gateway& g, const std::string& token, std::string next);
+async::task<std::string> landing_path(gateway& app, const std::string& token, std::string next);
 
 // Points to the Stepik proof of this browser while its user is not signed in yet
 // (storage/accounts/stepik_account_lookup).
@@ -44,10 +44,11 @@ http::response signed_in_response(
 
 // A page with one sentence and a link onward; heading and sentence are catalogue keys. The responses of both functions
 // are never cached.
-http::response render_message_page(const gateway& g, const reader& who, int status, std::string_view heading,
-    std::string_view sentence, const std::string& continue_url, std::string_view method_title = {});
+http::response render_message_page(const gateway& app, const reader& who, int status,
+    std::string_view heading, std::string_view sentence, const std::string& continue_url,
+    std::string_view method_title = {});
 
-http::response database_unavailable_page(const gateway& g, const http::request& request);
+http::response database_unavailable_page(const gateway& app, const http::request& request);
 
 void count_sign_in(std::string_view how);
 

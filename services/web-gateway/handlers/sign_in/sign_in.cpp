@@ -68,11 +68,11 @@ struct login_feedback
 
 // The most common methods come first. The other methods are folded away, if any method comes before them.
 async::task<http::response> render_login_page(
-    gateway& g, const http::request& request, int status, login_feedback feedback, login_input t)
+    gateway& app, const http::request& request, int status, login_feedback feedback, login_input t)
 {
     const auto next = t.next.empty() ? std::string() : safe_redirect_path(t.next);
     nlohmann::json data;
-    data["stepik"] = co_await pending_stepik_sign_in_json(g, request);
+    data["stepik"] = co_await pending_stepik_sign_in_json(app, request);
     data["email"] = t.email.size() <= max_email_length ? t.email : std::string();
     if (t.email.empty() && data["stepik"].contains("has_account"))
         data["email"] = data["stepik"]["has_account"]["email"];
@@ -80,16 +80,16 @@ async::task<http::response> render_login_page(
     data["next_in_address"] = base::percent_encode(next);
     data["error"] = feedback.error;
     data["next_step"] = feedback.next_step;
-    data["purpose"] = co_await sign_in_prompt_for(g, request, next);
+    data["purpose"] = co_await sign_in_prompt_for(app, request, next);
     data["email_error"] = feedback.email_error;
-    data["by_email"] = is_sign_in_method_enabled(g, "email");
-    data["no_code"] = !is_sign_in_method_enabled(g, "code");
-    data["no_password"] = !is_sign_in_method_enabled(g, "password");
-    auto methods = provider_buttons_json(g, reader_of(request).language, next);
+    data["by_email"] = is_sign_in_method_enabled(app, "email");
+    data["no_code"] = !is_sign_in_method_enabled(app, "code");
+    data["no_password"] = !is_sign_in_method_enabled(app, "password");
+    auto methods = provider_buttons_json(app, reader_of(request).language, next);
     data["first"] = methods.at("first");
     const bool came_by_stepik = data["stepik"].contains("has_account"); // and needs another method once
     // A buyer may have neither Stepik nor Telegram, so checkout begins with the email field and its button.
-    const bool is_email_first = is_checkout_path(next) && is_sign_in_method_enabled(g, "email");
+    const bool is_email_first = is_checkout_path(next) && is_sign_in_method_enabled(app, "email");
     for (auto& method : data["first"])
         method["main"] = method["main"].get<bool>() && !came_by_stepik && !is_email_first;
     // Telegram provides no email address, so its button takes the one from the field and checkout need not ask later.
@@ -99,13 +99,13 @@ async::task<http::response> render_login_page(
     if (is_email_first || keeps_receipt)
         data["after_email"].swap(data["first"]);
     data["others"] = methods.at("others");
-    const bool has_others = is_sign_in_method_enabled(g, "code") ||
-                            is_sign_in_method_enabled(g, "password") || !methods.at("others").empty();
-    data["folds"] = has_others && (!methods.at("first").empty() || is_sign_in_method_enabled(g, "email"));
+    const bool has_others = is_sign_in_method_enabled(app, "code") ||
+                            is_sign_in_method_enabled(app, "password") || !methods.at("others").empty();
+    data["folds"] = has_others && (!methods.at("first").empty() || is_sign_in_method_enabled(app, "email"));
     data["has_first"] = !data["first"].empty();
     data["unfolded"] = !feedback.error.empty() || !feedback.next_step.empty() || came_by_stepik;
     data["here"] = with_next_param("/login", next);
-    co_return render_login_form(g, request, login_purpose, "login", data, status);
+    co_return render_login_form(app, request, login_purpose, "login", data, status);
 }
 
 login_input parse_login_form(const http::request& request, std::string& csrf)
@@ -164,11 +164,11 @@ struct attempt
 };
 
 attempt make_code_attempt(
-    const gateway& g, const http::request& request, const login_input& t, const std::string& token)
+    const gateway& app, const http::request& request, const login_input& t, const std::string& token)
 {
     attempt out;
-    out.keys = attempt_keys_of(g, request, t.email, "sign_in");
-    out.trusted_keys = trusted_browser_attempt_keys(g, request, t.email);
+    out.keys = attempt_keys_of(app, request, t.email, "sign_in");
+    out.trusted_keys = trusted_browser_attempt_keys(app, request, t.email);
     out.email = normalized_email_or_empty(t.email);
     out.code = base::secret(input::normalize_access_code(t.code));
     out.session = prepare_session(request, token, "code");
@@ -177,22 +177,22 @@ attempt make_code_attempt(
     return out;
 }
 
-bool is_access_code_superseded(const gateway& g, const sign_in_state& s)
+bool is_access_code_superseded(const gateway& app, const sign_in_state& s)
 {
-    const auto on = enabled_providers(g);
+    const auto on = enabled_providers(app);
     return std::any_of(s.linked.begin(), s.linked.end(), [&](identity_provider provider) {
         return on.contains(provider) ||
-               (provider == identity_provider::telegram && !g.urls.telegram_bot.empty());
+               (provider == identity_provider::telegram && !app.urls.telegram_bot.empty());
     });
 }
 
 // Runs the same statements and the same comparison whether or not the email is known. While the limit is reached, the
 // right code is rejected like a wrong one; otherwise the response would reveal a right guess.
 access_code_attempt sign_in_with_access_code(
-    db::transaction& tx, const gateway& g, const http::request& request, attempt a)
+    db::transaction& tx, const gateway& app, const http::request& request, attempt a)
 {
     access_code_attempt out;
-    const auto whose = find_user_by_access_code(tx, g.keys, a.email, a.code);
+    const auto whose = find_user_by_access_code(tx, app.keys, a.email, a.code);
     auto s = load_sign_in_state(tx, a.keys, a.email, whose);
     if (a.trusted_keys && lockout_remaining(s.failures, s.now)) {
         a.keys = a.trusted_keys->second;
@@ -204,8 +204,9 @@ access_code_attempt sign_in_with_access_code(
         return out;
     }
     const auto user_id = s.user_id.value_or(base::uuid{});
-    const bool fits = verify_access_code(g.keys, user_id, a.code, s.access_code);
-    if (!fits || is_access_code_superseded(g, s) || !lock_access_code_if_current(tx, user_id, s.access_code))
+    const bool fits = verify_access_code(app.keys, user_id, a.code, s.access_code);
+    if (!fits || is_access_code_superseded(app, s) ||
+        !lock_access_code_if_current(tx, user_id, s.access_code))
     {
         record_sign_in_failure(tx, a.keys);
         return out;
@@ -215,11 +216,11 @@ access_code_attempt sign_in_with_access_code(
     {
         record_sign_in_failure(tx, a.keys); // each email counts as a failed attempt
         out.result = attempt_outcome::code_insufficient;
-        if (g.passwords.can_send_email_to(a.email)) {
+        if (app.passwords.can_send_email_to(a.email)) {
             out.result = attempt_outcome::mailed;
             save_emailed_link(tx, user_id, base::sha256(a.mail_token));
             queue_account_email(
-                tx, g.keys, user_id, "sign_in_link", token_with_next_param(a.mail_token, a.next));
+                tx, app.keys, user_id, "sign_in_link", token_with_next_param(a.mail_token, a.next));
         }
         return out;
     }
@@ -234,7 +235,7 @@ access_code_attempt sign_in_with_access_code(
 
 } // namespace
 
-std::optional<std::chrono::seconds> queue_sign_in_link_email(db::transaction& tx, const gateway& g,
+std::optional<std::chrono::seconds> queue_sign_in_link_email(db::transaction& tx, const gateway& app,
     const attempt_keys& keys, const std::string& email, const std::string& token,
     const std::optional<base::uuid>& only)
 {
@@ -244,29 +245,30 @@ std::optional<std::chrono::seconds> queue_sign_in_link_email(db::transaction& tx
     record_sign_in_failure(tx, keys);
     const auto to = find_email_recipient(tx, email, only);
     save_emailed_link(tx, to.sign_in_user_id(), base::sha256(token));
-    queue_credential_email(tx, g.keys, to, "sign_in_link", base::secret(token), keys.source);
+    queue_credential_email(tx, app.keys, to, "sign_in_link", base::secret(token), keys.source);
     return std::nullopt;
 }
 
-async::task<http::response> login_page_with_email_error(gateway& g, const http::request& request, int status,
-    std::string email, std::string next, std::string error)
+async::task<http::response> login_page_with_email_error(gateway& app, const http::request& request,
+    int status, std::string email, std::string next, std::string error)
 {
     login_feedback feedback;
     feedback.email_error = std::move(error);
     login_input t;
     t.email = std::move(email);
     t.next = std::move(next);
-    co_return co_await render_login_page(g, request, status, feedback, t);
+    co_return co_await render_login_page(app, request, status, feedback, t);
 }
 
-std::string email_validation_message(const gateway& g, const http::request& request, const std::string& email)
+std::string email_validation_message(
+    const gateway& app, const http::request& request, const std::string& email)
 {
     const auto read = input::parse_email(email);
     if (!read.value)
-        return translate_error(g.pages, reader_of(request).language, read.error);
+        return translate_error(app.pages, reader_of(request).language, read.error);
     return is_placeholder_email(*read.value)
                ? translate_for_request(
-                     g, request, say("Enter a valid email address, such as name@example.org."))
+                     app, request, say("Enter a valid email address, such as name@example.org."))
                : std::string();
 }
 
@@ -278,14 +280,14 @@ http::response signed_out_response()
     return out;
 }
 
-async::task<http::response> login_page(gateway& g, http::request& request)
+async::task<http::response> login_page(gateway& app, http::request& request)
 {
     login_input t;
     t.next =
         request.query.get("resume") ? saved_return_path(request) : request.query.get("next").value_or("");
     std::optional<request_session> session;
     try {
-        session = co_await authenticate_session(g, session_token_of(request));
+        session = co_await authenticate_session(app, session_token_of(request));
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
@@ -294,13 +296,13 @@ async::task<http::response> login_page(gateway& g, http::request& request)
     const bool lacks_factor = session && challenge_for_page(session->who.auth) != auth_challenge::none;
     if (session && !request.query.get("again") && (!lacks_factor || allows_self_sign_up(t.next))) {
         const reauth_required factor(auth_challenge::second_factor_code, safe_redirect_path(t.next));
-        auto on = lacks_factor ? redirect_to_reauth(g, request, session->who, factor)
+        auto on = lacks_factor ? redirect_to_reauth(app, request, session->who, factor)
                                : http::response::redirect(safe_redirect_path(t.next));
         on.headers.set("Cache-Control", "no-store");
         co_return on;
     }
     const login_feedback nothing;
-    auto page = co_await render_login_page(g, request, 200, nothing, t);
+    auto page = co_await render_login_page(app, request, 200, nothing, t);
     save_lesson_return_path(request, page, t.next);
     co_return page;
 }
@@ -308,89 +310,89 @@ async::task<http::response> login_page(gateway& g, http::request& request)
 // A crash before COMMIT stores neither the session nor the failure. A crash between COMMIT and the response
 // leaves a session whose token nobody knows; it shows in the person's list and expires. The session that it
 // replaced has ended, so the person signs in again. The same holds if the outcome of COMMIT is unknown.
-async::task<http::response> login_form(gateway& g, http::request& request)
+async::task<http::response> login_form(gateway& app, http::request& request)
 {
-    if (!is_sign_in_method_enabled(g, "code"))
-        co_return g.pages.error_page(404, reader_of(request));
+    if (!is_sign_in_method_enabled(app, "code"))
+        co_return app.pages.error_page(404, reader_of(request));
     std::string csrf;
     const auto t = parse_login_form_or_empty(request, csrf);
     login_feedback feedback;
-    if (const auto error_text = login_csrf_error(g, request, login_purpose, csrf); !error_text.empty()) {
-        log_failed_sign_in(g, request, "code", "refused", t.email);
-        feedback.error = translate_for_request(g, request, error_text);
-        co_return co_await render_login_page(g, request, 403, feedback, t);
+    if (const auto error_text = login_csrf_error(app, request, login_purpose, csrf); !error_text.empty()) {
+        log_failed_sign_in(app, request, "code", "refused", t.email);
+        feedback.error = translate_for_request(app, request, error_text);
+        co_return co_await render_login_page(app, request, 403, feedback, t);
     }
     // Input that can't be a code or an address does not count as a guess.
     if (is_malformed_email(t.email) || input::normalize_access_code(t.code).size() != code_digits) {
-        log_failed_sign_in(g, request, "code", "wrong", t.email);
-        feedback.error = is_malformed_email(t.email) ? email_validation_message(g, request, t.email)
-                                                     : translate_for_request(g, request, wrong_code_text);
-        co_return co_await render_login_page(g, request, 422, feedback, t);
+        log_failed_sign_in(app, request, "code", "wrong", t.email);
+        feedback.error = is_malformed_email(t.email) ? email_validation_message(app, request, t.email)
+                                                     : translate_for_request(app, request, wrong_code_text);
+        co_return co_await render_login_page(app, request, 422, feedback, t);
     }
 
     const auto token = generate_token(); // never reuse a token that the browser brought
-    const auto a = make_code_attempt(g, request, t, token);
+    const auto a = make_code_attempt(app, request, t, token);
     try {
-        auto mine = co_await begin_throttled_attempt(g, request, a.keys);
+        auto mine = co_await begin_throttled_attempt(app, request, a.keys);
         access_code_attempt done;
         if (mine.wait) {
             done.result = attempt_outcome::must_wait;
             done.wait = *mine.wait;
         }
         else {
-            done = co_await g.db.transact(
-                [&](db::transaction& tx) { return sign_in_with_access_code(tx, g, request, a); });
+            done = co_await app.db.transact(
+                [&](db::transaction& tx) { return sign_in_with_access_code(tx, app, request, a); });
         }
         if (done.result == attempt_outcome::signed_in) {
             count_sign_in("signed_in");
-            const auto first = co_await landing_path(g, token, t.next);
+            const auto first = co_await landing_path(app, token, t.next);
             auto response = signed_in_response(token, permanent_method_path(first), "code");
-            trust_browser_for_account(g, t.email, done.user_id, "code", response);
+            trust_browser_for_account(app, t.email, done.user_id, "code", response);
             co_return response;
         }
         if (done.result == attempt_outcome::wrong)
             mine.record_failure();
         if (done.result == attempt_outcome::must_wait) {
-            log_failed_sign_in(g, request, "code", "must_wait", t.email);
-            feedback.error = too_many_attempts_message(g, request, done.wait);
-            auto page = co_await render_login_page(g, request, 429, feedback, t);
+            log_failed_sign_in(app, request, "code", "must_wait", t.email);
+            feedback.error = too_many_attempts_message(app, request, done.wait);
+            auto page = co_await render_login_page(app, request, 429, feedback, t);
             co_return with_retry_after(done.wait, std::move(page));
         }
         if (done.result == attempt_outcome::mailed) {
-            log_failed_sign_in(g, request, "code", "half", t.email);
-            feedback.next_step = translate_for_request(g, request, link_emailed_text);
-            co_return co_await render_login_page(g, request, 200, feedback, t);
+            log_failed_sign_in(app, request, "code", "half", t.email);
+            feedback.next_step = translate_for_request(app, request, link_emailed_text);
+            co_return co_await render_login_page(app, request, 200, feedback, t);
         }
         const bool is_correct = done.result == attempt_outcome::code_insufficient;
-        log_failed_sign_in(g, request, "code", is_correct ? "refused" : "wrong", t.email);
+        log_failed_sign_in(app, request, "code", is_correct ? "refused" : "wrong", t.email);
         feedback.error =
-            translate_for_request(g, request, is_correct ? code_insufficient_text : wrong_code_text);
-        co_return co_await render_login_page(g, request, 422, feedback, t);
+            translate_for_request(app, request, is_correct ? code_insufficient_text : wrong_code_text);
+        co_return co_await render_login_page(app, request, 422, feedback, t);
     }
     catch (const base::dependency_down&) {
     }
-    co_return database_unavailable_page(g, request);
+    co_return database_unavailable_page(app, request);
 }
 
 // Here and below: a crash before COMMIT keeps the session; the person gets no response and tries again. After
 // COMMIT the session has ended, whatever cookie the browser still has.
-async::task<http::response> logout_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> logout_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto by = who.as_actor(request);
-    co_await g.db.transact(
+    co_await app.db.transact(
         [&](db::transaction& tx) { return end_session(tx, by, who.user_id, who.session_id); });
     co_return signed_out_response();
 }
 
 // For a session that has already ended, or belongs to somebody else, the response is the same and nothing
 // ends.
-async::task<http::response> end_session_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> end_session_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const auto id = validate_uuid(f.text("session"), "session");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) { return end_session(tx, by, who.user_id, id); });
+    co_await app.db.transact([&](db::transaction& tx) { return end_session(tx, by, who.user_id, id); });
     co_return id == who.session_id ? signed_out_response() : http::response::redirect("/profile");
 }
 

@@ -12,23 +12,23 @@
 namespace coursegate::web_gateway {
 
 // Public.
-async::task<http::response> login_page(gateway& g, http::request& request);
-async::task<http::response> login_form(gateway& g, http::request& request);
+async::task<http::response> login_page(gateway& app, http::request& request);
+async::task<http::response> login_form(gateway& app, http::request& request);
 
 // The sign-in page, with `error` at the form for signing in by email alone.
-async::task<http::response> login_page_with_email_error(gateway& g, const http::request& request, int status,
-    std::string email, std::string next, std::string error);
+async::task<http::response> login_page_with_email_error(gateway& app, const http::request& request,
+    int status, std::string email, std::string next, std::string error);
 // The localized validation error for a recipient address; empty if it is valid.
 std::string email_validation_message(
-    const gateway& g, const http::request& request, const std::string& email);
+    const gateway& app, const http::request& request, const std::string& email);
 
 // For signed-in users.
-async::task<http::response> logout_form(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> end_session_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> logout_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> end_session_form(gateway& app, http::request& request, const visitor& who);
 
 // Returns how long to wait if the limit is reached. Nullopt: the email is queued, if the account exists. Each email
 // counts as a failed attempt, so nobody can flood a mailbox. The same statements run for an unknown email.
-std::optional<std::chrono::seconds> queue_sign_in_link_email(db::transaction& tx, const gateway& g,
+std::optional<std::chrono::seconds> queue_sign_in_link_email(db::transaction& tx, const gateway& app,
     const attempt_keys& keys, const std::string& email, const std::string& token,
     const std::optional<base::uuid>& only = {});
 

@@ -42,13 +42,13 @@ std::string sign_in_link_path(const std::string& token)
     return "/login/link?token=" + token;
 }
 
-stored_response issue_sign_in_link(db::transaction& tx, const gateway& g, const actor& by,
+stored_response issue_sign_in_link(db::transaction& tx, const gateway& app, const actor& by,
     const sign_in_link& link, const std::string& token)
 {
     const auto until = save_sign_in_link(tx, by, link);
     if (!until)
         throw request_error(error_kind::not_found, slug::user_not_found, "User not found.", "user");
-    const auto site = g.urls.site;
+    const auto site = app.urls.site;
     nlohmann::json out;
     out["path"] = sign_in_link_path(token);
     out["url"] = site.empty() ? nlohmann::json() : nlohmann::json(site + sign_in_link_path(token));
@@ -58,14 +58,14 @@ stored_response issue_sign_in_link(db::transaction& tx, const gateway& g, const 
 
 // Anybody with the Telegram account or the bot's token can get a link from the bot, so such a link is marked
 // as weaker than an operator's.
-stored_response issue_bot_sign_in_link(db::transaction& tx, const gateway& g, const actor& by,
+stored_response issue_bot_sign_in_link(db::transaction& tx, const gateway& app, const actor& by,
     const base::uuid& user_id, const std::string& token)
 {
     sign_in_link link;
     link.token_hash = base::sha256(token);
     link.user_id = user_id;
     link.signed_in_by = by.through ? "bot_link" : "staff_link";
-    return issue_sign_in_link(tx, g, by, link, token);
+    return issue_sign_in_link(tx, app, by, link, token);
 }
 
 std::optional<sign_in_link> redeem_sign_in_link(
@@ -91,15 +91,15 @@ std::optional<sign_in_link> redeem_sign_in_link(
 }
 
 // A signed-in user is redirected; nobody is signed in by a used or expired link.
-async::task<http::response> link_expired_page(gateway& g, http::request& request, std::string next)
+async::task<http::response> link_expired_page(gateway& app, http::request& request, std::string next)
 {
-    const auto here = co_await find_visitor(g, request);
+    const auto here = co_await find_visitor(app, request);
     if (here)
         co_return http::response::redirect(
             safe_redirect_path(next.empty() ? pending_resume_path(request) : next));
-    log_failed_sign_in(g, request, "link", "refused");
+    log_failed_sign_in(app, request, "link", "refused");
     co_return render_message_page(
-        g, reader_of(request), 404, heading, link_expired_text, with_next_param("/login", next));
+        app, reader_of(request), 404, heading, link_expired_text, with_next_param("/login", next));
 }
 
 std::string link_return_path(const http::request& request, const std::string& next)
@@ -110,7 +110,7 @@ std::string link_return_path(const http::request& request, const std::string& ne
 
 } // namespace
 
-stored_response issue_recovery_link(db::transaction& tx, const gateway& g, const actor& by,
+stored_response issue_recovery_link(db::transaction& tx, const gateway& app, const actor& by,
     const base::uuid& user_id, const std::string& token)
 {
     sign_in_link link;
@@ -119,30 +119,30 @@ stored_response issue_recovery_link(db::transaction& tx, const gateway& g, const
     link.signed_in_by = "staff_link";
     link.ttl = staff_link_ttl;
     require_sign_in_link_quota(tx, by, user_id);
-    auto out = issue_sign_in_link(tx, g, by, link, token);
-    if (g.passwords.can_send_email())
-        queue_account_email(tx, g.keys, user_id, "restore_access");
+    auto out = issue_sign_in_link(tx, app, by, link, token);
+    if (app.passwords.can_send_email())
+        queue_account_email(tx, app.keys, user_id, "restore_access");
     publish_sign_in_link_issued(tx, by, user_id);
     return out;
 }
 
-async::task<http::response> create_sign_in_link_route(gateway& g, api_call& c)
+async::task<http::response> create_sign_in_link_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     const auto who = body.text("user");
     const auto make =
         body.optional_flag("restore_access").value_or(false) ? issue_recovery_link : issue_bot_sign_in_link;
-    c.by.why = body.optional_reason();
+    call.by.why = body.optional_reason();
     body.reject_unread_fields();
     const auto token = generate_token();
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        return make(tx, g, c.by, require_user_by_id_or_email(tx, who, "user").id, token);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        return make(tx, app, call.by, require_user_by_id_or_email(tx, who, "user").id, token);
     });
 }
 
 // Refuses API keys: a stolen key must not be exchanged for a session.
 async::task<http::response> create_my_sign_in_link_route(
-    gateway& g, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& who)
 {
     body_reader(request).reject_unread_fields();
     if (!who.through)
@@ -150,11 +150,11 @@ async::task<http::response> create_my_sign_in_link_route(
             "This endpoint only accepts service requests on behalf of a user.");
     const auto token = generate_token();
     const auto by = who.as_actor(request);
-    co_return co_await write_idempotently(g, request, by,
-        [&](db::transaction& tx) { return issue_bot_sign_in_link(tx, g, by, who.user_id, token); });
+    co_return co_await write_idempotently(app, request, by,
+        [&](db::transaction& tx) { return issue_bot_sign_in_link(tx, app, by, who.user_id, token); });
 }
 
-async::task<http::response> sign_in_link_page(gateway& g, http::request& request)
+async::task<http::response> sign_in_link_page(gateway& app, http::request& request)
 {
     const auto token = request.query.get("token").value_or("");
     const auto next = request.query.get("next").value_or("");
@@ -163,22 +163,22 @@ async::task<http::response> sign_in_link_page(gateway& g, http::request& request
         const auto hash = base::sha256(token);
         auto body = [&](db::transaction& tx) { return is_sign_in_link_valid(tx, hash); };
         if (is_well_formed_token(token))
-            is_good = co_await g.db.transact(body);
+            is_good = co_await app.db.transact(body);
     }
     catch (const base::dependency_down&) {
-        co_return database_unavailable_page(g, request);
+        co_return database_unavailable_page(app, request);
     }
     if (!is_good)
-        co_return co_await link_expired_page(g, request, next);
+        co_return co_await link_expired_page(app, request, next);
     nlohmann::json data;
     data["token"] = token;
     data["next"] = next.empty() ? next : safe_redirect_path(next);
-    co_return render_login_form(g, request, csrf_purpose, "confirm_sign_in_link", data);
+    co_return render_login_form(app, request, csrf_purpose, "confirm_sign_in_link", data);
 }
 
 // A crash before COMMIT leaves the link unused. After a crash between COMMIT and the response, the same
 // browser sends the form again and gets the session that was started.
-async::task<http::response> sign_in_link_form(gateway& g, http::request& request)
+async::task<http::response> sign_in_link_form(gateway& app, http::request& request)
 {
     std::string token;
     std::string csrf;
@@ -195,53 +195,53 @@ async::task<http::response> sign_in_link_form(gateway& g, http::request& request
     catch (const request_error&) {
         csrf.clear();
     }
-    if (!is_well_formed_token(token) || !login_csrf_error(g, request, csrf_purpose, csrf).empty()) {
-        const auto here = co_await find_visitor(g, request); // the button was pressed twice
+    if (!is_well_formed_token(token) || !login_csrf_error(app, request, csrf_purpose, csrf).empty()) {
+        const auto here = co_await find_visitor(app, request); // the button was pressed twice
         co_return here ? http::response::redirect(safe_redirect_path(next))
-                       : g.pages.error_page(403, reader_of(request));
+                       : app.pages.error_page(403, reader_of(request));
     }
     try {
-        const auto session_token = derive_session_token(g, request, token);
+        const auto session_token = derive_session_token(app, request, token);
         const auto session = prepare_session(request, session_token, "");
         const auto hash = base::sha256(token);
-        const auto used = co_await g.db.transact(
+        const auto used = co_await app.db.transact(
             [&](db::transaction& tx) { return redeem_sign_in_link(tx, request, hash, session); });
         if (used)
             count_sign_in("signed_in");
-        const bool is_in = used || co_await is_session_active(g, session_token);
+        const bool is_in = used || co_await is_session_active(app, session_token);
         const auto method = used ? used->signed_in_by : std::string();
         if (is_in) {
             const auto wanted = link_return_path(request, next);
-            const auto first = co_await landing_path(g, session_token, wanted);
+            const auto first = co_await landing_path(app, session_token, wanted);
             co_return signed_in_response(
                 session_token, method == "staff_link" ? permanent_method_path(first) : first, method);
         }
     }
     catch (const base::dependency_down&) {
-        co_return database_unavailable_page(g, request);
+        co_return database_unavailable_page(app, request);
     }
-    co_return co_await link_expired_page(g, request, next);
+    co_return co_await link_expired_page(app, request, next);
 }
 
 // Nothing in this request binds the browser to the person, so an attacker could send a link that signs the
 // person in as somebody else. Therefore Telegram's proof becomes a one-time link, whose button the person
 // must press.
-async::task<http::response> handle_widget_callback(gateway& g, http::request& request)
+async::task<http::response> handle_widget_callback(gateway& app, http::request& request)
 {
     widget_login login;
     try {
-        login = verify_widget_login(request.query.all(), g.providers.telegram_bot_token, base::now());
+        login = verify_widget_login(request.query.all(), app.providers.telegram_bot_token, base::now());
     }
     catch (const request_error& error) {
-        log_failed_sign_in(g, request, "telegram", "not_verified", {}, error.message());
-        co_return render_message_page(g, reader_of(request), 403, heading, not_from_telegram, "/login");
+        log_failed_sign_in(app, request, "telegram", "not_verified", {}, error.message());
+        co_return render_message_page(app, reader_of(request), 403, heading, not_from_telegram, "/login");
     }
     // This browser gets the same link whenever it brings the same consent, and no other browser gets a link
     // for that consent.
     const auto browser = identify_browser(request);
-    const auto token = base::to_hex(g.keys.hmac("widget_link", browser.id + "/" + login.signature));
+    const auto token = base::to_hex(app.keys.hmac("widget_link", browser.id + "/" + login.signature));
     std::optional<base::uuid> user;
-    const bool made = co_await g.db.transact([&](db::transaction& tx) {
+    const bool made = co_await app.db.transact([&](db::transaction& tx) {
         user = find_user_by_telegram_id(tx, login.telegram_id);
         if (!user)
             return false;
@@ -261,14 +261,14 @@ async::task<http::response> handle_widget_callback(gateway& g, http::request& re
         out.headers.set("Cache-Control", "no-store");
         co_return out;
     }
-    const auto here = co_await find_visitor(g, request);
+    const auto here = co_await find_visitor(app, request);
     if (here)
         co_return http::response::redirect(std::string(default_redirect_path));
-    log_failed_sign_in(g, request, "telegram", user ? "refused" : "unknown",
+    log_failed_sign_in(app, request, "telegram", user ? "refused" : "unknown",
         "telegram/" + std::to_string(login.telegram_id));
     if (user)
-        co_return render_message_page(g, reader_of(request), 403, heading, link_expired_text, "/login");
-    co_return unlinked_telegram_page(g, request, "");
+        co_return render_message_page(app, reader_of(request), 403, heading, link_expired_text, "/login");
+    co_return unlinked_telegram_page(app, request, "");
 }
 
 } // namespace coursegate::web_gateway

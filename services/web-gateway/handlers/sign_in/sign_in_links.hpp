@@ -9,21 +9,21 @@
 namespace coursegate::web_gateway {
 
 // POST /v1/sign-in-links
-async::task<http::response> create_sign_in_link_route(gateway& g, api_call& c);
+async::task<http::response> create_sign_in_link_route(gateway& app, api_call& call);
 // POST /v1/me/sign-in-links: for the person that a daemon acts for
 async::task<http::response> create_my_sign_in_link_route(
-    gateway& g, http::request& request, const visitor& who);
+    gateway& app, http::request& request, const visitor& who);
 
 // A link from staff for a person who has lost every sign-in method (handlers/people/restore_access), valid for a day.
 // The person is notified by email and by the bot.
-stored_response issue_recovery_link(db::transaction& tx, const gateway& g, const actor& by,
+stored_response issue_recovery_link(db::transaction& tx, const gateway& app, const actor& by,
     const base::uuid& user_id, const std::string& token);
 
 // Public. The token is in the query and in the form, not in the path: paths are logged.
-async::task<http::response> sign_in_link_page(gateway& g, http::request& request);
-async::task<http::response> sign_in_link_form(gateway& g, http::request& request);
+async::task<http::response> sign_in_link_page(gateway& app, http::request& request);
+async::task<http::response> sign_in_link_form(gateway& app, http::request& request);
 
 // /login/telegram/callback with the widget's fields. Throws base::dependency_down.
-async::task<http::response> handle_widget_callback(gateway& g, http::request& request);
+async::task<http::response> handle_widget_callback(gateway& app, http::request& request);
 
 } // namespace coursegate::web_gateway

@@ -24,22 +24,22 @@ std::string canonical_method_name(std::string_view signed_in_by)
 }
 
 async::task<http::response> render_sign_out_page(
-    gateway& g, const visitor& who, std::string error, int status = 200)
+    gateway& app, const visitor& who, std::string error, int status = 200)
 {
     std::vector<sign_in_method> methods;
     std::size_t sessions = 0;
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         methods = list_sign_in_methods(tx, who.user_id);
         sessions = list_sessions(tx, who.user_id).size();
     });
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     nlohmann::json data;
     data["held"] = sign_in_method_checkboxes(tr, methods, who.auth.signed_in_by);
     data["error"] = std::move(error);
     data["sessions"] = tr.plural(say("You will be signed out on {n} device, including this one."),
         say("You will be signed out on {n} devices, including this one, and in Telegram."),
         static_cast<std::int64_t>(sessions));
-    co_return g.pages.render("sign_out_everywhere", data, tr.seen_by, status);
+    co_return app.pages.render("sign_out_everywhere", data, tr.seen_by, status);
 }
 
 // Prevents a lock-out: if no other method is kept, it keeps the method that the person has just signed in
@@ -90,25 +90,25 @@ std::set<std::string> parse_kept_methods(form& f)
     return {selected.begin(), selected.end()};
 }
 
-async::task<http::response> sign_out_everywhere_page(gateway& g, http::request&, const visitor& who)
+async::task<http::response> sign_out_everywhere_page(gateway& app, http::request&, const visitor& who)
 {
     require_fresh_sign_in(who);
-    co_return co_await render_sign_out_page(g, who, "");
+    co_return co_await render_sign_out_page(app, who, "");
 }
 
 // A crash before COMMIT changes nothing, and the person tries again. After COMMIT all sessions have ended,
 // whatever cookie the browser still has.
-async::task<http::response> end_all_sessions_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> end_all_sessions_form(gateway& app, http::request& request, const visitor& who)
 {
     require_fresh_sign_in(who);
     auto f = submitted_form(request);
     const auto params = parse_kept_methods(f);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const bool done = co_await g.db.transact([&](db::transaction& tx) {
+    const bool done = co_await app.db.transact([&](db::transaction& tx) {
         auto kept = params;
         const bool mails =
-            g.passwords.can_send_email() && find_email_recipient(tx, who.email, who.user_id).can_sign_in;
+            app.passwords.can_send_email() && find_email_recipient(tx, who.email, who.user_id).can_sign_in;
         if (!ensure_one_method_kept(list_sign_in_methods(tx, who.user_id), kept, who, mails))
             return false;
         remove_methods_except(tx, by, who.user_id, kept);
@@ -116,9 +116,9 @@ async::task<http::response> end_all_sessions_form(gateway& g, http::request& req
         return true;
     });
     if (!done) {
-        auto why = g.pages.text(
+        auto why = app.pages.text(
             who.language, say("Keep at least one sign-in method so you can still access your account."));
-        co_return co_await render_sign_out_page(g, who, std::move(why), 422);
+        co_return co_await render_sign_out_page(app, who, std::move(why), 422);
     }
     co_return signed_out_response();
 }

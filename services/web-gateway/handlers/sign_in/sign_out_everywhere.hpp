@@ -25,7 +25,8 @@ nlohmann::json sign_in_method_checkboxes(
 std::set<std::string> parse_kept_methods(form& f);
 
 // /profile/sessions/end-all: signing out everywhere.
-async::task<http::response> sign_out_everywhere_page(gateway& g, http::request& request, const visitor& who);
-async::task<http::response> end_all_sessions_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> sign_out_everywhere_page(
+    gateway& app, http::request& request, const visitor& who);
+async::task<http::response> end_all_sessions_form(gateway& app, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

@@ -37,7 +37,7 @@ std::optional<std::string> read_stepik_cookie(const http::request& request)
 
 // A crash before COMMIT stores nothing, and the person presses the button again. After a crash between COMMIT and the
 // response, the account exists, and the next attempt signs in to it.
-async::task<http::response> complete_stepik_sign_in(gateway& g, http::request& request, stepik_account who,
+async::task<http::response> complete_stepik_sign_in(gateway& app, http::request& request, stepik_account who,
     std::string next, bool creates_new_account, bool is_new)
 {
     const auto token = generate_token(); // never reuse a token that the browser brought
@@ -45,15 +45,15 @@ async::task<http::response> complete_stepik_sign_in(gateway& g, http::request& r
     const auto cookie = generate_token();
     stepik_sign_up_options n;
     n.language = reader_of(request).language;
-    n.mail_domain = boomstream::placeholder_email_domain(g.urls.site);
+    n.mail_domain = boomstream::placeholder_email_domain(app.urls.site);
     n.creates_new_account = creates_new_account;
     n.needs_no_course = creates_new_account || allows_self_sign_up(next);
     n.confirm_first = !is_new && is_returning_browser(request);
-    const auto how = co_await g.db.transact([&](db::transaction& tx) {
+    const auto how = co_await app.db.transact([&](db::transaction& tx) {
         visitor signing;
         actor by = signing.as_actor(request);
         by.who = "sign-in/stepik";
-        const auto arrived = find_or_create_by_stepik(tx, g.keys, by, who, n);
+        const auto arrived = find_or_create_by_stepik(tx, app.keys, by, who, n);
         if (arrived.status == stepik_match_status::has_account ||
             arrived.status == stepik_match_status::not_enrolled)
             save_stepik_proof(tx, base::sha256(cookie), {who, next});
@@ -66,16 +66,16 @@ async::task<http::response> complete_stepik_sign_in(gateway& g, http::request& r
         return arrived.status;
     });
     if (how == stepik_match_status::would_be_new)
-        co_return existing_account_prompt(g, request, identity_provider::stepik, next);
+        co_return existing_account_prompt(app, request, identity_provider::stepik, next);
     if (how == stepik_match_status::can_sign_in) {
         count_sign_in("signed_in");
-        const auto first = co_await landing_path(g, token, next);
+        const auto first = co_await landing_path(app, token, next);
         co_return signed_in_response(token, first, "stepik");
     }
     if (how == stepik_match_status::not_enrolled && !who.unchecked_courses.empty())
         co_return sign_in_error_page(
-            g, request, 502, provider_down_text, title_of(identity_provider::stepik), next);
-    log_failed_sign_in(g, request, "stepik", "unknown", "stepik/" + std::to_string(who.id));
+            app, request, 502, provider_down_text, title_of(identity_provider::stepik), next);
+    log_failed_sign_in(app, request, "stepik", "unknown", "stepik/" + std::to_string(who.id));
     auto out = http::response::redirect(with_next_param("/login", next));
     out.headers.add("Set-Cookie", format_set_cookie(stepik_cookie, cookie, stepik_proof_ttl));
     out.headers.set("Cache-Control", "no-store");
@@ -85,11 +85,11 @@ async::task<http::response> complete_stepik_sign_in(gateway& g, http::request& r
 } // namespace
 
 async::task<http::response> handle_stepik_sign_in(
-    gateway& g, http::request& request, stepik_visitor v, std::string next, bool is_new)
+    gateway& app, http::request& request, stepik_visitor v, std::string next, bool is_new)
 {
     bool is_known = false;
     std::vector<std::int64_t> courses;
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         is_known = is_verified_stepik_account(tx, v.who.id);
         if (is_known) {
             courses = courses_using_student_tokens(tx); // sweeps find the enrollments in all others
@@ -101,12 +101,12 @@ async::task<http::response> handle_stepik_sign_in(
     });
     auto who = v.who;
     if (!is_known || !courses.empty())
-        who = co_await g.user_limits.yield_share_during(
-            request, g.providers.stepik->load_account_details(std::move(v), std::move(courses)));
-    co_return co_await complete_stepik_sign_in(g, request, std::move(who), std::move(next), false, is_new);
+        who = co_await app.user_limits.yield_share_during(
+            request, app.providers.stepik->load_account_details(std::move(v), std::move(courses)));
+    co_return co_await complete_stepik_sign_in(app, request, std::move(who), std::move(next), false, is_new);
 }
 
-async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& g, const http::request& request)
+async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& app, const http::request& request)
 {
     const auto hash = read_stepik_cookie(request);
     if (!hash)
@@ -116,7 +116,7 @@ async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& g, const http::
     bool may_begin = false;
     std::map<identity_provider, std::string> methods;
     try {
-        co_await g.db.transact([&](db::transaction& tx) {
+        co_await app.db.transact([&](db::transaction& tx) {
             proof = find_stepik_proof(tx, *hash);
             if (!proof)
                 return;
@@ -137,20 +137,20 @@ async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& g, const http::
         out["has_account"]["email"] = now.email;
         out["has_account"]["may_begin"] = may_begin; // only if a course here lists the person
         out["has_account"]["has_other_stepik"] = methods.erase(identity_provider::stepik) > 0;
-        for (const auto provider : enabled_providers(g))
+        for (const auto provider : enabled_providers(app))
             if (methods.contains(provider)) {
                 out["has_account"]["method"] = title_of(provider);
                 out["has_account"]["method_url"] = provider_sign_in_path(provider, proof->next);
             }
     }
     else {
-        out["not_listed"]["site"] = g.providers.stepik_site;
+        out["not_listed"]["site"] = app.providers.stepik_site;
         out["not_listed"]["has_shop"] = !slices::find_page_by_role(slices::page_role::shop).path.empty();
     }
     co_return out;
 }
 
-async::task<http::response> create_stepik_account_form(gateway& g, http::request& request)
+async::task<http::response> create_stepik_account_form(gateway& app, http::request& request)
 {
     std::string csrf;
     bool wants_to_buy = false;
@@ -166,21 +166,21 @@ async::task<http::response> create_stepik_account_form(gateway& g, http::request
         csrf.clear();
     }
     const auto hash = read_stepik_cookie(request);
-    if (!login_csrf_error(g, request, login_purpose, csrf).empty() || !hash)
+    if (!login_csrf_error(app, request, login_purpose, csrf).empty() || !hash)
         co_return http::response::redirect(with_next_param("/login", saved_return_path(request)));
     try {
         auto proof =
-            co_await g.db.transact([&](db::transaction& tx) { return find_stepik_proof(tx, *hash); });
+            co_await app.db.transact([&](db::transaction& tx) { return find_stepik_proof(tx, *hash); });
         if (!proof) // too old: the button leads to Stepik again
             co_return http::response::redirect(with_next_param("/login", saved_return_path(request)));
         if (wants_to_buy)
             proof->next = slices::find_page_by_role(slices::page_role::shop).path;
         co_return co_await complete_stepik_sign_in(
-            g, request, std::move(proof->who), std::move(proof->next), true, true);
+            app, request, std::move(proof->who), std::move(proof->next), true, true);
     }
     catch (const base::dependency_down&) {
     }
-    co_return database_unavailable_page(g, request);
+    co_return database_unavailable_page(app, request);
 }
 
 } // namespace coursegate::web_gateway

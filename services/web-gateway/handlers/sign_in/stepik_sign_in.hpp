@@ -17,14 +17,14 @@ namespace coursegate::web_gateway {
 // Handles a person who has just given consent at Stepik and wants to go to `next`. `is_new`: the person has answered
 // "Already have an account?" with no.
 async::task<http::response> handle_stepik_sign_in(
-    gateway& g, http::request& request, stepik_visitor v, std::string next, bool is_new);
+    gateway& app, http::request& request, stepik_visitor v, std::string next, bool is_new);
 
 // What the sign-in page tells the person whom Stepik has verified in this browser: {"who", "has_account" {"email",
 // "may_begin", "way", "method_url"}, "not_listed" {"site"}}. Null: there is no such person.
-async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& g, const http::request& request);
+async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& app, const http::request& request);
 
 // Public, POST /login/stepik/account: creates a new account if the existing one is not the person's, or the person
 // can't sign in to it.
-async::task<http::response> create_stepik_account_form(gateway& g, http::request& request);
+async::task<http::response> create_stepik_account_form(gateway& app, http::request& request);
 
 } // namespace coursegate::web_gateway

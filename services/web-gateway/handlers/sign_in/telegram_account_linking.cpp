@@ -94,9 +94,9 @@ link_credentials parse_link_credentials(body_reader& body)
     return out;
 }
 
-std::string code_hmac(const gateway& g, std::int64_t telegram_id, const std::string& code)
+std::string code_hmac(const gateway& app, std::int64_t telegram_id, const std::string& code)
 {
-    return g.keys.hmac(
+    return app.keys.hmac(
         "telegram_code", std::to_string(telegram_id) + "/" + input::strip_digit_separators(code));
 }
 
@@ -126,20 +126,21 @@ stored_response already_linked_or_error(
 }
 
 // The audit log names the person as the actor: the person has just verified both sides.
-actor account_owner_actor(const api_call& c, const base::uuid& user_id)
+actor account_owner_actor(const api_call& call, const base::uuid& user_id)
 {
-    actor by = c.by;
-    if (!c.daemon.empty()) {
+    actor by = call.by;
+    if (!call.daemon.empty()) {
         by.who = audit_user_name(user_id);
-        by.through = c.daemon;
+        by.through = call.daemon;
     }
     return by;
 }
 
-stored_response link_telegram_account(db::transaction& tx, const api_call& c, const base::uuid& user_id,
+stored_response link_telegram_account(db::transaction& tx, const api_call& call, const base::uuid& user_id,
     const telegram_account& telegram, const ownership_proof& how)
 {
-    const auto done = link_identity(tx, account_owner_actor(c, user_id), user_id, identity_of(telegram), how);
+    const auto done =
+        link_identity(tx, account_owner_actor(call, user_id), user_id, identity_of(telegram), how);
     if (done == link_result::linked_to_other_user)
         throw request_error(error_kind::conflict, slug::duplicate,
             "This Telegram account is linked to another user.", "telegram_id");
@@ -149,7 +150,7 @@ stored_response link_telegram_account(db::transaction& tx, const api_call& c, co
     // No sweep may have listed a new student yet, and the bot's greeting would say that they are not enrolled.
     if (const auto view = courses::read_student_snapshot(tx, user_id);
         view.courses.empty() && view.student.unchecked_courses.empty())
-        look_for_new_courses(tx, account_owner_actor(c, user_id), view);
+        look_for_new_courses(tx, account_owner_actor(call, user_id), view);
     return json_response(200, link_result_json(tx, user_id, done == link_result::linked));
 }
 
@@ -175,8 +176,9 @@ stored_response committed_error(
 }
 
 // Both accounts are proved here: one by the browser's fresh sign-in, and the other by Telegram.
-stored_response link_by_return_link(db::transaction& tx, const api_call& c, const telegram_account& telegram,
-    const std::string& token_hash, const opened_invitation& link, bool is_confirmed)
+stored_response link_by_return_link(db::transaction& tx, const api_call& call,
+    const telegram_account& telegram, const std::string& token_hash, const opened_invitation& link,
+    bool is_confirmed)
 {
     if (link.telegram_id != telegram.id) {
         consume_telegram_invitation(tx, token_hash);
@@ -191,11 +193,11 @@ stored_response link_by_return_link(db::transaction& tx, const api_call& c, cons
 
     consume_telegram_invitation(tx, token_hash);
     if (merges) {
-        auto by = account_owner_actor(c, link.user_id);
+        auto by = account_owner_actor(call, link.user_id);
         by.why = say("The owner has signed in to both accounts.");
         merge_accounts(tx, by, link.user_id, *own, merge_authority::telegram);
     }
-    link_telegram_account(tx, c, link.user_id, telegram, {.session_id = link.session_id});
+    link_telegram_account(tx, call, link.user_id, telegram, {.session_id = link.session_id});
     adopt_chat_language(tx, link.user_id, telegram);
     auto out = link_result_json(tx, link.user_id, true);
     if (link.lesson_id)
@@ -203,7 +205,7 @@ stored_response link_by_return_link(db::transaction& tx, const api_call& c, cons
     return json_response(200, out);
 }
 
-stored_response link_by_token(db::transaction& tx, const api_call& c, const telegram_account& telegram,
+stored_response link_by_token(db::transaction& tx, const api_call& call, const telegram_account& telegram,
     const std::string& token_hash, const link_credentials& given)
 {
     const auto opened = find_telegram_invitation(tx, token_hash);
@@ -213,7 +215,7 @@ stored_response link_by_token(db::transaction& tx, const api_call& c, const tele
         return already_linked_or_error(
             tx, telegram, "token", "This link has already been used or has expired.");
     if (opened->telegram_id)
-        return link_by_return_link(tx, c, telegram, token_hash, *opened, given.question.has_value());
+        return link_by_return_link(tx, call, telegram, token_hash, *opened, given.question.has_value());
     // Anybody may have sent this link, so it merges nothing: a Telegram account that is linked stays where it is.
     if (given.needs_confirmation && !given.question && !find_permanent_telegram_user(tx, telegram.id))
         return request_link_confirmation(tx, telegram, {token_hash, {opened->user_id}});
@@ -221,27 +223,28 @@ stored_response link_by_token(db::transaction& tx, const api_call& c, const tele
     ownership_proof how;
     how.issued_by = opened->issued_by;
     how.is_by_own_link = !opened->issued_by;
-    return link_telegram_account(tx, c, opened->user_id, telegram, how);
+    return link_telegram_account(tx, call, opened->user_id, telegram, how);
 }
 
 // As on the site, a verified address that has no account gets one.
-stored_response link_by_email(db::transaction& tx, const gateway& g, const api_call& c,
+stored_response link_by_email(db::transaction& tx, const gateway& app, const api_call& call,
     const telegram_account& telegram, const std::string& email, const std::string& language)
 {
     const auto found = match_account_by_email(tx, email);
-    const bool signs_up = found.status == email_match_status::is_new && is_sign_in_method_enabled(g, "email");
+    const bool signs_up =
+        found.status == email_match_status::is_new && is_sign_in_method_enabled(app, "email");
     if (!signs_up && found.status != email_match_status::can_sign_in)
         throw request_error(
             error_kind::conflict, slug::forbidden, "This email address cannot be used to sign in.", "code");
     const auto user_id =
-        signs_up ? find_or_create_by_email(tx, g.keys, c.by, email, found, language) : found.user_id;
+        signs_up ? find_or_create_by_email(tx, app.keys, call.by, email, found, language) : found.user_id;
     adopt_chat_language(tx, user_id, telegram);
-    return link_telegram_account(tx, c, user_id, telegram, {.emails = {email}});
+    return link_telegram_account(tx, call, user_id, telegram, {.emails = {email}});
 }
 
 // The user claims all of `accounts` that are still unclaimed. They are merged into the account linked to this Telegram
 // account, or else into the first of them.
-stored_response link_by_phone(db::transaction& tx, const api_call& c, const telegram_account& telegram,
+stored_response link_by_phone(db::transaction& tx, const api_call& call, const telegram_account& telegram,
     std::vector<base::uuid> accounts, bool asks)
 {
     const auto own = find_permanent_telegram_user(tx, telegram.id);
@@ -253,31 +256,31 @@ stored_response link_by_phone(db::transaction& tx, const api_call& c, const tele
     const auto target = own.value_or(accounts.front());
     for (const auto& id : accounts)
         if (id != target)
-            merge_unclaimed_account(tx, account_owner_actor(c, target), target, id);
-    link_telegram_account(tx, c, target, telegram, {});
+            merge_unclaimed_account(tx, account_owner_actor(call, target), target, id);
+    link_telegram_account(tx, call, target, telegram, {});
     adopt_chat_language(tx, target, telegram);
     return json_response(200, link_result_json(tx, target, true));
 }
 
-stored_response link_by_credentials(db::transaction& tx, const gateway& g, const api_call& c,
+stored_response link_by_credentials(db::transaction& tx, const gateway& app, const api_call& call,
     const link_credentials& p, const telegram_account& telegram)
 {
     if (p.token)
-        return link_by_token(tx, c, telegram, base::sha256(*p.token), p);
+        return link_by_token(tx, call, telegram, base::sha256(*p.token), p);
     if (p.phone)
         return link_by_phone(
-            tx, c, telegram, unclaimed_accounts_by_phone(tx, *p.phone), p.needs_confirmation);
+            tx, call, telegram, unclaimed_accounts_by_phone(tx, *p.phone), p.needs_confirmation);
     if (p.question) {
         const auto asked = consume_link_confirmation(tx, telegram.id, *p.question);
         if (!asked)
             return already_linked_or_error(tx, telegram, "question",
                 "This confirmation request has already been answered or has expired.");
-        return asked->token_hash ? link_by_token(tx, c, telegram, *asked->token_hash, p)
-                                 : link_by_phone(tx, c, telegram, asked->user_ids, false);
+        return asked->token_hash ? link_by_token(tx, call, telegram, *asked->token_hash, p)
+                                 : link_by_phone(tx, call, telegram, asked->user_ids, false);
     }
-    const auto tried = verify_telegram_code(tx, telegram.id, code_hmac(g, telegram.id, *p.code));
+    const auto tried = verify_telegram_code(tx, telegram.id, code_hmac(app, telegram.id, *p.code));
     if (tried.email)
-        return link_by_email(tx, g, c, telegram, *tried.email, telegram.language.value_or("en"));
+        return link_by_email(tx, app, call, telegram, *tried.email, telegram.language.value_or("en"));
     if (!tried.is_pending)
         return already_linked_or_error(tx, telegram, "code",
             "No active verification code for this account: it expired or had too many failed attempts.");
@@ -292,20 +295,21 @@ struct email_limit_keys
     attempt_keys requester;
 };
 
-email_limit_keys make_email_limit_keys(const gateway& g, const std::string& entered, std::int64_t telegram_id)
+email_limit_keys make_email_limit_keys(
+    const gateway& app, const std::string& entered, std::int64_t telegram_id)
 {
     email_limit_keys out;
-    out.mailbox.account = g.keys.hmac("telegram_email_to", email_limit_key(entered));
-    out.requester.account = g.keys.hmac("telegram_email_by", std::to_string(telegram_id));
+    out.mailbox.account = app.keys.hmac("telegram_email_to", email_limit_key(entered));
+    out.requester.account = app.keys.hmac("telegram_email_by", std::to_string(telegram_id));
     out.mailbox.source = base::to_hex(out.requester.account);
     return out;
 }
 
 // Runs the same statements whether or not a user has the email.
-stored_response send_verification_email(db::transaction& tx, const gateway& g, std::int64_t telegram_id,
+stored_response send_verification_email(db::transaction& tx, const gateway& app, std::int64_t telegram_id,
     const std::string& email, const std::string& language, std::optional<std::chrono::seconds>& wait)
 {
-    const auto limits = make_email_limit_keys(g, email, telegram_id);
+    const auto limits = make_email_limit_keys(app, email, telegram_id);
     const auto to = load_sign_in_state(tx, limits.mailbox, "");
     const auto by = load_sign_in_state(tx, limits.requester, "");
     wait = std::max(lockout_remaining(to.failures, to.now), lockout_remaining(by.failures, by.now));
@@ -319,9 +323,9 @@ stored_response send_verification_email(db::transaction& tx, const gateway& g, s
     const auto code = base::random_digits(link_code_digits);
     const auto reader = find_email_recipient(tx, email);
     const auto until =
-        save_telegram_code(tx, telegram_id, reader.user_id, email, code_hmac(g, telegram_id, code));
+        save_telegram_code(tx, telegram_id, reader.user_id, email, code_hmac(app, telegram_id, code));
     queue_sign_in_email(
-        tx, g.keys, email, language, base::secret(code), limits.mailbox.source, until, "telegram_code");
+        tx, app.keys, email, language, base::secret(code), limits.mailbox.source, until, "telegram_code");
     return json_response(202, {{"expires_at", base::to_iso8601(until)}});
 }
 
@@ -333,34 +337,34 @@ std::string generate_bot_link_token()
     return base::to_hex(base::random_bytes(16));
 }
 
-std::string bot_deep_link(const gateway& g, const std::string& token)
+std::string bot_deep_link(const gateway& app, const std::string& token)
 {
-    return g.urls.bot_link() + "?start=link_" + token;
+    return app.urls.bot_link() + "?start=link_" + token;
 }
 
-bool has_bot(const gateway& g)
+bool has_bot(const gateway& app)
 {
-    return !g.urls.telegram_bot.empty();
+    return !app.urls.telegram_bot.empty();
 }
 
 // Here and below: one transaction uses up the proof and links the account. A crash before COMMIT changes
 // neither. After COMMIT, a retry finds the response under its Idempotency-Key.
-async::task<http::response> link_telegram_route(gateway& g, api_call& c)
+async::task<http::response> link_telegram_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     const auto telegram = parse_telegram_account(body);
     const auto p = parse_link_credentials(body);
     body.reject_unread_fields();
-    auto work = [&](db::transaction& tx) { return link_by_credentials(tx, g, c, p, telegram); };
+    auto work = [&](db::transaction& tx) { return link_by_credentials(tx, app, call, p, telegram); };
     const auto failed = [&] {
-        log_failed_sign_in(g, c.request,
+        log_failed_sign_in(app, call.request,
             p.code    ? "telegram_code"
             : p.phone ? "phone"
                       : "telegram_link",
             "wrong", "telegram/" + std::to_string(telegram.id));
     };
     try {
-        auto out = co_await write_idempotently(g, c, work);
+        auto out = co_await write_idempotently(app, call, work);
         if (out.status >= 400)
             failed();
         co_return out;
@@ -371,44 +375,44 @@ async::task<http::response> link_telegram_route(gateway& g, api_call& c)
     }
 }
 
-async::task<http::response> email_telegram_code_route(gateway& g, api_call& c)
+async::task<http::response> email_telegram_code_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     const auto telegram_id = validate_id(body.integer("telegram_id"), "telegram_id");
     const auto email = validate_email(body.text("email"), "email");
     const auto language = validate_locale(body.text("language"), "language");
     body.reject_unread_fields();
-    if (!g.passwords.can_send_email())
+    if (!app.passwords.can_send_email())
         throw request_error(error_kind::not_found, slug::not_found, "Email is not configured. Set SMTP_URL.");
     std::optional<std::chrono::seconds> wait;
-    auto out = co_await write_idempotently(g, c, [&](db::transaction& tx) {
-        return send_verification_email(tx, g, telegram_id, email, language, wait);
+    auto out = co_await write_idempotently(app, call, [&](db::transaction& tx) {
+        return send_verification_email(tx, app, telegram_id, email, language, wait);
     });
     if (out.status == 429 && wait)
         out.headers.set("Retry-After", std::to_string(wait->count()));
     co_return out;
 }
 
-async::task<http::response> create_telegram_page_route(gateway& g, api_call& c)
+async::task<http::response> create_telegram_page_route(gateway& app, api_call& call)
 {
-    body_reader body(c.request);
+    body_reader body(call.request);
     const auto telegram_id = validate_id(body.integer("telegram_id"), "telegram_id");
     const auto bot = validate_line(
-        body.optional_text("bot").value_or(g.urls.telegram_bot.get()), "bot", max_username_length);
+        body.optional_text("bot").value_or(app.urls.telegram_bot.get()), "bot", max_username_length);
     auto lesson_id = body.optional_integer("lesson_id");
     if (lesson_id)
         lesson_id = validate_id(*lesson_id, "lesson_id");
     body.reject_unread_fields();
 
-    const auto path = connect_telegram_path(g, telegram_id, bot, lesson_id);
-    const auto by_stepik = stepik_sign_in_url(g, path);
-    co_return co_await write_idempotently(g, c, [&](db::transaction& tx) {
+    const auto path = connect_telegram_path(app, telegram_id, bot, lesson_id);
+    const auto by_stepik = stepik_sign_in_url(app, path);
+    co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         nlohmann::json out;
         out["path"] = path;
-        out["url"] = g.urls.site.empty() ? nlohmann::json() : nlohmann::json(g.urls.site + path);
+        out["url"] = app.urls.site.empty() ? nlohmann::json() : nlohmann::json(app.urls.site + path);
         if (!by_stepik.empty())
             out["stepik_url"] = by_stepik;
-        out["can_link_by_email"] = g.passwords.can_send_email();
+        out["can_link_by_email"] = app.passwords.can_send_email();
         out["can_link_by_phone"] = any_user_has_phone(tx);
         out["has_return_link"] = has_return_link(tx, telegram_id);
         return json_response(201, out);
@@ -417,13 +421,13 @@ async::task<http::response> create_telegram_page_route(gateway& g, api_call& c)
 
 // A crash before COMMIT leaves no link, and a crash after COMMIT a link that nobody has seen. Either way the
 // person presses again.
-async::task<http::response> create_bot_link_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> create_bot_link_form(gateway& app, http::request& request, const visitor& who)
 {
     const bool opens_at_once = request.query.get("open").has_value();
-    if (!has_bot(g) && opens_at_once) // that page has the other ways to link Telegram
+    if (!has_bot(app) && opens_at_once) // that page has the other ways to link Telegram
         co_return http::response::redirect(identities_path);
-    if (!has_bot(g))
-        co_return g.pages.error_page(404, reader_of(who));
+    if (!has_bot(app))
+        co_return app.pages.error_page(404, reader_of(who));
     require_fresh_sign_in(who);
     const auto token = generate_bot_link_token();
     const auto by = who.as_actor(request);
@@ -431,15 +435,15 @@ async::task<http::response> create_bot_link_form(gateway& g, http::request& requ
     link.user_id = who.user_id;
     link.token_hash = base::sha256(token);
     link.ttl = own_link_ttl;
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         link.issued_by = find_session_issuer(tx, who.session_id);
         invite_to_telegram(tx, by, link);
     });
     nlohmann::json data;
-    data["link"] = bot_deep_link(g, token);
-    data["bot"] = g.urls.telegram_bot.get();
+    data["link"] = bot_deep_link(app, token);
+    data["bot"] = app.urls.telegram_bot.get();
     data["opens_at_once"] = opens_at_once;
-    co_return g.pages.render("telegram_link", data, reader_of(who));
+    co_return app.pages.render("telegram_link", data, reader_of(who));
 }
 
 } // namespace coursegate::web_gateway

@@ -32,11 +32,11 @@ void require_auth_for_bot_unlock(const visitor& who)
 }
 
 http::response render_challenge_page(
-    const gateway& g, const visitor& who, std::string error, int status = 200)
+    const gateway& app, const visitor& who, std::string error, int status = 200)
 {
     nlohmann::json data;
     data["error"] = std::move(error);
-    return g.pages.render("two_factor_challenge", data, reader_of(who), status);
+    return app.pages.render("two_factor_challenge", data, reader_of(who), status);
 }
 
 struct second_factor_attempt
@@ -46,7 +46,7 @@ struct second_factor_attempt
     std::optional<std::chrono::seconds> wait{};
 };
 
-bool verify_second_factor(db::transaction& tx, const gateway& g, const visitor& who, const actor& by,
+bool verify_second_factor(db::transaction& tx, const gateway& app, const visitor& who, const actor& by,
     const std::optional<second_factor>& factor, const std::string& entered)
 {
     if (!factor || !factor->since)
@@ -54,7 +54,7 @@ bool verify_second_factor(db::transaction& tx, const gateway& g, const visitor& 
     if (const auto step =
             verify_totp_code(factor->secret, input::strip_digit_separators(entered), base::now()))
         return consume_totp_step(tx, who.user_id, *step);
-    if (!consume_recovery_code(tx, by, who.user_id, recovery_code_hmac(g, who.user_id, entered)))
+    if (!consume_recovery_code(tx, by, who.user_id, recovery_code_hmac(app, who.user_id, entered)))
         return false;
     queue_security_alert(tx, who.user_id, security_change::changed, say("Recovery code used"));
     return true;
@@ -62,7 +62,7 @@ bool verify_second_factor(db::transaction& tx, const gateway& g, const visitor& 
 
 // A lock serialises the attempts, so a hundred at once count like a hundred in a row. A caller who gets here has
 // passed the first factor, so the last allowed failure notifies the owner.
-second_factor_attempt attempt_second_factor(db::transaction& tx, const gateway& g, const visitor& who,
+second_factor_attempt attempt_second_factor(db::transaction& tx, const gateway& app, const visitor& who,
     const actor& by, const attempt_keys& keys, const std::string& entered)
 {
     second_factor_attempt out;
@@ -73,11 +73,11 @@ second_factor_attempt attempt_second_factor(db::transaction& tx, const gateway& 
     out.wait = lockout_remaining(s.failures, s.now);
     if (out.wait)
         return out;
-    const auto factor = load_second_factor(tx, g.keys, who.user_id);
+    const auto factor = load_second_factor(tx, app.keys, who.user_id);
     out.is_secret_lost = factor && factor->secret.empty();
     if (out.is_secret_lost) // anybody could compute the codes of an empty secret
         return out;
-    out.is_valid = verify_second_factor(tx, g, who, by, factor, entered);
+    out.is_valid = verify_second_factor(tx, app, who, by, factor, entered);
     if (out.is_valid)
         record_second_factor_passed(tx, who.session_id);
     else
@@ -90,60 +90,61 @@ second_factor_attempt attempt_second_factor(db::transaction& tx, const gateway& 
 
 } // namespace
 
-async::task<http::response> two_factor_challenge_page(gateway& g, http::request&, const visitor& who)
+async::task<http::response> two_factor_challenge_page(gateway& app, http::request&, const visitor& who)
 {
     if (!who.auth.has_factor)
         co_return http::response::redirect(resume_path);
-    co_return render_challenge_page(g, who, "");
+    co_return render_challenge_page(app, who, "");
 }
 
 // A crash before COMMIT changes nothing. After a crash between COMMIT and the response, the wanted page
 // opens, because the session has recorded the factor.
-async::task<http::response> two_factor_challenge_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> two_factor_challenge_form(
+    gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const auto entered = f.text("code");
     f.reject_unread_fields();
-    const auto keys = attempt_keys_of(g, request, base::to_string(who.user_id), "second_factor");
+    const auto keys = attempt_keys_of(app, request, base::to_string(who.user_id), "second_factor");
     const auto by = who.as_actor(request);
-    const auto done = co_await g.db.transact(
-        [&](db::transaction& tx) { return attempt_second_factor(tx, g, who, by, keys, entered); });
+    const auto done = co_await app.db.transact(
+        [&](db::transaction& tx) { return attempt_second_factor(tx, app, who, by, keys, entered); });
     if (done.is_valid)
         co_return http::response::redirect(resume_path);
     if (done.is_secret_lost)
-        co_return render_challenge_page(g, who,
-            g.pages.text(who.language,
+        co_return render_challenge_page(app, who,
+            app.pages.text(who.language,
                 say("The site can no longer check your codes. Ask the site administrator to reset your two-factor authentication.")),
             422);
-    log_failed_sign_in(g, request, "second_factor", done.wait ? "must_wait" : "wrong", who.email);
+    log_failed_sign_in(app, request, "second_factor", done.wait ? "must_wait" : "wrong", who.email);
     if (done.wait)
         co_return with_retry_after(*done.wait,
-            render_challenge_page(g, who, too_many_attempts_message(g, request, *done.wait), 429));
-    co_return render_challenge_page(g, who,
-        g.pages.text(
+            render_challenge_page(app, who, too_many_attempts_message(app, request, *done.wait), 429));
+    co_return render_challenge_page(app, who,
+        app.pages.text(
             who.language, say("This code is incorrect or has already been used. Wait for a new code in your "
                               "authenticator app.")),
         422);
 }
 
-async::task<http::response> unlock_bot_commands_page(gateway& g, http::request&, const visitor& who)
+async::task<http::response> unlock_bot_commands_page(gateway& app, http::request&, const visitor& who)
 {
     require_auth_for_bot_unlock(who);
-    co_return g.pages.render("bot_staff_commands", nlohmann::json::object(), reader_of(who));
+    co_return app.pages.render("bot_staff_commands", nlohmann::json::object(), reader_of(who));
 }
 
 // A crash before COMMIT leaves the commands locked; sending the form again unlocks them.
-async::task<http::response> unlock_bot_commands_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> unlock_bot_commands_form(gateway& app, http::request& request, const visitor& who)
 {
     require_auth_for_bot_unlock(who);
     auto f = submitted_form(request);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) { unlock_bot_staff_commands(tx, by, who.user_id); });
+    co_await app.db.transact([&](db::transaction& tx) { unlock_bot_staff_commands(tx, by, who.user_id); });
     nlohmann::json data;
     data["done"] = true;
-    data["bot"] = g.urls.telegram_bot.empty() ? std::string() : g.urls.bot_link();
-    co_return g.pages.render("bot_staff_commands", data, reader_of(who));
+    data["bot"] = app.urls.telegram_bot.empty() ? std::string() : app.urls.bot_link();
+    co_return app.pages.render("bot_staff_commands", data, reader_of(who));
 }
 
 } // namespace coursegate::web_gateway

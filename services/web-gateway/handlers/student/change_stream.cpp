@@ -74,12 +74,12 @@ async::task<void> run_change_stream(
 
 } // namespace
 
-async::task<http::response> change_stream(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> change_stream(gateway& app, http::request& request, const visitor& who)
 {
     query_reader query(request);
     const auto age = std::min(query.id("age").value_or(0), max_page_age);
     query.reject_unread_fields();
-    auto& all = g.students.live;
+    auto& all = app.students.live;
     const auto me = co_await all.subscribe(who.user_id, who.session_id, age);
 
     auto out = sse_response();

@@ -50,9 +50,9 @@ nlohmann::json next_step_links(
     return out;
 }
 
-nlohmann::json completion_json(const gateway& g, const visitor& who, const finished_course& found)
+nlohmann::json completion_json(const gateway& app, const visitor& who, const finished_course& found)
 {
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     const auto all = make_dashboard_view(tr, found.view, {});
     const auto& view = *std::ranges::find(all.courses, found.course_id, &course_view::course_id);
     nlohmann::json out{{"course_id", view.course_id}, {"course_title", view.title},
@@ -70,11 +70,11 @@ nlohmann::json completion_json(const gateway& g, const visitor& who, const finis
         out["date"] = found.last->is_upper_bound ? tr.text(say("Completed on {date}"), {{"date", day}}) : day;
     }
     // The link leads to a public page. This page has a name on it, and stays the student's own.
-    const auto link = g.urls.site + found.link.path;
+    const auto link = app.urls.site + found.link.path;
     out["publish_path"] = found.link.publish_path;
     const auto news = tr.text(say("I completed the course “{course}”!"), {{"course", view.title}});
     out["shared"] = news + " " + link;
-    out["share_link"] = g.urls.telegram_links + "/share/url?url=" + base::percent_encode(link) +
+    out["share_link"] = app.urls.telegram_links + "/share/url?url=" + base::percent_encode(link) +
                         "&text=" + base::percent_encode(news);
     if (const auto& c = view.certificate)
         out["certificate"] = {{"sentence", c->sentence}, {"action", c->action}, {"path", c->path}};
@@ -82,10 +82,10 @@ nlohmann::json completion_json(const gateway& g, const visitor& who, const finis
     return out;
 }
 
-async::task<nlohmann::json> load_completion_data(gateway& g, http::request& request, const visitor& who)
+async::task<nlohmann::json> load_completion_data(gateway& app, http::request& request, const visitor& who)
 {
     const auto course_id = path_id(request, "course_id");
-    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         finished_course out;
         out.view = read_student_snapshot(tx, who.user_id);
         const auto& all = out.view.courses;
@@ -100,22 +100,22 @@ async::task<nlohmann::json> load_completion_data(gateway& g, http::request& requ
             out.last = last_pass_of(tx, course_id, *out.view.student.stepik_user_id);
         return out;
     });
-    co_return completion_json(g, who, found);
+    co_return completion_json(app, who, found);
 }
 
 } // namespace
 
-async::task<http::response> completion_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> completion_page(gateway& app, http::request& request, const visitor& who)
 {
-    const auto data = co_await load_completion_data(g, request, who);
-    co_return g.pages.render("course_completed", data, reader_of(who));
+    const auto data = co_await load_completion_data(app, request, who);
+    co_return app.pages.render("course_completed", data, reader_of(who));
 }
 
-async::task<http::response> app_completion_fragment(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> app_completion_fragment(gateway& app, http::request& request, const visitor& who)
 {
-    const auto data = co_await load_completion_data(g, request, who);
+    const auto data = co_await load_completion_data(app, request, who);
     co_return http::response::html(
-        200, g.pages.render_content("course_completed", data, reader_of(who)).body);
+        200, app.pages.render_content("course_completed", data, reader_of(who)).body);
 }
 
 } // namespace coursegate::web_gateway

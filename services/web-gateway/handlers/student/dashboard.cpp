@@ -113,31 +113,31 @@ std::string dashboard_json(const dashboard_view& all, const std::string& languag
 }
 
 // Staff may have no Stepik account and no course to learn in, so point them to the admin area.
-dashboard_view with_staff_hint(const gateway& g, const visitor& who, dashboard_view out)
+dashboard_view with_staff_hint(const gateway& app, const visitor& who, dashboard_view out)
 {
     if (out.courses.empty() && rights_of(who, right::member).is_staff()) {
-        out.sentence = g.pages.text(who.language, say("You are not enrolled in any courses yet."));
-        out.action = g.pages.text(who.language, say("Manage"));
-        out.link = g.urls.site + "/admin";
+        out.sentence = app.pages.text(who.language, say("You are not enrolled in any courses yet."));
+        out.action = app.pages.text(who.language, say("Manage"));
+        out.link = app.urls.site + "/admin";
     }
     return out;
 }
 
 } // namespace
 
-async::task<dashboard_view> load_dashboard(gateway& g, const base::uuid& user_id, const reader& seen_by)
+async::task<dashboard_view> load_dashboard(gateway& app, const base::uuid& user_id, const reader& seen_by)
 {
-    const auto view = co_await g.students.course_reads.load(user_id);
+    const auto view = co_await app.students.course_reads.load(user_id);
     co_return make_dashboard_view(
-        localizer(g.pages.translations(), seen_by, view.now), view, g.urls.link_stepik_url());
+        localizer(app.pages.translations(), seen_by, view.now), view, app.urls.link_stepik_url());
 }
 
-async::task<dashboard_view> load_home(gateway& g, const http::request& request, const visitor& who)
+async::task<dashboard_view> load_home(gateway& app, const http::request& request, const visitor& who)
 {
-    auto view = co_await g.students.home_reads.load(who.user_id);
+    auto view = co_await app.students.home_reads.load(who.user_id);
     const auto seen_by = reader_of(who);
-    const localizer tr(g.pages.translations(), seen_by, view.now);
-    auto out = make_dashboard_view(tr, view, g.urls.link_stepik_url());
+    const localizer tr(app.pages.translations(), seen_by, view.now);
+    auto out = make_dashboard_view(tr, view, app.urls.link_stepik_url());
     select_course(out, course_id_of(request));
     arrange_home(tr, std::move(view.home_items), out);
     co_return out;
@@ -148,40 +148,40 @@ async::task<http::response> me_page(gateway&, http::request&, const visitor&)
     co_return http::response::redirect("/dashboard");
 }
 
-async::task<http::response> dashboard_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> dashboard_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
-    const auto dashboard = with_staff_hint(g, who, co_await load_home(g, request, who));
-    co_return gzip_if_accepted(request, render_courses(g.pages, dashboard, seen_by));
+    const auto dashboard = with_staff_hint(app, who, co_await load_home(app, request, who));
+    co_return gzip_if_accepted(request, render_courses(app.pages, dashboard, seen_by));
 }
 
-async::task<http::response> courses_fragment(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> courses_fragment(gateway& app, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
-    const auto dashboard = with_staff_hint(g, who, co_await load_home(g, request, who));
-    auto part = http::response::html(200, courses_html(g.pages, "courses", dashboard, seen_by));
+    const auto dashboard = with_staff_hint(app, who, co_await load_home(app, request, who));
+    auto part = http::response::html(200, courses_html(app.pages, "courses", dashboard, seen_by));
     co_return gzip_if_accepted(request, with_etag(request, std::move(part)));
 }
 
-async::task<http::response> own_dashboard_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> own_dashboard_route(gateway& app, http::request& request, const visitor& who)
 {
     query_reader(request).reject_unread_fields();
     const auto seen_by = reader_of(who);
-    const auto dashboard = with_staff_hint(g, who, co_await load_dashboard(g, who.user_id, seen_by));
+    const auto dashboard = with_staff_hint(app, who, co_await load_dashboard(app, who.user_id, seen_by));
     auto text = dashboard_json(dashboard, seen_by.language);
     co_return http::response::text(200, std::move(text), "application/json; charset=utf-8");
 }
 
 // A crash before COMMIT stores nothing, and the student asks again. After COMMIT the request is stored, and
 // the page shows it.
-async::task<http::response> refresh_progress_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> refresh_progress_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = submitted_form(request);
     const auto course_id = f.text_if_sent("course") ? std::optional(f.id("course")) : std::nullopt;
     f.reject_unread_fields();
 
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         refresh_progress(tx, by, who, course_id);
         return true;
     });

@@ -43,15 +43,15 @@ std::string full_course_link(const free_video& video, const http::request& reque
 
 } // namespace
 
-async::task<http::response> free_lesson_page(gateway& g, http::request& request)
+async::task<http::response> free_lesson_page(gateway& app, http::request& request)
 {
-    const auto who = co_await find_visitor(g, request);
+    const auto who = co_await find_visitor(app, request);
     const auto seen_by = who ? reader_of(*who) : reader_of(request);
     const auto videos =
-        co_await g.db.read_once([&](db::transaction& tx) { return requested_free_videos(tx, request); });
+        co_await app.db.read_once([&](db::transaction& tx) { return requested_free_videos(tx, request); });
     if (videos.empty())
-        co_return g.pages.error_page(404, seen_by);
-    const page_translator tr(g.pages, seen_by);
+        co_return app.pages.error_page(404, seen_by);
+    const page_translator tr(app.pages, seen_by);
     nlohmann::json data;
     data["course_title"] = videos.front().course_title;
     data["lesson_title"] = videos.front().lesson_title;
@@ -64,18 +64,18 @@ async::task<http::response> free_lesson_page(gateway& g, http::request& request)
                                  ? tr.text(say("Part {number}"), {{"number", std::to_string(v.part)}})
                                  : v.lesson_title;
         const auto title = v.title.empty() ? unnamed : v.title;
-        auto frame = g.urls.player_frame_json(g.urls.player_url(v.boom_media, v.hash), title);
+        auto frame = app.urls.player_frame_json(app.urls.player_url(v.boom_media, v.hash), title);
         frame["autoplay"] = &v == &videos.front();
         data["parts"].push_back({{"part_title", title}, {"frame", frame}});
     }
-    auto out = g.pages.render("free_lesson", data, seen_by);
-    g.urls.allow_player(out);
+    auto out = app.pages.render("free_lesson", data, seen_by);
+    app.urls.allow_player(out);
     co_return out;
 }
 
-async::task<http::response> free_poster_route(gateway& g, http::request& request)
+async::task<http::response> free_poster_route(gateway& app, http::request& request)
 {
-    auto found = co_await g.db.snapshot([&](db::transaction& tx) -> std::optional<stored_image> {
+    auto found = co_await app.db.snapshot([&](db::transaction& tx) -> std::optional<stored_image> {
         const auto videos = requested_free_videos(tx, request);
         if (videos.empty() || !videos.front().poster_id)
             return std::nullopt;

@@ -7,8 +7,8 @@
 namespace coursegate::web_gateway {
 
 // GET /free/{course_id}/{lesson_id}
-async::task<http::response> free_lesson_page(gateway& g, http::request& request);
+async::task<http::response> free_lesson_page(gateway& app, http::request& request);
 // GET /free/{course_id}/{lesson_id}/poster: of its first video, as JPEG.
-async::task<http::response> free_poster_route(gateway& g, http::request& request);
+async::task<http::response> free_poster_route(gateway& app, http::request& request);
 
 } // namespace coursegate::web_gateway

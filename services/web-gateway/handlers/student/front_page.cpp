@@ -82,10 +82,10 @@ bool is_on_shelf(const public_course& listed, std::string_view shelf)
 
 // While the database is down, the page goes without the courses and the school's own answers.
 async::task<nlohmann::json> front_page_data(
-    gateway& g, const http::request& request, const std::optional<visitor>& who, std::string_view shelf)
+    gateway& app, const http::request& request, const std::optional<visitor>& who, std::string_view shelf)
 {
     const auto seen_by = who ? reader_of(*who) : reader_of(request);
-    const texts::localizer tr(g.pages.translations(), seen_by);
+    const texts::localizer tr(app.pages.translations(), seen_by);
     auto body = [&](db::transaction& tx) {
         auto out = faq_data(tx, list_question_courses(tx, {}), faq_on_front_page);
         const auto own = own_course_ids(tx, who);
@@ -101,33 +101,33 @@ async::task<nlohmann::json> front_page_data(
     };
     nlohmann::json data;
     try {
-        data = co_await g.db.snapshot(body);
+        data = co_await app.db.snapshot(body);
     }
     catch (const base::dependency_down&) {
         log::warning("could not load the courses and the FAQ for the front page");
     }
-    data["has_stepik_sign_in"] = g.urls.has_stepik_sign_in;
-    data["has_bot"] = !g.urls.telegram_bot.empty();
+    data["has_stepik_sign_in"] = app.urls.has_stepik_sign_in;
+    data["has_bot"] = !app.urls.telegram_bot.empty();
     co_return data;
 }
 
 } // namespace
 
-async::task<http::response> home_page(gateway& g, http::request& request)
+async::task<http::response> home_page(gateway& app, http::request& request)
 {
-    const auto who = co_await find_visitor(g, request);
-    const auto data = co_await front_page_data(g, request, who, {});
-    co_return g.pages.render("home", data, who ? reader_of(*who) : reader_of(request));
+    const auto who = co_await find_visitor(app, request);
+    const auto data = co_await front_page_data(app, request, who, {});
+    co_return app.pages.render("home", data, who ? reader_of(*who) : reader_of(request));
 }
 
 async::task<http::response> storefront_page(
-    gateway& g, const http::request& request, const std::string& shelf)
+    gateway& app, const http::request& request, const std::string& shelf)
 {
     const std::optional<visitor> nobody;
-    auto data = co_await front_page_data(g, request, nobody, shelf);
-    data.update({{"shelf", shelf}, {"blank_player", g.urls.player_frame_json("", "")}});
-    auto out = g.pages.render("storefront", data, reader_of(request));
-    g.urls.allow_player(out);
+    auto data = co_await front_page_data(app, request, nobody, shelf);
+    data.update({{"shelf", shelf}, {"blank_player", app.urls.player_frame_json("", "")}});
+    auto out = app.pages.render("storefront", data, reader_of(request));
+    app.urls.allow_player(out);
     co_return out;
 }
 

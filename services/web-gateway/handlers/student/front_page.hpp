@@ -8,9 +8,9 @@
 namespace coursegate::web_gateway {
 
 // GET /
-async::task<http::response> home_page(gateway& g, http::request& request);
+async::task<http::response> home_page(gateway& app, http::request& request);
 // The same for an anonymous visitor, around the HTML that the shop has supplied.
 async::task<http::response> storefront_page(
-    gateway& g, const http::request& request, const std::string& shelf);
+    gateway& app, const http::request& request, const std::string& shelf);
 
 } // namespace coursegate::web_gateway

@@ -44,83 +44,83 @@ class lesson_page_builder
 {
 public:
     // `student`: the student that a staff member looks at; null: readers see their own lessons.
-    lesson_page_builder(const gateway& g, const reader& r, const viewed_student* student = nullptr)
-        : g_(g), reader_(r), student_(student)
+    lesson_page_builder(const gateway& app, const reader& r, const viewed_student* student = nullptr)
+        : g_(app), reader_(r), student_(student)
     {}
 
     nlohmann::json course_choice_json(std::int64_t lesson_id, const std::vector<found_lesson>& all) const
     {
         nlohmann::json out;
-        out["lesson_title"] = all.front().t.lesson.name();
+        out["lesson_title"] = all.front().trail.lesson.name();
         out["courses"] = nlohmann::json::array();
         for (const auto& p : all) {
-            out["courses"].push_back(
-                {{"course_title", p.t.course.name()}, {"path", path_of_lesson(lesson_id, p.t.course.id)},
-                    {"state", style_of(p.seen)}, {"state_label", text(state_label_of(p.seen))}});
+            out["courses"].push_back({{"course_title", p.trail.course.name()},
+                {"path", path_of_lesson(lesson_id, p.trail.course.id)}, {"state", style_of(p.seen)},
+                {"state_label", text(state_label_of(p.seen))}});
         }
         return out;
     }
 
     nlohmann::json api_json(const found_lesson& p) const
     {
-        const auto& l = p.t.lesson;
+        const auto& l = p.trail.lesson;
         auto out = access_details_json(p);
         out.erase("to_author");
         if (out["link"] == "")
             out["link"] = nullptr;
-        out["course_id"] = p.t.course.id;
-        out["course_title"] = p.t.course.name();
+        out["course_id"] = p.trail.course.id;
+        out["course_title"] = p.trail.course.name();
         out["module_title"] = l.module_title;
         out["lesson_id"] = l.id;
         out["title"] = l.name();
-        out["path"] = path_of_lesson(l.id, p.t.course.id);
+        out["path"] = path_of_lesson(l.id, p.trail.course.id);
         out["state"] = json_of(p.seen);
         out["state_label"] = text(state_label_of(p.seen));
-        out["rule"] = json_of(p.t.rule);
-        out["unlock_not_before"] = json_of(p.t.current_verdict.not_before);
-        out["progress"] = progress_json(p.t);
-        out["last_read_at"] = json_of(p.t.enrollment ? p.t.enrollment->last_read_at : std::nullopt);
+        out["rule"] = json_of(p.trail.rule);
+        out["unlock_not_before"] = json_of(p.trail.current_verdict.not_before);
+        out["progress"] = progress_json(p.trail);
+        out["last_read_at"] = json_of(p.trail.enrollment ? p.trail.enrollment->last_read_at : std::nullopt);
         out["parts"] = nlohmann::json::array();
         for (const auto& part : parts_json(p, std::nullopt))
             out["parts"].push_back({{"part", part.at("part")}, {"title", part.at("part_title")}});
         out["before"] = json_of(p.before ? std::optional(p.before->id) : std::nullopt);
-        out["after"] = json_of(p.after ? std::optional(p.after->t.lesson.id) : std::nullopt);
+        out["after"] = json_of(p.after ? std::optional(p.after->trail.lesson.id) : std::nullopt);
         return out;
     }
 
     nlohmann::json page_json(
         const found_lesson& p, const std::optional<play_link>& waiting, const codes_by_part& codes = {}) const
     {
-        const auto& l = p.t.lesson;
+        const auto& l = p.trail.lesson;
         nlohmann::json out;
         out["lesson_id"] = l.id;
-        out["course_id"] = p.t.course.id;
+        out["course_id"] = p.trail.course.id;
         out["lesson_title"] = l.name();
-        out["course_title"] = p.t.course.name();
+        out["course_title"] = p.trail.course.name();
         out["on_stepik"] = stepik_step_url(l.id, {});
         out["state"] = style_of(p.seen);
         out["icon"] = icon_of(p.at);
         out["state_label"] = text(state_label_of(p.at));
-        out["from"] = path_of_lesson(l.id, p.t.course.id);
+        out["from"] = path_of_lesson(l.id, p.trail.course.id);
         out["updating"] = p.seen == display_state::unlocking ? "true" : "false";
-        out["before"] = p.before ? adjacent_lesson_json(*p.before, p.t.course.id) : nlohmann::json();
+        out["before"] = p.before ? adjacent_lesson_json(*p.before, p.trail.course.id) : nlohmann::json();
         out["after"] = p.after ? next_lesson_json(*p.after) : nlohmann::json();
         out["sentence"] = status_message(p).sentence; // for screen readers
         out["parts"] = parts_json(p, waiting, codes);
         out["has_codes"] =
             std::ranges::any_of(out["parts"], [](const auto& part) { return part.contains("typed_code"); });
-        out["is_unwatched"] = has_unwatched_part(p.t);
-        out["is_passed"] = p.t.progress && p.t.progress->passed;
+        out["is_unwatched"] = has_unwatched_part(p.trail);
+        out["is_passed"] = p.trail.progress && p.trail.progress->passed;
         if (p.seen == display_state::open) {
-            out["about_video"] = video_caption(p.t);
-            if (has_extra_message(p.t))
+            out["about_video"] = video_caption(p.trail);
+            if (has_extra_message(p.trail))
                 out["note"] = access_details_json(p);
         }
         else {
             out["why"] = access_details_json(p);
             if (p.at == stage::steps_missing)
-                add_step_progress(p.t, out["why"]);
-            if (out["why"]["to_author"] == true && p.t.course.contact.empty() && p.at != stage::no_code)
+                add_step_progress(p.trail, out["why"]);
+            if (out["why"]["to_author"] == true && p.trail.course.contact.empty() && p.at != stage::no_code)
                 out["why"]["action"] = text(say("Contact the author"));
         }
         if (student_ != nullptr)
@@ -130,19 +130,19 @@ public:
 
 private:
     // "12:40 · Videos open until 5 January 2027"
-    std::string video_caption(const access_trail& t) const
+    std::string video_caption(const access_trail& trail) const
     {
-        const auto seconds = courses::make_video_view(t, true).seconds;
+        const auto seconds = courses::make_video_view(trail, true).seconds;
         auto out = seconds > 0 ? courses::format_video_time(seconds) : std::string();
-        if (const auto expiry = access_expiry_text(make_localizer(), t.course); !expiry.empty())
+        if (const auto expiry = access_expiry_text(make_localizer(), trail.course); !expiry.empty())
             out += (out.empty() ? "" : " · ") + expiry;
         return out;
     }
 
     // Where the student was last in a part, in seconds; 0: at its beginning or end.
-    static int resume_position(const access_trail& t, int part)
+    static int resume_position(const access_trail& trail, int part)
     {
-        for (const auto& w : t.watching)
+        for (const auto& w : trail.watching)
             if (w.part == part)
                 return w.position;
         return 0;
@@ -158,31 +158,33 @@ private:
     }
 
     // The button names its action, and a bar shows the student's progress.
-    void add_step_progress(const access_trail& t, nlohmann::json& why) const
+    void add_step_progress(const access_trail& trail, nlohmann::json& why) const
     {
         why["action"] = text(say("Solve on Stepik"));
-        if (t.lesson.gradable_steps > 0 && t.student.stepik_user_id)
+        if (trail.lesson.gradable_steps > 0 && trail.student.stepik_user_id)
             why["facts"].erase(0); // the sentence already says this
-        if (t.progress && t.progress->steps_passed > 0)
-            why["solved"] = {{"passed", t.progress->steps_passed}, {"total", t.progress->steps_total}};
+        if (trail.progress && trail.progress->steps_passed > 0)
+            why["solved"] = {
+                {"passed", trail.progress->steps_passed}, {"total", trail.progress->steps_total}};
     }
 
     nlohmann::json next_lesson_json(const following_lesson& l) const
     {
-        auto out = adjacent_lesson_json(l.t.lesson, l.t.course.id);
+        auto out = adjacent_lesson_json(l.trail.lesson, l.trail.course.id);
         out["state"] = style_of(l.seen);
         out["icon"] = icon_of(l.at);
         out["state_label"] = text(state_label_of(l.at));
         const bool is_to_solve = l.at == stage::steps_missing;
-        out["how_far"] = is_to_solve ? task_progress_text(make_localizer(), l.t) : std::string();
-        if (is_to_solve && l.t.progress)
-            out["solved"] = {{"passed", l.t.progress->steps_passed}, {"total", l.t.progress->steps_total}};
-        const auto video = courses::make_video_view(l.t, l.seen == display_state::open);
+        out["how_far"] = is_to_solve ? task_progress_text(make_localizer(), l.trail) : std::string();
+        if (is_to_solve && l.trail.progress)
+            out["solved"] = {
+                {"passed", l.trail.progress->steps_passed}, {"total", l.trail.progress->steps_total}};
+        const auto video = courses::make_video_view(l.trail, l.seen == display_state::open);
         out["poster"] = video.poster;
-        if (l.seen == display_state::open && !l.t.media.empty() && student_ == nullptr)
-            out["to_play"] = {{"next_id", l.t.lesson.id}, {"next_part", video.part}};
+        if (l.seen == display_state::open && !l.trail.media.empty() && student_ == nullptr)
+            out["to_play"] = {{"next_id", l.trail.lesson.id}, {"next_part", video.part}};
         if (is_to_solve)
-            out["to_solve"] = explain_access(make_localizer(), l.t, l.at).link.value_or("");
+            out["to_solve"] = explain_access(make_localizer(), l.trail, l.at).link.value_or("");
         return out;
     }
 
@@ -190,17 +192,17 @@ private:
         const found_lesson& p, const std::optional<play_link>& waiting, const codes_by_part& codes = {}) const
     {
         auto out = nlohmann::json::array();
-        const int part_to_resume = courses::make_video_view(p.t, true).part;
+        const int part_to_resume = courses::make_video_view(p.trail, true).part;
         std::string last; // consecutive parts with the same code show it once
-        for (const auto& m : p.t.media) {
-            if (watchable_part(p.t, m.part) == nullptr || courses::is_unavailable(p.t, m))
+        for (const auto& m : p.trail.media) {
+            if (watchable_part(p.trail, m.part) == nullptr || courses::is_unavailable(p.trail, m))
                 continue;
             nlohmann::json one;
             one["part"] = m.part;
-            one["several"] = p.t.media.size() > 1;
-            one["part_title"] = title_of_part(make_localizer(), p.t, m);
+            one["several"] = p.trail.media.size() > 1;
+            one["part_title"] = title_of_part(make_localizer(), p.trail, m);
             one["poster"] = m.poster;
-            if (const auto position = resume_position(p.t, m.part); position > 0) {
+            if (const auto position = resume_position(p.trail, m.part); position > 0) {
                 one["position"] = courses::format_video_time(position);
                 one["elapsed"] = position;
                 if (m.seconds > 0)
@@ -227,7 +229,7 @@ private:
     {
         const auto tr = make_localizer();
         return explain_access(
-            tr, p.t, p.at, [&](base::time_point day) { return tr.format_day(day); },
+            tr, p.trail, p.at, [&](base::time_point day) { return tr.format_day(day); },
             g_.urls.link_stepik_url());
     }
 
@@ -243,7 +245,7 @@ private:
         if (staff_page.link == courses::connect_stepik_path)
             out["link"] = student_ != nullptr
                               ? ""
-                              : with_return_to_lesson(*staff_page.link, p.t.course.id, p.t.lesson.id);
+                              : with_return_to_lesson(*staff_page.link, p.trail.course.id, p.trail.lesson.id);
         out["to_author"] = staff_page.to_author;
         auto& facts = out["facts"] = nlohmann::json::array();
         const auto fact = [&](std::string_view what, std::string is) {
@@ -252,27 +254,27 @@ private:
             one["value"] = std::move(is);
             facts.push_back(std::move(one));
         };
-        if (p.t.lesson.gradable_steps > 0 && p.t.student.stepik_user_id)
+        if (p.trail.lesson.gradable_steps > 0 && p.trail.student.stepik_user_id)
             fact(say("Tasks solved on Stepik"),
                 text(say("{passed} of {total}"),
-                    {{"passed", std::to_string(p.t.progress ? p.t.progress->steps_passed : 0)},
-                        {"total", std::to_string(p.t.progress ? p.t.progress->steps_total
-                                                              : p.t.lesson.gradable_steps)}}));
+                    {{"passed", std::to_string(p.trail.progress ? p.trail.progress->steps_passed : 0)},
+                        {"total", std::to_string(p.trail.progress ? p.trail.progress->steps_total
+                                                                  : p.trail.lesson.gradable_steps)}}));
         // Fresher progress would change nothing for a lesson that waits for a date or is closed.
         const bool ignores_progress = p.at == stage::scheduled || p.at == stage::waits_for_days ||
                                       p.at == stage::revoked || p.at == stage::course_closed ||
                                       p.at == stage::access_ended;
-        if (!ignores_progress && p.t.enrollment && p.t.enrollment->last_read_at)
+        if (!ignores_progress && p.trail.enrollment && p.trail.enrollment->last_read_at)
             fact(say("Progress synced from Stepik"),
-                g_.pages.time_ago(*p.t.enrollment->last_read_at, p.t.now, reader_));
+                g_.pages.time_ago(*p.trail.enrollment->last_read_at, p.trail.now, reader_));
         std::optional<base::time_point> asked;
-        for (const auto& grant : p.t.grants)
+        for (const auto& grant : p.trail.grants)
             if (grant.requested_at && (!asked || *grant.requested_at > *asked))
                 asked = grant.requested_at;
         // A lesson that was once open and is now closed also has a request time, which says nothing about
         // today.
         if (asked && (p.seen != display_state::locked || p.at == stage::needs_author))
-            fact(say("Video access requested"), g_.pages.time_ago(*asked, p.t.now, reader_));
+            fact(say("Video access requested"), g_.pages.time_ago(*asked, p.trail.now, reader_));
         return out;
     }
 
@@ -301,7 +303,8 @@ struct requested_lesson
 // A locked lesson hides its description, which may link to paid materials.
 std::string visible_description(db::transaction& tx, const found_lesson& l)
 {
-    return l.seen == display_state::open ? load_lesson_description(tx, l.t.course.id, l.t.lesson.id) : "";
+    return l.seen == display_state::open ? load_lesson_description(tx, l.trail.course.id, l.trail.lesson.id)
+                                         : "";
 }
 
 // What a locked lesson says about the student's last check, while that is pending or has failed; else empty.
@@ -309,7 +312,7 @@ std::string refresh_status_text(
     const texts::localizer& tr, const student_snapshot& view, const found_lesson& found)
 {
     for (const auto& c : view.courses) {
-        if (c.course.id != found.t.course.id || !c.last_check || found.seen != display_state::locked)
+        if (c.course.id != found.trail.course.id || !c.last_check || found.seen != display_state::locked)
             continue;
         const auto& check = c.last_check->state;
         if (!check.finished_at)
@@ -326,7 +329,7 @@ std::string refresh_status_text(
 bool may_be_queued(const found_lesson& found)
 {
     return found.at == stage::being_decided || found.at == stage::pending ||
-           (found.at == stage::requested && found.t.media.size() > 1);
+           (found.at == stage::requested && found.trail.media.size() > 1);
 }
 
 // Unlocked videos play in order. If the following lesson has nothing to play, the next action further on replaces it.
@@ -334,59 +337,59 @@ found_lesson with_up_next(const student_snapshot& view, found_lesson here)
 {
     if (here.seen != display_state::open || !here.after || here.after->seen != display_state::locked)
         return here;
-    const auto& own =
-        *std::ranges::find_if(view.courses, [&](const auto& c) { return c.course.id == here.t.course.id; });
+    const auto& own = *std::ranges::find_if(
+        view.courses, [&](const auto& c) { return c.course.id == here.trail.course.id; });
     const auto& positions = own.syllabus->index_by_lesson;
-    const auto next = courses::choose_next_action(view, own, [&](const visible_lesson& l) {
-        return positions.at(l.t.lesson.id) > positions.at(here.t.lesson.id);
+    const auto next = courses::choose_next_action(view, own, [&](const visible_lesson& lesson) {
+        return positions.at(lesson.trail.lesson.id) > positions.at(here.trail.lesson.id);
     });
-    if (next.lesson_id != here.after->t.lesson.id)
+    if (next.lesson_id != here.after->trail.lesson.id)
         if (const auto found = find_lesson(view, own, next.lesson_id))
-            here.after = {found->t, found->at, found->seen};
+            here.after = {found->trail, found->at, found->seen};
     return here;
 }
 
 // The page's data, for a lesson that is in one course.
-nlohmann::json lesson_page_json(const gateway& g, const reader& seen_by, const requested_lesson& seen,
+nlohmann::json lesson_page_json(const gateway& app, const reader& seen_by, const requested_lesson& seen,
     const std::optional<play_link>& waiting, const viewed_student* student = nullptr)
 {
     const auto found = with_up_next(seen.view, seen.in_courses.front());
-    const texts::localizer tr(g.pages.translations(), seen_by);
-    auto out = lesson_page_builder(g, seen_by, student).page_json(found, waiting, seen.codes);
-    out.update(lesson_list_json(tr, seen.view, found.t, student));
-    out["homework"] = homework_json(tr, seen.homework, found.t.lesson.id);
+    const texts::localizer tr(app.pages.translations(), seen_by);
+    auto out = lesson_page_builder(app, seen_by, student).page_json(found, waiting, seen.codes);
+    out.update(lesson_list_json(tr, seen.view, found.trail, student));
+    out["homework"] = homework_json(tr, seen.homework, found.trail.lesson.id);
     out["description_html"] = markdown_to_html(seen.description, 2);
     out["is_free"] = seen.is_free;
     out["check_notification"] = refresh_status_text(tr, seen.view, found);
     return out;
 }
 
-async::task<requested_lesson> load_requested_lesson(gateway& g, http::request& request, const visitor& who)
+async::task<requested_lesson> load_requested_lesson(gateway& app, http::request& request, const visitor& who)
 {
     const auto lesson_id = lesson_id_of(request);
     const auto course_id = course_id_of(request);
-    auto seen = co_await g.db.snapshot([&](db::transaction& tx) {
+    auto seen = co_await app.db.snapshot([&](db::transaction& tx) {
         requested_lesson out;
         out.view = read_student_snapshot(tx, who.user_id);
         out.in_courses = require_lesson_matches(out.view, lesson_id, course_id);
         if (out.in_courses.size() == 1) {
             const auto& found = out.in_courses.front();
-            const auto shown_id = found.t.lesson.id;
-            out.unused_link = find_unused_play_link(tx, who.session_id, found.t.course.id, shown_id);
-            out.codes = load_boomstream_codes(tx, g.keys, who.user_id, found.t);
-            out.is_free =
-                found.seen != display_state::open && !free_videos_of(tx, found.t.course.id, shown_id).empty();
-            out.description = out.is_free ? load_lesson_description(tx, found.t.course.id, shown_id)
+            const auto shown_id = found.trail.lesson.id;
+            out.unused_link = find_unused_play_link(tx, who.session_id, found.trail.course.id, shown_id);
+            out.codes = load_boomstream_codes(tx, app.keys, who.user_id, found.trail);
+            out.is_free = found.seen != display_state::open &&
+                          !free_videos_of(tx, found.trail.course.id, shown_id).empty();
+            out.description = out.is_free ? load_lesson_description(tx, found.trail.course.id, shown_id)
                                           : visible_description(tx, found);
-            out.homework = homework_of(tx, who.user_id, found.t.course.id, shown_id);
+            out.homework = homework_of(tx, who.user_id, found.trail.course.id, shown_id);
         }
         return out;
     });
     const auto& here = seen.in_courses.front();
     if (may_be_queued(here)) {
         const auto by = who.as_actor(request);
-        co_await g.db.transact([&](db::transaction& tx) {
-            prioritize_lesson(tx, by, who.user_id, here.t.course.id, here.t.lesson.id);
+        co_await app.db.transact([&](db::transaction& tx) {
+            prioritize_lesson(tx, by, who.user_id, here.trail.course.id, here.trail.lesson.id);
         });
     }
     co_return seen;
@@ -420,25 +423,26 @@ std::optional<nlohmann::json> staff_fallback_json(
     return std::nullopt;
 }
 
-async::task<http::response> own_lesson_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> own_lesson_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
-    const auto seen = co_await load_requested_lesson(g, request, who);
-    const lesson_page_builder builder(g, seen_by);
+    const auto seen = co_await load_requested_lesson(app, request, who);
+    const lesson_page_builder builder(app, seen_by);
     if (seen.in_courses.size() > 1)
-        co_return g.pages.render(
+        co_return app.pages.render(
             "select_course", builder.course_choice_json(lesson_id_of(request), seen.in_courses), seen_by);
-    auto out = g.pages.render("lesson", lesson_page_json(g, seen_by, seen, seen.unused_link), seen_by);
-    g.urls.allow_player(out);
+    auto out = app.pages.render("lesson", lesson_page_json(app, seen_by, seen, seen.unused_link), seen_by);
+    app.urls.allow_player(out);
     co_return out;
 }
 
 // The page of the lesson's link says how to join its course, or waits until Stepik says whether the student is in it.
-async::task<http::response> unknown_lesson_page(gateway& g, const http::request& request, const visitor& who)
+async::task<http::response> unknown_lesson_page(
+    gateway& app, const http::request& request, const visitor& who)
 {
     const auto lesson_id = lesson_id_of(request);
     const auto named = course_id_of(request);
-    co_return http::response::redirect(co_await g.db.snapshot([&](db::transaction& tx) -> std::string {
+    co_return http::response::redirect(co_await app.db.snapshot([&](db::transaction& tx) -> std::string {
         const auto view = read_student_snapshot(tx, who.user_id);
         auto candidates = courses_with_lesson(tx, lesson_id);
         std::ranges::stable_partition(
@@ -455,30 +459,30 @@ async::task<http::response> unknown_lesson_page(gateway& g, const http::request&
 
 } // namespace
 
-async::task<http::response> lesson_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> lesson_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
     if (rights_of(who, right::member).is_staff()) {
         const auto lesson_id = lesson_id_of(request);
         const auto course_id = course_id_of(request);
-        const auto staff_page = co_await g.db.snapshot(
+        const auto staff_page = co_await app.db.snapshot(
             [&](db::transaction& tx) { return staff_fallback_json(tx, who, lesson_id, course_id); });
         if (staff_page)
-            co_return g.pages.render("lesson_for_staff", *staff_page, seen_by);
+            co_return app.pages.render("lesson_for_staff", *staff_page, seen_by);
     }
     try {
-        co_return co_await own_lesson_page(g, request, who);
+        co_return co_await own_lesson_page(app, request, who);
     }
     catch (const request_error& error) {
         if (error.kind() != error_kind::not_found)
             throw;
     }
-    co_return co_await unknown_lesson_page(g, request, who);
+    co_return co_await unknown_lesson_page(app, request, who);
 }
 
 // The view is audited, as in view_as_student_page. It is still a plain link, like every lesson, because the
 // audit row is its only effect.
-async::task<http::response> lesson_as_student_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> lesson_as_student_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
     const auto course_id = path_id(request, "course_id");
@@ -486,7 +490,7 @@ async::task<http::response> lesson_as_student_page(gateway& g, http::request& re
     const auto by = who.as_actor(request);
     const auto target = audit_user_name(id);
     student_record found;
-    const auto lessons = co_await g.db.transact([&](db::transaction& tx) {
+    const auto lessons = co_await app.db.transact([&](db::transaction& tx) {
         found = require_student(tx, scope_of(staff_member_of(who)), id);
         requested_lesson out;
         out.view = load_scoped_student_view(tx, rights_of(who), id);
@@ -500,29 +504,29 @@ async::task<http::response> lesson_as_student_page(gateway& g, http::request& re
     auto seen_by = reader_of(who);
     seen_by.language = found.user.locale;
     const viewed_student student{student_page_path(id), name_or_email("", found.user.email)};
-    co_return g.pages.render(
-        "lesson", lesson_page_json(g, seen_by, lessons, std::nullopt, &student), seen_by);
+    co_return app.pages.render(
+        "lesson", lesson_page_json(app, seen_by, lessons, std::nullopt, &student), seen_by);
 }
 
 async::task<nlohmann::json> lesson_data(
-    gateway& g, http::request& request, const visitor& who, const reader& seen_by)
+    gateway& app, http::request& request, const visitor& who, const reader& seen_by)
 {
-    const auto seen = co_await load_requested_lesson(g, request, who);
-    const lesson_page_builder builder(g, seen_by);
+    const auto seen = co_await load_requested_lesson(app, request, who);
+    const lesson_page_builder builder(app, seen_by);
     co_return seen.in_courses.size() > 1 ? builder.course_choice_json(lesson_id_of(request), seen.in_courses)
-                                         : lesson_page_json(g, seen_by, seen, std::nullopt);
+                                         : lesson_page_json(app, seen_by, seen, std::nullopt);
 }
 
-async::task<http::response> own_lesson_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> own_lesson_route(gateway& app, http::request& request, const visitor& who)
 {
     const auto lesson_id = path_id(request, "id");
     query_reader query(request);
     const auto course_id = query.id("course");
     query.reject_unread_fields();
     std::string description;
-    const auto found = co_await g.db.snapshot([&](db::transaction& tx) {
+    const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         auto out = require_lesson_matches(read_student_snapshot(tx, who.user_id), lesson_id, course_id);
-        auto& t = out.front().t;
+        auto& t = out.front().trail;
         if (out.size() == 1 && t.enrollment && t.student.stepik_user_id) // with every step that is missing
             t.progress = progress_of(tx, t.course.id, *t.student.stepik_user_id, t.lesson.id);
         description = visible_description(tx, out.front());
@@ -531,11 +535,11 @@ async::task<http::response> own_lesson_route(gateway& g, http::request& request,
     if (found.size() > 1) {
         std::vector<std::int64_t> courses;
         for (const auto& p : found)
-            courses.push_back(p.t.course.id);
+            courses.push_back(p.trail.course.id);
         throw ambiguous_course_error(courses);
     }
     const auto seen_by = reader_of(who);
-    const lesson_page_builder builder(g, seen_by);
+    const lesson_page_builder builder(app, seen_by);
     auto out = builder.api_json(found.front());
     out["description"] = description;
     co_return http::response::json(200, out);

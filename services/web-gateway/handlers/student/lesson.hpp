@@ -10,13 +10,13 @@ namespace coursegate::web_gateway {
 struct viewed_student;
 
 // GET /lessons/{id}, ?course= where several of the student's courses have it.
-async::task<http::response> lesson_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> lesson_page(gateway& app, http::request& request, const visitor& who);
 // GET /admin/students/{id}/view-as/{course_id}/{lesson_id}: the same page for staff, read-only.
-async::task<http::response> lesson_as_student_page(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> lesson_as_student_page(gateway& app, http::request& request, const visitor& who);
 // The page's data, for use in another layout: the lesson, or `courses` to choose from.
 async::task<nlohmann::json> lesson_data(
-    gateway& g, http::request& request, const visitor& who, const reader& seen_by);
+    gateway& app, http::request& request, const visitor& who, const reader& seen_by);
 // GET /v1/me/lessons/{id}, ?course=: the same with the whole explanation, for the student's own programs.
-async::task<http::response> own_lesson_route(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> own_lesson_route(gateway& app, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

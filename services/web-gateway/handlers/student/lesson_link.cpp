@@ -45,7 +45,7 @@ std::optional<found_lesson> linked_lesson(
 
 bool is_over(const found_lesson& lesson)
 {
-    return lesson.t.course.archived_at || lesson.at == stage::access_ended ||
+    return lesson.trail.course.archived_at || lesson.at == stage::access_ended ||
            lesson.at == stage::course_closed;
 }
 
@@ -54,7 +54,7 @@ bool is_newer_cohort(const lesson_copy& copy, const found_lesson& there, const f
 {
     return copy.is_newer && !is_over(there) && there.at != stage::not_enrolled &&
            there.at != stage::not_in_course && own.seen == display_state::locked &&
-           !(own.t.progress && own.t.progress->passed);
+           !(own.trail.progress && own.trail.progress->passed);
 }
 
 // A copy on Stepik keeps the links of the original. Returns the copy of the lesson that suits the student better than
@@ -79,12 +79,12 @@ std::optional<lesson_copy> better_copy(const student_snapshot& view, const std::
 // Empty where the page begins with that part anyway.
 std::string anchor_of_next_part(const found_lesson& lesson)
 {
-    const int part = courses::make_video_view(lesson.t, false).part;
+    const int part = courses::make_video_view(lesson.trail, false).part;
     return part > 1 ? "#part-" + std::to_string(part) : "";
 }
 
 // Has no titles, because the course may be private.
-nlohmann::json join_course_data(db::transaction& tx, const gateway& g, const student_snapshot& view,
+nlohmann::json join_course_data(db::transaction& tx, const gateway& app, const student_snapshot& view,
     std::int64_t course_id, std::int64_t lesson_id)
 {
     const auto stepik_user_id = view.student.stepik_user_id;
@@ -102,7 +102,7 @@ nlohmann::json join_course_data(db::transaction& tx, const gateway& g, const stu
     out["is_checking"] =
         !is_paused && read_student_snapshot(tx, *view.student.user_id).student.is_unchecked(course_id);
     out["connect_stepik"] = with_return_to_lesson(
-        stepik_user_id && g.urls.has_stepik_sign_in ? "/profile/identities" : g.urls.link_stepik_url(),
+        stepik_user_id && app.urls.has_stepik_sign_in ? "/profile/identities" : app.urls.link_stepik_url(),
         course_id, lesson_id);
     out["on_stepik"] = courses::stepik_course_link(course_id);
     out["is_free"] = !free_videos_of(tx, course_id, lesson_id).empty();
@@ -120,13 +120,13 @@ std::string with_return_to_lesson(const std::string& page, std::int64_t course_i
 
 // A crash before COMMIT requests nothing, and a reload or regular polling reads the student. After COMMIT the
 // request is in the outbox. A second reading finds no new pass.
-async::task<http::response> lesson_link_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> lesson_link_page(gateway& app, http::request& request, const visitor& who)
 {
     const lesson_copy linked{path_id(request, "course_id"), path_id(request, "lesson_id")};
     const bool is_click = request.method == "GET" && !request.query.get("update");
     const bool is_staff = rights_of(who, right::member).can_view(linked.course_id);
     const auto by = who.as_actor(request);
-    const auto target = co_await g.db.transact([&](db::transaction& tx) -> link_target {
+    const auto target = co_await app.db.transact([&](db::transaction& tx) -> link_target {
         const auto view = read_student_snapshot(tx, who.user_id);
         auto course_id = linked.course_id;
         auto lesson_id = linked.lesson_id;
@@ -157,16 +157,16 @@ async::task<http::response> lesson_link_page(gateway& g, http::request& request,
         if (is_click && own && !is_staff)
             record_lesson_link_use(tx, course_id);
         if (own)
-            return {path_of_lesson(own->t.lesson.id, course_id) + anchor_of_next_part(*own)};
+            return {path_of_lesson(own->trail.lesson.id, course_id) + anchor_of_next_part(*own)};
         if (is_staff)
             return {path_of_lesson(lesson_id, course_id)};
         if (must_connect)
             return {with_return_to_lesson(std::string(courses::connect_stepik_path), course_id, lesson_id)};
-        return {"", join_course_data(tx, g, view, course_id, lesson_id)};
+        return {"", join_course_data(tx, app, view, course_id, lesson_id)};
     });
     if (!target.redirect.empty())
         co_return http::response::redirect(target.redirect);
-    co_return g.pages.render("join_course", target.how_to_join, reader_of(who));
+    co_return app.pages.render("join_course", target.how_to_join, reader_of(who));
 }
 
 } // namespace coursegate::web_gateway

@@ -29,43 +29,43 @@ std::int64_t parse_id_or_not_found(std::string_view text)
 } // namespace
 
 std::optional<found_lesson> find_lesson(
-    const student_snapshot& v, const student_course& c, std::int64_t lesson_id)
+    const student_snapshot& snapshot, const student_course& c, std::int64_t lesson_id)
 {
     std::optional<found_lesson> out;
     std::optional<lesson> last;
-    const auto evaluate = [&](const visible_lesson& l) {
+    const auto evaluate = [&](const visible_lesson& lesson) {
         if (out && !out->after)
-            out->after = {l.t, l.at, l.seen};
-        if (!out && l.t.lesson.id == lesson_id) {
+            out->after = {lesson.trail, lesson.at, lesson.seen};
+        if (!out && lesson.trail.lesson.id == lesson_id) {
             out.emplace();
-            out->t = l.t;
-            out->at = l.at;
-            out->seen = l.seen;
-            out->follows = l.follows;
+            out->trail = lesson.trail;
+            out->at = lesson.at;
+            out->seen = lesson.seen;
+            out->follows = lesson.follows;
             out->before = last;
         }
-        last = l.t.lesson;
+        last = lesson.trail.lesson;
     };
-    for_each_lesson(v, c, evaluate, lesson_id);
+    for_each_lesson(snapshot, c, evaluate, lesson_id);
     return out;
 }
 
 std::optional<found_lesson> find_lesson(
-    const student_snapshot& v, std::int64_t course_id, std::int64_t lesson_id)
+    const student_snapshot& snapshot, std::int64_t course_id, std::int64_t lesson_id)
 {
-    for (const auto& own : v.courses)
+    for (const auto& own : snapshot.courses)
         if (own.course.id == course_id)
-            return find_lesson(v, own, lesson_id);
+            return find_lesson(snapshot, own, lesson_id);
     return std::nullopt;
 }
 
 std::vector<found_lesson> require_lesson_matches(
-    const student_snapshot& v, std::int64_t lesson_id, std::optional<std::int64_t> course_id)
+    const student_snapshot& snapshot, std::int64_t lesson_id, std::optional<std::int64_t> course_id)
 {
     std::vector<found_lesson> out;
-    for (const auto& c : v.courses)
+    for (const auto& c : snapshot.courses)
         if (!course_id || c.course.id == *course_id)
-            if (auto found = find_lesson(v, c, courses::lesson_or_successor(*c.syllabus, lesson_id)))
+            if (auto found = find_lesson(snapshot, c, courses::lesson_or_successor(*c.syllabus, lesson_id)))
                 out.push_back(std::move(*found));
     if (out.empty())
         throw lesson_not_found_error();

@@ -16,14 +16,14 @@ namespace coursegate::web_gateway {
 // The next lesson, and the student's progress there.
 struct following_lesson
 {
-    access_trail t;
+    access_trail trail;
     stage at = stage::being_decided;
     display_state seen = display_state::locked;
 };
 
 struct found_lesson
 {
-    access_trail t;
+    access_trail trail;
     stage at = stage::being_decided;
     display_state seen = display_state::locked;
     bool follows = false; // as courses::visible_lesson has it
@@ -32,14 +32,14 @@ struct found_lesson
 };
 
 std::optional<found_lesson> find_lesson(
-    const student_snapshot& v, const student_course& c, std::int64_t lesson_id);
+    const student_snapshot& snapshot, const student_course& c, std::int64_t lesson_id);
 std::optional<found_lesson> find_lesson(
-    const student_snapshot& v, std::int64_t course_id, std::int64_t lesson_id);
+    const student_snapshot& snapshot, std::int64_t course_id, std::int64_t lesson_id);
 
 // Finds the lesson in all of the student's courses, or only in `course_id`. A deleted lesson whose video was moved
 // yields its successor. Throws `request_error` (lesson_not_found) if no course has it.
 std::vector<found_lesson> require_lesson_matches(
-    const student_snapshot& v, std::int64_t lesson_id, std::optional<std::int64_t> course_id);
+    const student_snapshot& snapshot, std::int64_t lesson_id, std::optional<std::int64_t> course_id);
 
 // Read {id} of the path, and ?course= if present. A value that is not a number is lesson_not_found.
 std::int64_t lesson_id_of(const http::request& request);

@@ -47,12 +47,12 @@ nlohmann::json lesson_list_item(
             is_open && l.video.seconds > 0 ? courses::format_video_time(l.video.seconds) : std::string()}};
 }
 
-nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapshot& v,
+nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapshot& snapshot,
     const access_trail& here, const viewed_student* student)
 {
     const auto course =
-        std::ranges::find_if(v.courses, [&](const auto& c) { return c.course.id == here.course.id; });
-    const auto view = courses::make_course_view(tr, v, *course);
+        std::ranges::find_if(snapshot.courses, [&](const auto& c) { return c.course.id == here.course.id; });
+    const auto view = courses::make_course_view(tr, snapshot, *course);
     nlohmann::json out;
     out["finished_path"] = view.progress.is_complete() && student == nullptr
                                ? "/finished/" + std::to_string(view.course_id)

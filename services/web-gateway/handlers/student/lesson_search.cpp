@@ -10,12 +10,12 @@
 
 namespace coursegate::web_gateway {
 
-async::task<http::response> lesson_search_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> lesson_search_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto query = validate_form_line(request.query.get("q").value_or(""), "q", 100);
     const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_dashboard(g, who.user_id, seen_by);
-    const texts::localizer tr(g.pages.translations(), seen_by);
+    const auto dashboard = co_await load_dashboard(app, who.user_id, seen_by);
+    const texts::localizer tr(app.pages.translations(), seen_by);
     nlohmann::json data{{"search_query", query}};
     for (const auto& c : dashboard.courses)
         for (const auto& m : c.modules) {
@@ -28,8 +28,8 @@ async::task<http::response> lesson_search_page(gateway& g, http::request& reques
                     {"heading", dashboard.courses.size() > 1 ? c.title + " · " + m.title : m.title}});
         }
     if (request.path.starts_with("/app/"))
-        co_return http::response::html(200, g.pages.render_content("found_lessons", data, seen_by).body);
-    co_return g.pages.render("found_lessons", data, seen_by);
+        co_return http::response::html(200, app.pages.render_content("found_lessons", data, seen_by).body);
+    co_return app.pages.render("found_lessons", data, seen_by);
 }
 
 } // namespace coursegate::web_gateway

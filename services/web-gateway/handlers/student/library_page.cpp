@@ -40,16 +40,16 @@ nlohmann::json library_data(
 
 } // namespace
 
-async::task<http::response> library_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> library_page(gateway& app, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_dashboard(g, who.user_id, seen_by);
+    const auto dashboard = co_await load_dashboard(app, who.user_id, seen_by);
     auto items =
-        co_await g.db.read_once([&](db::transaction& tx) { return load_library_items(tx, who.user_id); });
-    const auto data = library_data(localizer(g.pages.translations(), seen_by), dashboard, std::move(items));
+        co_await app.db.read_once([&](db::transaction& tx) { return load_library_items(tx, who.user_id); });
+    const auto data = library_data(localizer(app.pages.translations(), seen_by), dashboard, std::move(items));
     if (request.path.starts_with("/app/"))
-        co_return http::response::html(200, g.pages.render_content("library", data, seen_by).body);
-    co_return g.pages.render("library", data, seen_by);
+        co_return http::response::html(200, app.pages.render_content("library", data, seen_by).body);
+    co_return app.pages.render("library", data, seen_by);
 }
 
 } // namespace coursegate::web_gateway

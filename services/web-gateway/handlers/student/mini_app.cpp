@@ -63,19 +63,19 @@ struct app_message
 };
 
 // The bot gives a sign-in link to any user that it knows; the site has all other sign-in methods.
-std::vector<action_link> sign_in_links(const gateway& g)
+std::vector<action_link> sign_in_links(const gateway& app)
 {
     std::vector<action_link> out;
-    if (!g.urls.telegram_bot.empty())
-        out.push_back({say("Sign in with the bot"), g.urls.bot_link() + "?start=site"});
-    out.push_back({say("Open website"), g.urls.site + "/login"});
+    if (!app.urls.telegram_bot.empty())
+        out.push_back({say("Sign in with the bot"), app.urls.bot_link() + "?start=site"});
+    out.push_back({say("Open website"), app.urls.site + "/login"});
     return out;
 }
 
-http::response render_app_message(const gateway& g, int status, const app_message& n, const reader& seen_by)
+http::response render_app_message(const gateway& app, int status, const app_message& n, const reader& seen_by)
 {
     const auto text = [&](std::string_view msgid) {
-        return g.pages.text(
+        return app.pages.text(
             seen_by.language, msgid, {{"method", std::string(title_of(identity_provider::telegram))}});
     };
     nlohmann::json data;
@@ -89,7 +89,7 @@ http::response render_app_message(const gateway& g, int status, const app_messag
         one["is_first"] = data["next_actions"].empty();
         data["next_actions"].push_back(std::move(one));
     }
-    auto out = http::response::html(status, g.pages.render_partial("app_message", data, seen_by));
+    auto out = http::response::html(status, app.pages.render_partial("app_message", data, seen_by));
     out.headers.set("Content-Language", seen_by.language);
     out.headers.set("Cache-Control", "no-store");
     return out;
@@ -172,15 +172,15 @@ struct app_session_result
 };
 
 base::uuid sign_up_by_launch(
-    db::transaction& tx, const gateway& g, const http::request& request, telegram_user user)
+    db::transaction& tx, const gateway& app, const http::request& request, telegram_user user)
 {
     if (user.language.empty())
         user.language = reader_of(request).language;
     return create_provisional_account(
-        tx, g.keys, visitor().as_actor(request), user, boomstream::placeholder_email_domain(g.urls.site));
+        tx, app.keys, visitor().as_actor(request), user, boomstream::placeholder_email_domain(app.urls.site));
 }
 
-app_session_result begin_app_sign_in(db::transaction& tx, const gateway& g, const http::request& request,
+app_session_result begin_app_sign_in(db::transaction& tx, const gateway& app, const http::request& request,
     const telegram_user& user, const init_data& launch, new_session s)
 {
     app_session_result out;
@@ -191,7 +191,7 @@ app_session_result begin_app_sign_in(db::transaction& tx, const gateway& g, cons
         (is_launch_known(tx, proof_hash) || was_account_deleted_since(tx, user.id, launch.signed_at)))
         return out;
     visitor who;
-    who.user_id = known ? *known : sign_up_by_launch(tx, g, request, user);
+    who.user_id = known ? *known : sign_up_by_launch(tx, app, request, user);
     s.user_id = who.user_id;
     out.outcome = start_app_session(tx, who.as_actor(request), s, proof_hash);
     if (out.outcome == app_session_outcome::ended)
@@ -204,18 +204,18 @@ app_session_result begin_app_sign_in(db::transaction& tx, const gateway& g, cons
 
 // `been_here`: where the owner of a provisional account links an older account; empty for all others.
 // `connect_stepik`: what replaces the links to /connect/stepik, for which the browser has no session.
-http::response session_response(const gateway& g, const telegram_user& user, const init_data& launch,
+http::response session_response(const gateway& app, const telegram_user& user, const init_data& launch,
     const std::string& token, const std::string& language, bool is_provisional = false)
 {
-    const auto path = connect_telegram_path(g, user.id, g.urls.telegram_bot.get());
+    const auto path = connect_telegram_path(app, user.id, app.urls.telegram_bot.get());
     nlohmann::json payload;
     payload["token"] = token;
     payload["language"] = language;
     payload["start"] = start_param_path(launch.start_param);
     payload["been_here"] = !is_provisional ? ""
-                           : has_bot(g)    ? g.urls.bot_link() + "?start=link"
-                                           : g.urls.site + path;
-    payload["connect_stepik"] = stepik_sign_in_url(g, path);
+                           : has_bot(app)  ? app.urls.bot_link() + "?start=link"
+                                           : app.urls.site + path;
+    payload["connect_stepik"] = stepik_sign_in_url(app, path);
     auto out = http::response::json(200, payload);
     out.headers.set("Cache-Control", "no-store");
     return out;
@@ -224,10 +224,10 @@ http::response session_response(const gateway& g, const telegram_user& user, con
 // A launch that is too old to start a session may continue the session that it started, but only on the same
 // device and network: somebody who stole the launch data comes from elsewhere.
 async::task<std::optional<app_device>> find_resumable_device(
-    gateway& g, const http::request& request, const std::string& token_hash)
+    gateway& app, const http::request& request, const std::string& token_hash)
 {
     auto began =
-        co_await g.db.transact([&](db::transaction& tx) { return find_session_device(tx, token_hash); });
+        co_await app.db.transact([&](db::transaction& tx) { return find_session_device(tx, token_hash); });
     const auto agent = truncate_user_agent(request.headers.get("User-Agent").value_or(""));
     if (began &&
         (began->user_agent != agent || network_of(began->address) != network_of(request.remote_address)))
@@ -236,23 +236,23 @@ async::task<std::optional<app_device>> find_resumable_device(
 }
 
 // The lesson may be in a course that we cannot see yet. The response is a view, so that it updates itself.
-async::task<http::response> unknown_lesson_response(gateway& g, const visitor& who)
+async::task<http::response> unknown_lesson_response(gateway& app, const visitor& who)
 {
-    const auto view = co_await courses::load_student_snapshot(g.db, who.user_id);
+    const auto view = co_await courses::load_student_snapshot(app.db, who.user_id);
     const auto& student = view.student;
     app_message message{say("Lesson video"), say("Checking your progress on Stepik…")};
     const bool must_connect =
         student.stepik_user_id ? !student.courses_to_connect.empty() : student.unchecked_courses.empty();
-    if (g.urls.has_stepik_sign_in && must_connect) {
+    if (app.urls.has_stepik_sign_in && must_connect) {
         message.sentence = say("Connect Stepik once so we can see which lessons you have passed.");
-        message.links = {{say("Connect Stepik"), g.urls.link_stepik_url()}};
+        message.links = {{say("Connect Stepik"), app.urls.link_stepik_url()}};
     }
     else if (student.unchecked_courses.empty()) {
         message.sentence = say(
             "This lesson is not in any of your courses. Enroll in its course on Stepik, and make sure that the same Stepik account is linked here.");
-        co_return render_app_message(g, 404, message, reader_of(who));
+        co_return render_app_message(app, 404, message, reader_of(who));
     }
-    co_return render_app_message(g, 200, message, reader_of(who));
+    co_return render_app_message(app, 200, message, reader_of(who));
 }
 
 http::response no_content_response()
@@ -273,9 +273,9 @@ form parse_app_form(const http::request& request)
 
 } // namespace
 
-http::response app_error_response(const gateway& g, int status, const reader& seen_by)
+http::response app_error_response(const gateway& app, int status, const reader& seen_by)
 {
-    app_message n{say("Request not allowed"), sign_in_expired_text, sign_in_links(g)};
+    app_message n{say("Request not allowed"), sign_in_expired_text, sign_in_links(app)};
     const std::vector<action_link> back{{say("Go to my courses"), "/dashboard"}};
     if (status == 404)
         n = {say("Page not found"),
@@ -285,31 +285,31 @@ http::response app_error_response(const gateway& g, int status, const reader& se
     if (status == 503)
         n = {say("Page temporarily unavailable"),
             say("We are working on it. Please try again in a few seconds."), back};
-    return render_app_message(g, status, n, seen_by);
+    return render_app_message(app, status, n, seen_by);
 }
 
 // The shell is sent before the sign-in, so app.js picks the labels in the account's language.
-nlohmann::json app_tabs_json(const gateway& g)
+nlohmann::json app_tabs_json(const gateway& app)
 {
     nlohmann::json out;
     for (const auto& tab : site::student_tabs()) {
         nlohmann::json details{{"sections", tab.sections}};
         for (const auto language : texts::languages)
-            details["labels"][std::string(language)] = g.pages.text(language, tab.title);
+            details["labels"][std::string(language)] = app.pages.text(language, tab.title);
         out.push_back({{"path", tab.path}, {"icon", tab.icon}, {"details", details.dump()}});
     }
     return out;
 }
 
-async::task<http::response> app_shell(gateway& g, http::request& request)
+async::task<http::response> app_shell(gateway& app, http::request& request)
 {
     const auto seen_by = reader_of(request);
-    if (!g.urls.has_mini_app)
-        co_return g.pages.error_page(404, seen_by);
+    if (!app.urls.has_mini_app)
+        co_return app.pages.error_page(404, seen_by);
     nlohmann::json data;
     data["lang"] = seen_by.language;
-    data["pages"] = g.pages_in_app;
-    data["main_tabs"] = app_tabs_json(g);
+    data["pages"] = app.pages_in_app;
+    data["main_tabs"] = app_tabs_json(app);
     data["shop_path"] = slices::find_page_by_role(slices::page_role::shop).path;
     data["purchases_path"] = slices::find_page_by_role(slices::page_role::purchases).path;
     for (const auto* name : {"site.css", "app.css", "app.js", "controls.js", "live_updates.js", "player.js",
@@ -317,135 +317,137 @@ async::task<http::response> app_shell(gateway& g, http::request& request)
     {
         std::string key = name;
         std::replace(key.begin(), key.end(), '.', '_');
-        data["asset"][key] = g.pages.asset_path(name);
+        data["asset"][key] = app.pages.asset_path(name);
     }
-    data["site"] = g.urls.site + "/dashboard";
-    data["has_stepik_sign_in"] = g.urls.has_stepik_sign_in;
-    data["bot"] = g.urls.telegram_bot.empty() ? "" : g.urls.bot_link();
-    auto out = http::response::html(200, g.pages.render_partial("app", data, seen_by));
+    data["site"] = app.urls.site + "/dashboard";
+    data["has_stepik_sign_in"] = app.urls.has_stepik_sign_in;
+    data["bot"] = app.urls.telegram_bot.empty() ? "" : app.urls.bot_link();
+    auto out = http::response::html(200, app.pages.render_partial("app", data, seen_by));
     out.headers.set("Content-Language", seen_by.language);
     out.headers.set("Cache-Control", "no-cache");
     out.headers.set("Vary", "Accept-Language, Cookie");
-    http::set_csp_directive(out, "frame-ancestors", "'self' " + g.urls.telegram_web);
-    g.urls.allow_player(out);
-    g.urls.allow_live_streams(out);
+    http::set_csp_directive(out, "frame-ancestors", "'self' " + app.urls.telegram_web);
+    app.urls.allow_player(out);
+    app.urls.allow_live_streams(out);
     co_return out;
 }
 
 // The token is an HMAC of Telegram's signature under our key, so the same launch gets the same token. A crash before
 // COMMIT stores nothing, and the app asks again. After a crash between COMMIT and the response, asking again continues
 // the session that was started. An anonymous visitor's account is made in the same transaction.
-async::task<http::response> app_session_route(gateway& g, http::request& request)
+async::task<http::response> app_session_route(gateway& app, http::request& request)
 {
     auto seen_by = reader_of(request);
-    if (!g.urls.has_mini_app)
-        co_return g.pages.error_page(404, seen_by);
+    if (!app.urls.has_mini_app)
+        co_return app.pages.error_page(404, seen_by);
     launch_input submitted;
     init_data launch;
     telegram_user user;
     try {
         submitted = parse_launch_input(request);
-        launch = verify_init_data(submitted.init_data, g.providers.app_bot_tokens, base::now());
+        launch = verify_init_data(submitted.init_data, app.providers.app_bot_tokens, base::now());
         user = parse_telegram_user(launch.user);
         if (user.id == 0)
             throw invalid("init_data", "The launch data does not identify a user.");
     }
     catch (const request_error& error) {
-        log_failed_sign_in(g, request, "mini_app", "not_verified", {}, error.message());
-        const app_message no_word{say("You are not signed in"), sign_in_expired_text, sign_in_links(g)};
-        co_return render_app_message(g, 403, no_word, seen_by);
+        log_failed_sign_in(app, request, "mini_app", "not_verified", {}, error.message());
+        const app_message no_word{say("You are not signed in"), sign_in_expired_text, sign_in_links(app)};
+        co_return render_app_message(app, 403, no_word, seen_by);
     }
     if (!user.language.empty())
         seen_by.language = user.language;
 
-    const auto token = base::to_hex(g.keys.hmac("mini_app_session", launch.hash));
+    const auto token = base::to_hex(app.keys.hmac("mini_app_session", launch.hash));
     auto session = prepare_session(request, token, "mini_app");
     session.replaces.reset(); // keep the site's session in the same browser
     session.stepik_proof.reset();
     session.ttl = app_session_ttl;
     session.language = user.language;
     session.time_zone = submitted.time_zone;
-    const app_message over{say("You are signed out"), sign_in_expired_text, sign_in_links(g)};
+    const app_message over{say("You are signed out"), sign_in_expired_text, sign_in_links(app)};
     try {
         if (launch.is_expired) {
-            const auto device = co_await find_resumable_device(g, request, session.token_hash);
+            const auto device = co_await find_resumable_device(app, request, session.token_hash);
             if (device)
-                co_return session_response(g, user, launch, token, device->language);
-            log_failed_sign_in(g, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
-            co_return render_app_message(g, 403, over, seen_by);
+                co_return session_response(app, user, launch, token, device->language);
+            log_failed_sign_in(app, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
+            co_return render_app_message(app, 403, over, seen_by);
         }
-        const auto done = co_await g.db.transact(
-            [&](db::transaction& tx) { return begin_app_sign_in(tx, g, request, user, launch, session); });
+        const auto done = co_await app.db.transact(
+            [&](db::transaction& tx) { return begin_app_sign_in(tx, app, request, user, launch, session); });
         if (done.outcome == app_session_outcome::ended) {
-            log_failed_sign_in(g, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
-            co_return render_app_message(g, 403, over, seen_by);
+            log_failed_sign_in(app, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
+            co_return render_app_message(app, 403, over, seen_by);
         }
         if (done.outcome == app_session_outcome::started)
             count_sign_in("signed_in");
-        co_return session_response(g, user, launch, token, done.language, done.is_blank);
+        co_return session_response(app, user, launch, token, done.language, done.is_blank);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
     }
-    auto away = app_error_response(g, 503, seen_by);
+    auto away = app_error_response(app, 503, seen_by);
     away.headers.set("Retry-After", "5");
     co_return away;
 }
 
-async::task<http::response> app_courses_fragment(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> app_courses_fragment(gateway& app, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_home(g, request, who);
-    auto html = sign_poster_urls(g, who.user_id, courses_html(g.pages, "app_courses", dashboard, seen_by));
+    const auto dashboard = co_await load_home(app, request, who);
+    auto html =
+        sign_poster_urls(app, who.user_id, courses_html(app.pages, "app_courses", dashboard, seen_by));
     co_return gzip_if_accepted(request, with_etag(request, http::response::html(200, std::move(html))));
 }
 
-async::task<http::response> app_lesson_fragment(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> app_lesson_fragment(gateway& app, http::request& request, const visitor& who)
 {
     const auto seen_by = reader_of(who);
     nlohmann::json data;
     try {
-        data = co_await lesson_data(g, request, who, seen_by);
+        data = co_await lesson_data(app, request, who, seen_by);
     }
     catch (const request_error& error) {
         if (error.kind() != error_kind::not_found)
             throw;
     }
     if (data.is_null())
-        co_return co_await unknown_lesson_response(g, who);
+        co_return co_await unknown_lesson_response(app, who);
     data["choose"] = data.contains("courses");
-    auto html = sign_poster_urls(g, who.user_id, g.pages.render_partial("app_lesson", data, seen_by));
+    auto html = sign_poster_urls(app, who.user_id, app.pages.render_partial("app_lesson", data, seen_by));
     co_return http::response::html(200, std::move(html));
 }
 
-async::task<http::response> app_refresh_progress_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> app_refresh_progress_form(
+    gateway& app, http::request& request, const visitor& who)
 {
-    co_await refresh_progress_form(g, request, who);
+    co_await refresh_progress_form(app, request, who);
     co_return no_content_response();
 }
 
 // Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and repeating the
 // request changes nothing more.
-async::task<http::response> app_language_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> app_language_form(gateway& app, http::request& request, const visitor& who)
 {
     auto f = parse_app_form(request);
     const auto language = validate_locale(f.text("language"), "language");
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         save_language(tx, by, who.user_id, language);
         return true;
     });
     co_return no_content_response();
 }
 
-async::task<http::response> app_sign_out_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> app_sign_out_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto by = who.as_actor(request);
-    co_await g.db.transact(
+    co_await app.db.transact(
         [&](db::transaction& tx) { return end_session(tx, by, who.user_id, who.session_id); });
-    const app_message over{say("You are signed out"), say("To sign in again:"), sign_in_links(g)};
-    co_return render_app_message(g, 200, over, reader_of(who));
+    const app_message over{say("You are signed out"), say("To sign in again:"), sign_in_links(app)};
+    co_return render_app_message(app, 200, over, reader_of(who));
 }
 
 } // namespace coursegate::web_gateway

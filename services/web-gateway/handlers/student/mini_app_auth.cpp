@@ -34,23 +34,23 @@ async::task<http::response> touch_session_and_run(
     co_return co_await handler(site, request, session.who);
 }
 
-async::task<http::response> handle_app_request(gateway& g, http::request& request, const page_handler& u)
+async::task<http::response> handle_app_request(gateway& app, http::request& request, const page_handler& u)
 {
     auto seen_by = reader_of(request);
-    if (!g.urls.has_mini_app)
-        co_return g.pages.error_page(404, seen_by);
+    if (!app.urls.has_mini_app)
+        co_return app.pages.error_page(404, seen_by);
     try {
-        const auto came = co_await authenticate_session(g, app_bearer_token(request), token_source::header);
+        const auto came = co_await authenticate_session(app, app_bearer_token(request), token_source::header);
         if (!came)
             co_return http::response::text(401, "");
         seen_by = reader_of(came->who);
         add_caller_to_log(request, audit_user_name(came->who.user_id));
-        const user_limits::work part = [&] { return touch_session_and_run(g, request, u, *came); };
-        co_return co_await g.user_limits.run_for_user(
+        const user_limits::work part = [&] { return touch_session_and_run(app, request, u, *came); };
+        co_return co_await app.user_limits.run_for_user(
             u.limit_key(base::to_string(came->who.user_id)), request, part);
     }
     catch (const request_error& error) {
-        co_return app_error_response(g, error.kind() == error_kind::not_found ? 404 : 403, seen_by);
+        co_return app_error_response(app, error.kind() == error_kind::not_found ? 404 : 403, seen_by);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
@@ -58,45 +58,45 @@ async::task<http::response> handle_app_request(gateway& g, http::request& reques
     catch (const async::busy& e) {
         request.log.warning("Mini App request failed: a dependency is overloaded", {{"detail", e.what()}});
     }
-    auto away = app_error_response(g, 503, seen_by);
+    auto away = app_error_response(app, 503, seen_by);
     away.headers.set("Retry-After", "5");
     co_return away;
 }
 
 async::task<std::optional<body_sender>> find_app_sender(
-    gateway& g, http::request& request, const page_handler& u)
+    gateway& app, http::request& request, const page_handler& u)
 {
-    const auto session = co_await authenticate_session(g, app_bearer_token(request), token_source::header);
+    const auto session = co_await authenticate_session(app, app_bearer_token(request), token_source::header);
     if (!session)
         co_return std::nullopt;
     body_sender out;
     try {
-        out = co_await check_upload(g, request, session->who, u);
+        out = co_await check_upload(app, request, session->who, u);
     }
     catch (const request_error&) {
-        out.refusal = app_error_response(g, 403, reader_of(session->who));
+        out.refusal = app_error_response(app, 403, reader_of(session->who));
     }
     co_return out;
 }
 
 } // namespace
 
-guarded_handler with_mini_app_auth(gateway& g, page_handler u)
+guarded_handler with_mini_app_auth(gateway& app, page_handler u)
 {
-    const auto serve = [&g, u](http::request& request) -> async::task<http::response> {
-        auto out = co_await handle_app_request(g, request, u);
+    const auto serve = [&app, u](http::request& request) -> async::task<http::response> {
+        auto out = co_await handle_app_request(app, request, u);
         out.headers.set("Cache-Control", "no-store");
         co_return out;
     };
-    return {serve, [&g, u](http::request& request) { return find_app_sender(g, request, u); }};
+    return {serve, [&app, u](http::request& request) { return find_app_sender(app, request, u); }};
 }
 
-async::task<std::optional<visitor>> find_app_visitor_of_link(gateway& g, std::string link_hash)
+async::task<std::optional<visitor>> find_app_visitor_of_link(gateway& app, std::string link_hash)
 {
-    auto found = co_await g.students.sessions_of_play_links.find(std::move(link_hash));
+    auto found = co_await app.students.sessions_of_play_links.find(std::move(link_hash));
     if (!found || found->signed_in_by != "mini_app")
         co_return std::nullopt;
-    co_return to_request_session(g, std::move(*found), "").who;
+    co_return to_request_session(app, std::move(*found), "").who;
 }
 
 } // namespace coursegate::web_gateway

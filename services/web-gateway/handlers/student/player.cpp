@@ -24,42 +24,42 @@ constexpr std::size_t play_secret_length = 64;
 constexpr auto link_has_expired =
     say("This video link has expired. Each link works once and is valid for one minute.");
 
-std::string derive_play_secret(const gateway& g, const base::uuid& link_id)
+std::string derive_play_secret(const gateway& app, const base::uuid& link_id)
 {
-    return base::to_hex(g.keys.hmac("play_link", base::to_string(link_id)));
+    return base::to_hex(app.keys.hmac("play_link", base::to_string(link_id)));
 }
 
-std::string path_of_link(const gateway& g, player_host where, const play_link& link)
+std::string path_of_link(const gateway& app, player_host where, const play_link& link)
 {
-    return (where == player_host::app ? "/app/play/" : "/play/") + derive_play_secret(g, link.link_id);
+    return (where == player_host::app ? "/app/play/" : "/play/") + derive_play_secret(app, link.link_id);
 }
 
 // The message that the frame shows instead of the video. `again` names the lesson's page and the part to
 // watch. In the Mini App the frame holds no links, because the app's pages have the buttons.
-http::response render_frame_message(const gateway& g, player_host where, const reader& seen_by, int status,
+http::response render_frame_message(const gateway& app, player_host where, const reader& seen_by, int status,
     std::string_view sentence, const std::optional<play_link>& known = {})
 {
     nlohmann::json data;
     data["lang"] = seen_by.language;
-    data["style"] = g.pages.asset_path("site.css");
-    data["sentence"] = g.pages.text(seen_by.language, sentence);
+    data["style"] = app.pages.asset_path("site.css");
+    data["sentence"] = app.pages.text(seen_by.language, sentence);
     data["leads_on"] = where == player_host::site;
     if (known && where == player_host::site) {
         data["again"]["lesson_id"] = known->lesson_id;
         data["again"]["course_id"] = known->course_id;
         data["again"]["part"] = known->part;
     }
-    return http::response::html(status, g.pages.render_partial("player_message", data, seen_by));
+    return http::response::html(status, app.pages.render_partial("player_message", data, seen_by));
 }
 
 // Headers of a response to the frame: never cached, and only pages of this site may frame it (and Telegram
 // around our pages).
-http::response with_frame_headers(const gateway& g, player_host where, http::response out)
+http::response with_frame_headers(const gateway& app, player_host where, http::response out)
 {
     out.headers.set("Cache-Control", "no-store");
     out.headers.set("Referrer-Policy", "strict-origin");
     http::set_csp_directive(
-        out, "frame-ancestors", where == player_host::app ? "'self' " + g.urls.telegram_web : "'self'");
+        out, "frame-ancestors", where == player_host::app ? "'self' " + app.urls.telegram_web : "'self'");
     return out;
 }
 
@@ -72,10 +72,10 @@ struct playback_result
 };
 
 // Sends a link that has just been consumed on to the player. Nullopt: Boomstream is still restoring the buyer.
-std::optional<base::secret> open_video(
-    db::transaction& tx, const gateway& g, play_link& link, const access_trail& trail, const media_part& part)
+std::optional<base::secret> open_video(db::transaction& tx, const gateway& app, play_link& link,
+    const access_trail& trail, const media_part& part)
 {
-    const auto codes = load_boomstream_codes(tx, g.keys, link.user_id, trail);
+    const auto codes = load_boomstream_codes(tx, app.keys, link.user_id, trail);
     const auto code = codes.find(part.part);
     if (code == codes.end())
         return std::nullopt;
@@ -84,12 +84,12 @@ std::optional<base::secret> open_video(
         set_video_of_link(tx, link, video);
     record_video_view(tx, link);
     (link.opens_window ? record_leaving_for_window : record_playback_attempt)(tx, link);
-    return base::secret(g.urls.player_url(video, code->second.expose()));
+    return base::secret(app.urls.player_url(video, code->second.expose()));
 }
 
 // In the minute since the link was made, the lesson may have been locked, or its video replaced. The player's reports and
 // repairs go by the link's video.
-playback_result redeem_play_link(db::transaction& tx, const gateway& g, const visitor& who,
+playback_result redeem_play_link(db::transaction& tx, const gateway& app, const visitor& who,
     const std::string& id_hash, std::optional<bool> in_window)
 {
     playback_result out;
@@ -101,10 +101,10 @@ playback_result redeem_play_link(db::transaction& tx, const gateway& g, const vi
     }
     const auto here =
         find_lesson(read_student_snapshot(tx, who.user_id), out.known->course_id, out.known->lesson_id);
-    const auto* part = here ? watchable_part(here->t, out.known->part) : nullptr;
+    const auto* part = here ? watchable_part(here->trail, out.known->part) : nullptr;
     out.is_open = part != nullptr;
     if (out.is_open)
-        out.url = open_video(tx, g, *out.known, here->t, *part);
+        out.url = open_video(tx, app, *out.known, here->trail, *part);
     return out;
 }
 
@@ -117,7 +117,7 @@ struct requested_playback
 
 // A crash before COMMIT leaves no link, and the student presses again. So they do after COMMIT, unless the site's page
 // shows the player with the link, which stays valid for a minute.
-async::task<requested_playback> request_playback(gateway& g, http::request& request, const visitor& who)
+async::task<requested_playback> request_playback(gateway& app, http::request& request, const visitor& who)
 {
     play_link link;
     link.lesson_id = lesson_id_of(request);
@@ -136,12 +136,12 @@ async::task<requested_playback> request_playback(gateway& g, http::request& requ
     link.link_id = base::new_uuid();
     link.session_id = who.session_id;
     link.user_id = who.user_id;
-    const auto id_hash = base::sha256(chosen_secret.value_or(derive_play_secret(g, link.link_id)));
+    const auto id_hash = base::sha256(chosen_secret.value_or(derive_play_secret(app, link.link_id)));
     const auto by = who.as_actor(request);
-    co_return co_await g.db.transact([&](db::transaction& tx) {
+    co_return co_await app.db.transact([&](db::transaction& tx) {
         const auto found =
             require_lesson_matches(read_student_snapshot(tx, who.user_id), link.lesson_id, link.course_id);
-        const auto& trail = found.front().t;
+        const auto& trail = found.front().trail;
         link.lesson_id = trail.lesson.id; // an old button may name the lesson from which the video has moved
         const auto* part = watchable_part(trail, link.part);
         playback_result result{.was_ready = true, .known = link};
@@ -156,14 +156,14 @@ async::task<requested_playback> request_playback(gateway& g, http::request& requ
             result.was_ready = result.is_open =
                 consumed && consumed->link_id == link.link_id; // else it is a replay
             if (result.is_open)
-                result.url = open_video(tx, g, link, trail, *part);
+                result.url = open_video(tx, app, link, trail, *part);
         }
         return requested_playback{
             link, part != nullptr, chosen_secret ? std::optional(result) : std::nullopt};
     });
 }
 
-http::response lead_to_player(const gateway& g, player_host where, const reader& seen_by,
+http::response lead_to_player(const gateway& app, player_host where, const reader& seen_by,
     const play_link& link, const base::secret& url)
 {
     if (where == player_host::site)
@@ -172,105 +172,106 @@ http::response lead_to_player(const gateway& g, player_host where, const reader&
     if (!link.opens_window)
         return http::response::redirect(url.expose() + "&use_fullscreen_mode=0", 302);
     // Boomstream may admit only our domain. A browser that Telegram opens has no referrer until it has shown a page of ours.
-    auto page = render_frame_message(g, where, seen_by, 200, say("Opening the video…"));
+    auto page = render_frame_message(app, where, seen_by, 200, say("Opening the video…"));
     page.headers.set("Refresh", "0; url=" + url.expose());
     return page;
 }
 
 http::response respond_to_link(
-    const gateway& g, player_host where, const reader& seen_by, const playback_result& done)
+    const gateway& app, player_host where, const reader& seen_by, const playback_result& done)
 {
     if (done.url)
-        return lead_to_player(g, where, seen_by, *done.known, *done.url);
+        return lead_to_player(app, where, seen_by, *done.known, *done.url);
     if (done.is_open)
-        return render_frame_message(g, where, seen_by, 503,
+        return render_frame_message(app, where, seen_by, 503,
             say("We are working on it. Please try again in a few seconds."), done.known);
     if (done.was_ready)
         return render_frame_message(
-            g, where, seen_by, 403, say("You no longer have access to this video."), done.known);
-    return render_frame_message(g, where, seen_by, 410, link_has_expired, done.known);
+            app, where, seen_by, 403, say("You no longer have access to this video."), done.known);
+    return render_frame_message(app, where, seen_by, 410, link_has_expired, done.known);
 }
 
 // A crash before COMMIT leaves the link unused. After a crash between COMMIT and the response, the link is
 // used up and the student presses "Watch" again. The same holds if the outcome of COMMIT is unknown.
 async::task<http::response> player_frame_response(
-    gateway& g, http::request& request, player_host where, const visitor* who, const reader& seen_by)
+    gateway& app, http::request& request, player_host where, const visitor* who, const reader& seen_by)
 {
     // A link that is opened as its own page stays in the browser's history, so the student has to ask for that. A
     // request without Sec-Fetch-Dest comes from an older browser.
     const auto shown_in = request.headers.get("Sec-Fetch-Dest");
     const auto in_window = shown_in ? std::optional(shown_in == "document") : std::nullopt;
     if (request.method != "GET" || (shown_in && shown_in != "iframe" && shown_in != "document"))
-        co_return g.pages.error_page(403, seen_by);
+        co_return app.pages.error_page(403, seen_by);
     const auto& id = request.path_parameters.at("secret_id");
     if (who == nullptr || id.size() != play_secret_length)
-        co_return render_frame_message(g, where, seen_by, 410, link_has_expired);
+        co_return render_frame_message(app, where, seen_by, 410, link_has_expired);
 
     try {
         const auto id_hash = base::sha256(id);
-        const auto done = co_await g.db.transact(
-            [&](db::transaction& tx) { return redeem_play_link(tx, g, *who, id_hash, in_window); });
+        const auto done = co_await app.db.transact(
+            [&](db::transaction& tx) { return redeem_play_link(tx, app, *who, id_hash, in_window); });
         if (in_window == true && done.known && !done.known->opens_window)
-            co_return g.pages.error_page(403, seen_by);
-        co_return respond_to_link(g, where, seen_by, done);
+            co_return app.pages.error_page(403, seen_by);
+        co_return respond_to_link(app, where, seen_by, done);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
     }
     co_return render_frame_message(
-        g, where, seen_by, 503, say("We are working on it. Please try again in a few seconds."));
+        app, where, seen_by, 503, say("We are working on it. Please try again in a few seconds."));
 }
 
 } // namespace
 
-nlohmann::json earned_frame_json(const gateway& g, const std::string& title, const play_link* link)
+nlohmann::json earned_frame_json(const gateway& app, const std::string& title, const play_link* link)
 {
     auto out =
-        g.urls.player_frame_json(link != nullptr ? path_of_link(g, player_host::site, *link) : "", title);
+        app.urls.player_frame_json(link != nullptr ? path_of_link(app, player_host::site, *link) : "", title);
     out["earned"] = true;
     return out;
 }
 
-async::task<http::response> watch_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> watch_form(gateway& app, http::request& request, const visitor& who)
 {
-    const auto made = co_await request_playback(g, request, who);
+    const auto made = co_await request_playback(app, request, who);
     const auto& link = made.link;
     if (made.for_frame)
         co_return with_frame_headers(
-            g, player_host::site, respond_to_link(g, player_host::site, reader_of(who), *made.for_frame));
+            app, player_host::site, respond_to_link(app, player_host::site, reader_of(who), *made.for_frame));
     const auto lesson = path_of_lesson(link.lesson_id, link.course_id);
     if (!made.is_unlocked)
         co_return http::response::redirect(lesson); // it says why it is locked
-    co_return http::response::redirect(link.opens_window ? path_of_link(g, player_host::site, link)
+    co_return http::response::redirect(link.opens_window ? path_of_link(app, player_host::site, link)
                                                          : lesson + "#part-" + std::to_string(link.part));
 }
 
-async::task<http::response> app_watch_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> app_watch_form(gateway& app, http::request& request, const visitor& who)
 {
-    const auto made = co_await request_playback(g, request, who);
+    const auto made = co_await request_playback(app, request, who);
     if (made.for_frame)
         co_return with_frame_headers(
-            g, player_host::app, respond_to_link(g, player_host::app, reader_of(who), *made.for_frame));
+            app, player_host::app, respond_to_link(app, player_host::app, reader_of(who), *made.for_frame));
     co_return http::response::json(
-        200, {{"url", made.is_unlocked ? path_of_link(g, player_host::app, made.link) : ""}});
+        200, {{"url", made.is_unlocked ? path_of_link(app, player_host::app, made.link) : ""}});
 }
 
-async::task<http::response> play_route(gateway& g, http::request& request)
+async::task<http::response> play_route(gateway& app, http::request& request)
 {
-    const auto who = co_await find_visitor(g, request);
+    const auto who = co_await find_visitor(app, request);
     const auto seen_by = who ? reader_of(*who) : reader_of(request);
-    auto out = co_await player_frame_response(g, request, player_host::site, who ? &*who : nullptr, seen_by);
-    co_return with_frame_headers(g, player_host::site, std::move(out));
+    auto out =
+        co_await player_frame_response(app, request, player_host::site, who ? &*who : nullptr, seen_by);
+    co_return with_frame_headers(app, player_host::site, std::move(out));
 }
 
-async::task<http::response> app_play_route(gateway& g, http::request& request)
+async::task<http::response> app_play_route(gateway& app, http::request& request)
 {
-    if (!g.urls.has_mini_app)
-        co_return g.pages.error_page(404, reader_of(request));
+    if (!app.urls.has_mini_app)
+        co_return app.pages.error_page(404, reader_of(request));
     std::optional<visitor> who;
     bool is_away = false;
     try {
-        who = co_await find_app_visitor_of_link(g, base::sha256(request.path_parameters.at("secret_id")));
+        who = co_await find_app_visitor_of_link(app, base::sha256(request.path_parameters.at("secret_id")));
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
@@ -278,11 +279,11 @@ async::task<http::response> app_play_route(gateway& g, http::request& request)
     }
     const auto seen_by = who ? reader_of(*who) : reader_of(request);
     if (is_away)
-        co_return with_frame_headers(g, player_host::app,
-            render_frame_message(g, player_host::app, seen_by, 503,
+        co_return with_frame_headers(app, player_host::app,
+            render_frame_message(app, player_host::app, seen_by, 503,
                 say("We are working on it. Please try again in a few seconds.")));
-    auto out = co_await player_frame_response(g, request, player_host::app, who ? &*who : nullptr, seen_by);
-    co_return with_frame_headers(g, player_host::app, std::move(out));
+    auto out = co_await player_frame_response(app, request, player_host::app, who ? &*who : nullptr, seen_by);
+    co_return with_frame_headers(app, player_host::app, std::move(out));
 }
 
 } // namespace coursegate::web_gateway

@@ -23,19 +23,19 @@ enum class player_host
 };
 
 // The data of templates/player_frame.part.html for a student. `link`: what the frame loads; null: player.js asks for that.
-nlohmann::json earned_frame_json(const gateway& g, const std::string& title, const play_link* link);
+nlohmann::json earned_frame_json(const gateway& app, const std::string& title, const play_link* link);
 
 // POST /lessons/{id}/watch with `course` and `part`: makes the link to that part. With its secret in `link`, the response
 // is that of the link itself. Else it redirects to the lesson with the player in it, or with `window=1` to the link.
-async::task<http::response> watch_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> watch_form(gateway& app, http::request& request, const visitor& who);
 // POST /app/lessons/{id}/watch: the same with `link`. Else it returns {"url": the link}, which is empty if the lesson is
 // locked.
-async::task<http::response> app_watch_form(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> app_watch_form(gateway& app, http::request& request, const visitor& who);
 
 // GET /play/{secret_id}: the frame's request. Open to anybody, because the response is shown inside the
 // frame, where a redirect to the sign-in page makes no sense.
-async::task<http::response> play_route(gateway& g, http::request& request);
+async::task<http::response> play_route(gateway& app, http::request& request);
 // GET /app/play/{secret_id}: for the Mini App, whose frames carry no session; the link itself is the proof.
-async::task<http::response> app_play_route(gateway& g, http::request& request);
+async::task<http::response> app_play_route(gateway& app, http::request& request);
 
 } // namespace coursegate::web_gateway

@@ -27,28 +27,28 @@ http::response jpeg_response(std::string jpeg, const char* who_keeps)
     return out;
 }
 
-bool is_poster_unlocked(const student_snapshot& v, const std::string& poster)
+bool is_poster_unlocked(const student_snapshot& snapshot, const std::string& poster)
 {
     bool out = false;
-    for (const auto& c : v.courses)
-        for_each_lesson(v, c, [&](const visible_lesson& l) {
-            for (const auto& m : l.t.media)
-                out = out || (m.poster == poster && watchable_part(l.t, m.part) != nullptr);
+    for (const auto& c : snapshot.courses)
+        for_each_lesson(snapshot, c, [&](const visible_lesson& lesson) {
+            for (const auto& m : lesson.trail.media)
+                out = out || (m.poster == poster && watchable_part(lesson.trail, m.part) != nullptr);
         });
     return out;
 }
 
 async::task<http::response> serve_poster(
-    gateway& g, const http::request& request, base::uuid user_id, staff_rights may)
+    gateway& app, const http::request& request, base::uuid user_id, staff_rights may)
 {
     const auto id = base::parse_uuid(request.path_parameters.at("poster_id"));
     if (!id)
         co_return image_not_found();
-    auto found = co_await g.db.read_once([&](db::transaction& tx) { return find_poster(tx, *id); });
+    auto found = co_await app.db.read_once([&](db::transaction& tx) { return find_poster(tx, *id); });
     if (!found)
         co_return image_not_found();
     if (!may.can_view(found->course_id)) {
-        const auto view = co_await g.students.course_reads.load(user_id);
+        const auto view = co_await app.students.course_reads.load(user_id);
         if (!is_poster_unlocked(view, std::string(posters_prefix) + base::to_string(*id)))
             co_return image_not_found();
     }
@@ -57,40 +57,40 @@ async::task<http::response> serve_poster(
 
 } // namespace
 
-async::task<http::response> poster_route(gateway& g, http::request& request)
+async::task<http::response> poster_route(gateway& app, http::request& request)
 {
-    const auto who = co_await find_visitor(g, request);
+    const auto who = co_await find_visitor(app, request);
     if (!who)
         co_return image_not_found();
-    co_return co_await serve_poster(g, request, who->user_id, rights_of(*who, right::member));
+    co_return co_await serve_poster(app, request, who->user_id, rights_of(*who, right::member));
 }
 
-async::task<http::response> app_poster_route(gateway& g, http::request& request)
+async::task<http::response> app_poster_route(gateway& app, http::request& request)
 {
-    const auto user_id = user_of_poster_url(g, request);
+    const auto user_id = user_of_poster_url(app, request);
     if (!user_id)
         co_return image_not_found();
-    co_return co_await serve_poster(g, request, *user_id, {});
+    co_return co_await serve_poster(app, request, *user_id, {});
 }
 
-std::string sign_poster_urls(const gateway& g, const base::uuid& user_id, std::string html)
+std::string sign_poster_urls(const gateway& app, const base::uuid& user_id, std::string html)
 {
     const auto before = "\"" + std::string(posters_prefix);
     const auto user = base::to_string(user_id);
     for (auto at = html.find(before); at != std::string::npos; at = html.find(before, at + 1)) {
         const auto id = html.substr(at + before.size(), uuid_size);
-        html.insert(at + before.size() + id.size(), "/" + user + "/" + poster_signature(g, id, user));
+        html.insert(at + before.size() + id.size(), "/" + user + "/" + poster_signature(app, id, user));
         html.insert(at + 1, "/app");
     }
     return html;
 }
 
-async::task<http::response> cover_route(gateway& g, http::request& request)
+async::task<http::response> cover_route(gateway& app, http::request& request)
 {
     const auto id = base::parse_uuid(request.path_parameters.at("cover_id"));
     if (!id)
         co_return image_not_found();
-    auto found = co_await g.db.snapshot([&](db::transaction& tx) { return find_cover(tx, *id); });
+    auto found = co_await app.db.snapshot([&](db::transaction& tx) { return find_cover(tx, *id); });
     co_return found ? jpeg_response(std::move(found->jpeg), "public") : image_not_found();
 }
 

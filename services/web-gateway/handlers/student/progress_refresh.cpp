@@ -43,7 +43,7 @@ std::optional<refresh_request> refresh_progress(
 }
 
 // A crash before COMMIT requests nothing. After COMMIT the check is under way, and a retry finds it.
-async::task<http::response> refresh_progress_route(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> refresh_progress_route(gateway& app, http::request& request, const visitor& who)
 {
     body_reader body(request);
     auto course_id = body.optional_integer("course");
@@ -51,7 +51,7 @@ async::task<http::response> refresh_progress_route(gateway& g, http::request& re
         course_id = validate_id(*course_id, "course");
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_return co_await write_idempotently(g, request, by, [&](db::transaction& tx) {
+    co_return co_await write_idempotently(app, request, by, [&](db::transaction& tx) {
         const auto asked = refresh_progress(tx, by, who, course_id);
         if (!asked)
             throw request_error(error_kind::not_found, slug::course_not_found,

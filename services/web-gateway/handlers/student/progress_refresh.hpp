@@ -24,6 +24,6 @@ std::optional<refresh_request> refresh_progress(
     db::transaction& tx, const actor& by, const visitor& who, std::optional<std::int64_t> course_id);
 
 // POST /v1/me/checks
-async::task<http::response> refresh_progress_route(gateway& g, http::request& request, const visitor& who);
+async::task<http::response> refresh_progress_route(gateway& app, http::request& request, const visitor& who);
 
 } // namespace coursegate::web_gateway

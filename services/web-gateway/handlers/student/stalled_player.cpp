@@ -70,7 +70,7 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
 {
     if (!found.lesson)
         return std::nullopt;
-    const auto* video = watchable_part(found.lesson->t, found.part);
+    const auto* video = watchable_part(found.lesson->trail, found.part);
     const bool is_broken = video != nullptr && courses::prevents_playback(video->status) &&
                            video->status != courses::video_status::processing;
     const auto explain = [&](const access_trail& trail, stage at) {
@@ -80,8 +80,8 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
     };
     // The lesson's stage may be that of another part.
     if (found.lesson->at != stage::open &&
-        (video == nullptr || courses::is_unavailable(found.lesson->t, *video)))
-        return explain(found.lesson->t, found.lesson->at);
+        (video == nullptr || courses::is_unavailable(found.lesson->trail, *video)))
+        return explain(found.lesson->trail, found.lesson->at);
     if (found.is_at_device_limit)
         return stall_advice{
             tr.text(say(
@@ -89,7 +89,7 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
             "contact"};
     // A replaced video has no status. If it cannot be repaired, the student waits for its replacement.
     if (video != nullptr && (found.is_unconfirmed || found.has_stalled_before)) {
-        auto trail = found.lesson->t;
+        auto trail = found.lesson->trail;
         trail.media = {*video};
         trail.media.front().previous_videos.clear();
         if (stage_of(trail) == stage::video_unavailable)
@@ -114,22 +114,22 @@ stall_advice suggest_remedy(const texts::localizer& tr, const stall_diagnosis& f
     return {tr.text(say("You have access to this video, so try again if it does not start."))};
 }
 
-async::task<http::response> respond_to_stall(gateway& g, http::request& request)
+async::task<http::response> respond_to_stall(gateway& app, http::request& request)
 {
     const auto id_hash = base::sha256(request.path_parameters.at("secret_id"));
-    const auto who = co_await (
-        request.path.starts_with("/app/") ? find_app_visitor_of_link(g, id_hash) : find_visitor(g, request));
+    const auto who = co_await (request.path.starts_with("/app/") ? find_app_visitor_of_link(app, id_hash)
+                                                                 : find_visitor(app, request));
     if (!who)
         co_return http::response::text(404, "");
     const bool is_automatic = http::query::parse(request.body).get("automatic") == "1";
     const auto by = who->as_actor(request);
-    const auto found = co_await g.db.transact(
+    const auto found = co_await app.db.transact(
         [&](db::transaction& tx) { return diagnose_stall(tx, *who, by, id_hash, is_automatic); });
     if (!found)
         co_return http::response::text(404, "");
     if (found->is_pending)
         co_return http::response::json(202, nlohmann::json::object());
-    const texts::localizer tr(g.pages.translations(), reader_of(*who));
+    const texts::localizer tr(app.pages.translations(), reader_of(*who));
     const auto cause = explain_known_cause(tr, *found);
     const auto shown = cause.value_or(suggest_remedy(tr, *found));
     co_return http::response::json(
@@ -139,11 +139,11 @@ async::task<http::response> respond_to_stall(gateway& g, http::request& request)
 
 } // namespace
 
-async::task<http::response> stalled_player_route(gateway& g, http::request& request)
+async::task<http::response> stalled_player_route(gateway& app, http::request& request)
 {
     auto out = http::response::text(503, "");
     try {
-        out = co_await respond_to_stall(g, request);
+        out = co_await respond_to_stall(app, request);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");

@@ -12,6 +12,6 @@ namespace coursegate::web_gateway {
 //
 // The page sends `automatic=1` when it asks by itself, and leaves that out when the student presses "Try again". 404: the
 // link is unknown, unused or another session's.
-async::task<http::response> stalled_player_route(gateway& g, http::request& request);
+async::task<http::response> stalled_player_route(gateway& app, http::request& request);
 
 } // namespace coursegate::web_gateway

@@ -37,15 +37,15 @@ http::response with_no_store(http::response out)
 
 } // namespace
 
-async::task<http::response> watch_progress_route(gateway& g, http::request& request)
+async::task<http::response> watch_progress_route(gateway& app, http::request& request)
 {
-    if (request.path.starts_with("/app/") && !g.urls.has_mini_app)
+    if (request.path.starts_with("/app/") && !app.urls.has_mini_app)
         co_return with_no_store(http::response::text(404, ""));
     const auto one = std::make_shared<heartbeat_report>();
     try {
         one->id_hash = base::sha256(request.path_parameters.at("secret_id"));
         one->beat = parse_heartbeat(request);
-        co_await g.students.heartbeats.record(one);
+        co_await app.students.heartbeats.record(one);
     }
     catch (const request_error&) { // none of our pages sends such a form
         co_return with_no_store(http::response::text(422, ""));

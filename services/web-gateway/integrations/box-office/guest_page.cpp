@@ -14,52 +14,52 @@ namespace coursegate::web_gateway {
 namespace {
 
 async::task<http::response> render_guest_page(
-    gateway& g, http::request& request, const visitor& who, std::string error)
+    gateway& app, http::request& request, const visitor& who, std::string error)
 {
     const auto show_id = path_uuid(request, "id");
-    const auto types = co_await g.db.snapshot(
+    const auto types = co_await app.db.snapshot(
         [&](db::transaction& tx) { return list_guest_ticket_types(tx, who, show_id); });
     const auto may = [&](right needed) { return rights_of(who, needed).can_view(types.front().course_id); };
     const auto event = "/admin/events/" + base::to_string(show_id);
     nlohmann::json data{{"event", types.front().show_title}, {"event_path", may(right::sales) ? event : ""},
         {"attendees_path", may(right::students) ? event + "/people" : ""}, {"action", event + "/guests"},
-        {"once", base::to_string(base::new_uuid())}, {"sends_email", g.passwords.can_send_email()},
+        {"once", base::to_string(base::new_uuid())}, {"sends_email", app.passwords.can_send_email()},
         {"is_added", request.query.get("added").has_value()}, {"error", error}};
     for (const auto& type : types)
         data["types"].push_back({{"ticket_type_id", base::to_string(type.ticket_type_id)},
             {"type_title", type.title}, {"is_sold_out", type.is_sold_out()}});
-    co_return render_admin_page(g, who, request.path, "event_guest", data, error.empty() ? 200 : 422);
+    co_return render_admin_page(app, who, request.path, "event_guest", data, error.empty() ? 200 : 422);
 }
 
-async::task<http::response> event_guest_page(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> event_guest_page(gateway& app, http::request& request, const visitor& who)
 {
-    return render_guest_page(g, request, who, {});
+    return render_guest_page(app, request, who, {});
 }
 
-async::task<http::response> add_event_guest_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> add_event_guest_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto show_id = path_uuid(request, "id");
-    auto error = co_await catch_form_error_text(g.pages, who, g.db.transact([&](db::transaction& tx) {
+    auto error = co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
         auto f = submitted_form(request);
         const event_guest guest{show_id, validate_uuid(f.text("ticket_type_id"), "ticket_type_id"),
             validate_uuid(f.text("once"), "once"), validate_line(f.text("name"), "name", 100, 1),
             validate_email(f.text("email"), "email")};
         f.reject_unread_fields();
-        add_event_guest(tx, g.keys, who, who.as_actor(request), guest);
+        add_event_guest(tx, app.keys, who, who.as_actor(request), guest);
     }));
     if (!error.empty())
-        co_return co_await render_guest_page(g, request, who, std::move(error));
+        co_return co_await render_guest_page(app, request, who, std::move(error));
     co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/guests?added=1");
 }
 
 } // namespace
 
-void register_event_guests(gateway& g, integrations& to)
+void register_event_guests(gateway& app, integrations& to)
 {
     to.routes.push_back(
-        {"GET", "/admin/events/{id}/guests", with_staff_auth(g, right::free_access, event_guest_page)});
-    to.routes.push_back(
-        {"POST", "/admin/events/{id}/guests", with_staff_auth(g, right::free_access, add_event_guest_form)});
+        {"GET", "/admin/events/{id}/guests", with_staff_auth(app, right::free_access, event_guest_page)});
+    to.routes.push_back({"POST", "/admin/events/{id}/guests",
+        with_staff_auth(app, right::free_access, add_event_guest_form)});
 }
 
 } // namespace coursegate::web_gateway

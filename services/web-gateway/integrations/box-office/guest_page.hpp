@@ -5,6 +5,6 @@
 
 namespace coursegate::web_gateway {
 
-void register_event_guests(gateway& g, integrations& to);
+void register_event_guests(gateway& app, integrations& to);
 
 } // namespace coursegate::web_gateway

@@ -15,14 +15,14 @@ namespace coursegate::web_gateway {
 namespace {
 
 // A crash before COMMIT asks for nothing. After COMMIT, the form that is sent again asks for no second email.
-async::task<http::response> email_guest_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> email_guest_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_uuid(request, "id");
-    if (!g.passwords.can_send_email())
-        co_return g.pages.error_page(404, reader_of(who));
+    if (!app.passwords.can_send_email())
+        co_return app.pages.error_page(404, reader_of(who));
     submitted_form(request).reject_unread_fields();
     const auto by = who.as_actor(request);
-    co_await g.db.transact([&](db::transaction& tx) {
+    co_await app.db.transact([&](db::transaction& tx) {
         const auto course = "course/" + std::to_string(request_guest_invitation_email(tx, who, id));
         write_audit(tx, by, "invitation.mail", course + "/guest/" + base::to_string(id), nullptr, nullptr);
     });
@@ -31,10 +31,10 @@ async::task<http::response> email_guest_form(gateway& g, http::request& request,
 
 } // namespace
 
-void register_guest_emails(gateway& g, integrations& to)
+void register_guest_emails(gateway& app, integrations& to)
 {
     to.routes.push_back(
-        {"POST", "/admin/guest-emails/{id}", with_staff_auth(g, right::free_access, email_guest_form)});
+        {"POST", "/admin/guest-emails/{id}", with_staff_auth(app, right::free_access, email_guest_form)});
 }
 
 } // namespace coursegate::web_gateway

@@ -5,6 +5,6 @@
 
 namespace coursegate::web_gateway {
 
-void register_guest_emails(gateway& g, integrations& to);
+void register_guest_emails(gateway& app, integrations& to);
 
 } // namespace coursegate::web_gateway

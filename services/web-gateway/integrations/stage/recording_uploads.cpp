@@ -44,11 +44,11 @@ std::vector<media_part> uploaded_part(
 // A crash before COMMIT leaves an unused URL at Boomstream. A file that Boomstream has already, from a try whose end
 // is unknown, is not sent again.
 async::task<void> begin_upload(
-    gateway& g, const actor& by, std::int64_t course_id, base::uuid show_id, std::int64_t lesson_id)
+    gateway& app, const actor& by, std::int64_t course_id, base::uuid show_id, std::int64_t lesson_id)
 {
     media_view v;
-    const auto params = co_await g.db.snapshot([&](db::transaction& tx) {
-        v = read_media_view(tx, g, course_id);
+    const auto params = co_await app.db.snapshot([&](db::transaction& tx) {
+        v = read_media_view(tx, app, course_id);
         return recording_to_upload(tx, course_id, show_id, lesson_id);
     });
     if (!params)
@@ -59,12 +59,12 @@ async::task<void> begin_upload(
         throw upload_error("course_id", say("This course has no Boomstream API key yet."));
     if (plan_media_changes(v.media, uploaded_part(v.media, *params, "00000000")).first_refused())
         throw upload_error("lesson_id", say("This lesson was not found in the course on Stepik."));
-    auto upload_target = co_await g.checks.boomstream.find_file_by_title(*v.api_key, params->file_title);
+    auto upload_target = co_await app.checks.boomstream.find_file_by_title(*v.api_key, params->file_title);
     if (!upload_target.error && upload_target.code.empty())
-        upload_target = co_await g.checks.boomstream.create_upload_url(*v.api_key, params->file_title);
+        upload_target = co_await app.checks.boomstream.create_upload_url(*v.api_key, params->file_title);
     if (upload_target.error)
         throw upload_error("course_id", problem_message(*upload_target.error));
-    co_await g.db.transact(
+    co_await app.db.transact(
         [&](db::transaction& tx) { request_upload(tx, by, *params, upload_target.upload_url); });
 }
 
@@ -85,7 +85,7 @@ void attach_upload(
         put_media(tx, by, c, rows, std::nullopt, false);
 }
 
-async::task<http::response> recording_upload_form(gateway& g, http::request& request, const visitor& who)
+async::task<http::response> recording_upload_form(gateway& app, http::request& request, const visitor& who)
 {
     const auto id = path_id(request, "course_id");
     require_can_edit(who, id);
@@ -96,48 +96,48 @@ async::task<http::response> recording_upload_form(gateway& g, http::request& req
     const auto by = who.as_actor(request);
     const auto back = "/admin/events/" + base::to_string(show_id) + "/live/recording";
     const auto wrong =
-        co_await catch_form_error_text(g.pages, who, begin_upload(g, by, id, show_id, lesson_id));
+        co_await catch_form_error_text(app.pages, who, begin_upload(app, by, id, show_id, lesson_id));
     if (wrong.empty())
         co_return http::response::redirect(back + "#lesson");
-    const page_translator tr(g.pages, who);
+    const page_translator tr(app.pages, who);
     const auto page =
-        g.pages.message_page(tr.text(say("The recording was not sent")), wrong, back, tr.seen_by);
-    co_return g.pages.wrap_in_layout(page, {}, tr.seen_by, 422);
+        app.pages.message_page(tr.text(say("The recording was not sent")), wrong, back, tr.seen_by);
+    co_return app.pages.wrap_in_layout(page, {}, tr.seen_by, 422);
 }
 
-async::task<http::response> recording_upload_route(gateway& g, api_call& c)
+async::task<http::response> recording_upload_route(gateway& app, api_call& call)
 {
-    const auto id = path_id(c.request, "course_id");
-    body_reader body(c.request);
+    const auto id = path_id(call.request, "course_id");
+    body_reader body(call.request);
     const auto show_id = validate_uuid(body.text("show_id"), "show_id");
     const auto lesson_id = validate_id(body.integer("lesson_id"), "lesson_id");
     body.reject_unread_fields();
-    co_await begin_upload(g, c.by, id, show_id, lesson_id);
+    co_await begin_upload(app, call.by, id, show_id, lesson_id);
     const nlohmann::json out{{"show_id", base::to_string(show_id)}};
     co_return http::response::json(202, out);
 }
 
 // Polls Boomstream for one file that stage has sent, and adds the video to its lesson once it is processed. Adding a
 // video to a subscription twice does no harm, so after a crash at any point the next poll repeats the steps.
-async::task<void> poll_uploads(gateway& g)
+async::task<void> poll_uploads(gateway& app)
 {
     media_view v;
-    const auto u = co_await g.db.transact([&](db::transaction& tx) {
+    const auto u = co_await app.db.transact([&](db::transaction& tx) {
         auto due = claim_sent_upload(tx);
         if (due)
-            v = read_media_view(tx, g, due->course_id);
+            v = read_media_view(tx, app, due->course_id);
         return due;
     });
     if (!u)
         co_return;
     const auto key = v.api_key.value_or(base::secret());
-    const auto file = co_await g.checks.boomstream.find_file_by_title(key, u->file_title);
+    const auto file = co_await app.checks.boomstream.find_file_by_title(key, u->file_title);
     std::optional<credential_problem>
         not_subscribed; // a course without a subscription gets one with the video
     if (file.is_processed && v.media.default_subscription)
         not_subscribed =
-            co_await g.checks.boomstream.add_video(key, *v.media.default_subscription, file.code);
-    co_await g.db.transact([&](db::transaction& tx) {
+            co_await app.checks.boomstream.add_video(key, *v.media.default_subscription, file.code);
+    co_await app.db.transact([&](db::transaction& tx) {
         if (file.is_processed &&
             (not_subscribed != credential_problem::boomstream_unavailable || u->is_given_up))
             attach_upload(tx, *u, file.code, !not_subscribed);
@@ -149,14 +149,14 @@ async::task<void> poll_uploads(gateway& g)
 
 } // namespace
 
-void register_recording_uploads(gateway& g, integrations& to)
+void register_recording_uploads(gateway& app, integrations& to)
 {
     to.routes.push_back({"POST", "/admin/courses/{course_id}/media/upload",
-        with_staff_auth(g, right::course, recording_upload_form)});
+        with_staff_auth(app, right::course, recording_upload_form)});
     to.routes.push_back({"POST", "/v1/courses/{course_id}/uploads",
-        with_api_auth(g, {api_scope::courses, access_level::course_staff, true, right::course},
+        with_api_auth(app, {api_scope::courses, access_level::course_staff, true, right::course},
             recording_upload_route)});
-    to.timers.push_back({upload_check_is_due, "uploads", [&g] { return poll_uploads(g); }});
+    to.timers.push_back({upload_check_is_due, "uploads", [&app] { return poll_uploads(app); }});
 }
 
 } // namespace coursegate::web_gateway

@@ -6,6 +6,6 @@
 
 namespace coursegate::web_gateway {
 
-void register_recording_uploads(gateway& g, integrations& to);
+void register_recording_uploads(gateway& app, integrations& to);
 
 } // namespace coursegate::web_gateway

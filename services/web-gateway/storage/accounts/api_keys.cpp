@@ -59,9 +59,9 @@ constexpr db::statement count_expiring{"accounts.count_expiring", R"(
     select count(*) as keys from accounts.api_keys
     where expires_at between now() and now() + interval '3 days' and last_used_at > now() - interval '1 day')"};
 
-std::set<std::string, std::less<>> read_scopes(const pqxx::row& r)
+std::set<std::string, std::less<>> read_scopes(const pqxx::row& row)
 {
-    const auto names = db::get<std::vector<std::string>>(r, "scopes");
+    const auto names = db::get<std::vector<std::string>>(row, "scopes");
     return {names.begin(), names.end()};
 }
 
@@ -139,15 +139,16 @@ int notify_expiring_api_keys(db::transaction& tx)
 {
     using texts::say;
     for (const auto& r : tx.exec(mark_expiring)) {
-        events::notification_requested n(events::sender::school(), db::get<base::uuid>(r, "user_id"),
+        events::notification_requested notification(events::sender::school(),
+            db::get<base::uuid>(r, "user_id"),
             "api_key_ends/" + base::to_string(db::get<base::uuid>(r, "key_id")),
             say("Your API key expires soon"),
             say("“{name}” expires {when}. Create a new key and update the application that uses it."),
             {{"name", db::get<std::string>(r, "name")}});
-        n.times = {{"when", db::get<base::time_point>(r, "expires_at")}};
-        n.until = db::get<base::time_point>(r, "expires_at");
-        n.set_link("/profile/api-keys", say("Manage API keys"));
-        outbox::add(tx, service_name, n);
+        notification.times = {{"when", db::get<base::time_point>(r, "expires_at")}};
+        notification.until = db::get<base::time_point>(r, "expires_at");
+        notification.set_link("/profile/api-keys", say("Manage API keys"));
+        outbox::add(tx, service_name, notification);
     }
     return db::get<int>(tx.exec(count_expiring)[0], "keys");
 }

@@ -18,14 +18,14 @@ constexpr db::statement select_person{"accounts.select_person", R"(
 
 } // namespace
 
-authenticated_user read_authenticated_user(const pqxx::row& r)
+authenticated_user read_authenticated_user(const pqxx::row& row)
 {
-    auto out = db::read<authenticated_user>(r);
-    for (auto& name : db::get<std::vector<std::string>>(r, "roles"))
+    auto out = db::read<authenticated_user>(row);
+    for (auto& name : db::get<std::vector<std::string>>(row, "roles"))
         out.roles.insert(std::move(name));
-    for (const auto id : db::get<std::vector<std::int64_t>>(r, "courses"))
+    for (const auto id : db::get<std::vector<std::int64_t>>(row, "courses"))
         out.authors_of.insert(id);
-    out.teams = site::parse_team_rights(db::get<std::vector<std::string>>(r, "teams"));
+    out.teams = site::parse_team_rights(db::get<std::vector<std::string>>(row, "teams"));
     return out;
 }
 

@@ -7,6 +7,6 @@
 
 namespace coursegate::web_gateway {
 
-authenticated_user read_authenticated_user(const pqxx::row& r);
+authenticated_user read_authenticated_user(const pqxx::row& row);
 
 } // namespace coursegate::web_gateway

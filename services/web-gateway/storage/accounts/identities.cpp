@@ -90,23 +90,23 @@ struct linked_accounts
     }
 };
 
-linked_accounts read_linked_accounts(const pqxx::row& r)
+linked_accounts read_linked_accounts(const pqxx::row& row)
 {
     linked_accounts out;
     const auto take = [&](identity_provider provider, const char* column, const char* shown) {
-        if (auto subject = db::get_optional<std::string>(r, column)) {
-            out.display_names[provider] = shown == nullptr ? *subject : db::get<std::string>(r, shown);
+        if (auto subject = db::get_optional<std::string>(row, column)) {
+            out.display_names[provider] = shown == nullptr ? *subject : db::get<std::string>(row, shown);
             out.subjects[provider] = std::move(*subject);
         }
     };
     take(identity_provider::google, "google_sub", "google_email");
     take(identity_provider::telegram, "telegram_id", "telegram_username");
     take(identity_provider::stepik, "stepik_user_id", nullptr);
-    if (!db::get<bool>(r, "is_stepik_verified"))
+    if (!db::get<bool>(row, "is_stepik_verified"))
         out.unverified.insert(identity_provider::stepik);
-    if (!db::get<bool>(r, "is_telegram_verified"))
+    if (!db::get<bool>(row, "is_telegram_verified"))
         out.unverified.insert(identity_provider::telegram);
-    out.has_password = db::get<bool>(r, "has_password");
+    out.has_password = db::get<bool>(row, "has_password");
     return out;
 }
 

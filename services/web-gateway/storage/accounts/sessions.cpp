@@ -101,10 +101,10 @@ constexpr db::statement purge_surplus{"accounts.purge_surplus", R"(
           order by last_seen_at desc, session_id offset $2::int) old
       limit $1))"};
 
-active_session read_active_session(const pqxx::row& r)
+active_session read_active_session(const pqxx::row& row)
 {
-    auto out = db::read<active_session>(r);
-    static_cast<authenticated_user&>(out) = read_authenticated_user(r);
+    auto out = db::read<active_session>(row);
+    static_cast<authenticated_user&>(out) = read_authenticated_user(row);
     return out;
 }
 

@@ -84,10 +84,10 @@ constexpr db::statement update_archived{"catalog.update_archived", R"(
 
 constexpr std::string_view courses_table = "catalog.courses";
 
-course read_course(const pqxx::row& r)
+course read_course(const pqxx::row& row)
 {
-    auto out = db::read<course>(r);
-    out.id = db::get<std::int64_t>(r, "course_id");
+    auto out = db::read<course>(row);
+    out.id = db::get<std::int64_t>(row, "course_id");
     return out;
 }
 

@@ -133,11 +133,11 @@ std::vector<std::int64_t> release_authored_courses(
 void notify_former_author(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::string_view outcome)
 {
-    const events::notification_requested n(events::sender::school(), user_id,
+    const events::notification_requested notification(events::sender::school(), user_id,
         "former_author/" + base::to_string(base::new_uuid()),
         texts::say("You are no longer an author of “{course}”"), outcome,
         {{"course", require_course(tx, course_id, "course").name()}});
-    outbox::add(tx, service_name, n, cause_of(by));
+    outbox::add(tx, service_name, notification, cause_of(by));
 }
 
 } // namespace coursegate::web_gateway

@@ -50,33 +50,33 @@ rule_times load_rule_times(db::transaction& tx, std::int64_t course_id)
     return out;
 }
 
-student_status read_student_status(const pqxx::row& r,
+student_status read_student_status(const pqxx::row& row,
     const std::unordered_map<std::int64_t, std::size_t>& positions,
     const std::vector<courses::video_move>& moves)
 {
     student_status out;
-    out.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
-    out.has_left = db::get<bool>(r, "has_left");
-    out.teaches = db::get<bool>(r, "teaches");
-    if (db::get<bool>(r, "enrolled"))
-        out.joined_at = db::get<base::time_point>(r, "joined_at");
-    out.own_end = db::get_optional<base::time_point>(r, "own_end");
-    out.is_closed = db::get<bool>(r, "is_closed");
+    out.stepik_user_id = db::get_optional<std::int64_t>(row, "stepik_user_id");
+    out.has_left = db::get<bool>(row, "has_left");
+    out.teaches = db::get<bool>(row, "teaches");
+    if (db::get<bool>(row, "enrolled"))
+        out.joined_at = db::get<base::time_point>(row, "joined_at");
+    out.own_end = db::get_optional<base::time_point>(row, "own_end");
+    out.is_closed = db::get<bool>(row, "is_closed");
     out.lessons.resize(positions.size());
     const auto each = [&](const char* column, const auto& note) {
         for (const auto id :
-            db::get_optional<std::vector<std::int64_t>>(r, column).value_or(std::vector<std::int64_t>()))
+            db::get_optional<std::vector<std::int64_t>>(row, column).value_or(std::vector<std::int64_t>()))
             if (const auto position = positions.find(id); position != positions.end())
                 note(out.lessons[position->second]);
     };
     each("passed", [](lesson_status& l) { l.passed = true; });
     each("in_review", [](lesson_status& l) { l.in_review = true; });
-    if (const auto history = db::get_optional<std::string>(r, "history")) {
+    if (const auto history = db::get_optional<std::string>(row, "history")) {
         const auto held = courses::replay_unlocks(courses::parse_unlock_history(*history), moves);
         for (const auto& [lesson_id, position] : positions)
             courses::apply_history(held, lesson_id, out.lessons[position]);
     }
-    if (const auto all = db::get_optional<std::string>(r, "entitlements"))
+    if (const auto all = db::get_optional<std::string>(row, "entitlements"))
         out.entitlements = courses::parse_entitlements(*all);
     return out;
 }

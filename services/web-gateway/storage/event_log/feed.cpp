@@ -52,13 +52,13 @@ constexpr db::statement delete_old_feed{"accounts.delete_old_feed",
     "delete from accounts.event_log where seq in (select seq from accounts.event_log"
     " where recorded_at < now() - interval '30 days' order by recorded_at limit $1)"};
 
-feed_position read_position(const pqxx::row& r)
+feed_position read_position(const pqxx::row& row)
 {
     feed_position out;
-    const auto xid = db::get<std::string>(r, "xid");
+    const auto xid = db::get<std::string>(row, "xid");
     if (std::from_chars(xid.data(), xid.data() + xid.size(), out.xid).ec != std::errc())
         throw std::logic_error("accounts.event_log.xid is not a number");
-    out.seq = db::get<std::int64_t>(r, "seq");
+    out.seq = db::get<std::int64_t>(row, "seq");
     return out;
 }
 

@@ -157,31 +157,33 @@ void notify_staff_of_question(
     db::transaction& tx, const question_thread& q, const std::string& deduplication_key)
 {
     for (const auto& row : tx.exec(select_answerers, q.course_id)) {
-        events::notification_requested n(events::sender::school(), db::get<base::uuid>(row, "user_id"),
-            deduplication_key, say("You have a new question"), question_subject_text(q));
+        events::notification_requested notification(events::sender::school(),
+            db::get<base::uuid>(row, "user_id"), deduplication_key, say("You have a new question"),
+            question_subject_text(q));
         if (q.course_id)
-            n.values["course"] = q.course;
+            notification.values["course"] = q.course;
         if (q.homework_number)
-            n.values["number"] = std::to_string(*q.homework_number);
+            notification.values["number"] = std::to_string(*q.homework_number);
         else if (q.lesson_id)
-            n.values["lesson"] = q.lesson;
-        n.course_id = q.course_id;
-        n.about_user_id = q.user_id;
-        n.set_link("/admin/questions/" + base::to_string(q.question_id), say("Reply on the site"));
-        outbox::add(tx, service_name, n);
+            notification.values["lesson"] = q.lesson;
+        notification.course_id = q.course_id;
+        notification.about_user_id = q.user_id;
+        notification.set_link("/admin/questions/" + base::to_string(q.question_id), say("Reply on the site"));
+        outbox::add(tx, service_name, notification);
     }
 }
 
 void notify_asker_of_answer(
     db::transaction& tx, const question_thread& q, const std::string& deduplication_key)
 {
-    events::notification_requested n(events::sender::reply(), q.user_id, deduplication_key,
+    events::notification_requested notification(events::sender::reply(), q.user_id, deduplication_key,
         say("Your question has been answered"),
         say("If anything is still unclear, reply in the same conversation."));
-    n.course_id = q.course_id;
-    n.urgent = q.replies_in_bot; // a reply in a chat comes to people who want no notifications, too
-    n.set_link("/help/questions/" + base::to_string(q.question_id), say("View conversation"));
-    outbox::add(tx, service_name, n);
+    notification.course_id = q.course_id;
+    notification.urgent =
+        q.replies_in_bot; // a reply in a chat comes to people who want no notifications, too
+    notification.set_link("/help/questions/" + base::to_string(q.question_id), say("View conversation"));
+    outbox::add(tx, service_name, notification);
 }
 
 } // namespace

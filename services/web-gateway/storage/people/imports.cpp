@@ -298,12 +298,12 @@ void save_legacy_rows(db::transaction& tx, const existing_accounts& others, cons
     tx.exec(update_legacy_rows, i.import_id, lines, ends, effects, telegram_ids, google_subs);
 }
 
-new_user new_user_from_row(const base::keyring& keys, const base::uuid& import_id, const pqxx::row& r)
+new_user new_user_from_row(const base::keyring& keys, const base::uuid& import_id, const pqxx::row& row)
 {
-    auto out = db::read<new_user>(r);
-    if (!r["code_ciphertext"].is_null())
+    auto out = db::read<new_user>(row);
+    if (!row["code_ciphertext"].is_null())
         out.first_code = decrypt_access_code(
-            keys, import_id, db::get<int>(r, "line"), db::get_bytes(r, "code_ciphertext"));
+            keys, import_id, db::get<int>(row, "line"), db::get_bytes(row, "code_ciphertext"));
     return out;
 }
 
@@ -321,7 +321,7 @@ import_outcome fill_missing_fields(
     return import_outcome::filled;
 }
 
-std::vector<identity> declared_identities(const pqxx::row& import, const pqxx::row& r)
+std::vector<identity> declared_identities(const pqxx::row& import, const pqxx::row& row)
 {
     std::vector<identity> out;
     if (!db::get<bool>(
@@ -329,7 +329,7 @@ std::vector<identity> declared_identities(const pqxx::row& import, const pqxx::r
         return out;
     for (const auto& [provider, column] : {std::pair{identity_provider::telegram, "telegram_id"},
              std::pair{identity_provider::google, "google_sub"}})
-        if (const auto subject = db::get_optional<std::string>(r, column)) {
+        if (const auto subject = db::get_optional<std::string>(row, column)) {
             out.emplace_back().provider = provider;
             out.back().subject = *subject;
         }
@@ -339,18 +339,18 @@ std::vector<identity> declared_identities(const pqxx::row& import, const pqxx::r
 // Creates or fills the account, or stores why not. Changes that others made since the preview count. The expiry
 // commits with the account, so nothing is granted in between.
 void apply_import_row(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const staff_member& importer, const pqxx::row& import, const pqxx::row& r)
+    const staff_member& importer, const pqxx::row& import, const pqxx::row& row)
 {
     const auto import_id = db::get<base::uuid>(import, "import_id");
-    const auto line = db::get<int>(r, "line");
-    const auto identities = declared_identities(import, r);
-    auto params = new_user_from_row(keys, import_id, r);
+    const auto line = db::get<int>(row, "line");
+    const auto identities = declared_identities(import, row);
+    auto params = new_user_from_row(keys, import_id, row);
     params.is_code_given = params.first_code || identities.empty(); // a generated code would never expire
     row_plan v{import_outcome::created,
-        {db::get<std::string>(r, "error_column"), db::get<std::string>(r, "error_reason")}};
+        {db::get<std::string>(row, "error_column"), db::get<std::string>(row, "error_reason")}};
     std::optional<db::param> kept_code;
     try {
-        if (db::get<import_outcome>(r, "outcome") == import_outcome::fills)
+        if (db::get<import_outcome>(row, "outcome") == import_outcome::fills)
             v.outcome = fill_missing_fields(tx, by, importer, params);
         else {
             const auto made = create_user(tx, keys, by, params);
@@ -369,7 +369,7 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
     if (const auto course_id = db::get_optional<std::int64_t>(import, "course_id");
         course_id && v.outcome != import_outcome::refused)
     {
-        const auto until = db::get_optional<base::time_point>(r, "access_until");
+        const auto until = db::get_optional<base::time_point>(row, "access_until");
         for (const auto& [email, account] : find_accounts_by_emails(tx, importer, {params.email}, true))
             if (import_student_expiry(tx, by, account.who.id, *course_id, until) &&
                 v.outcome == import_outcome::known)

@@ -167,12 +167,12 @@ constexpr db::statement store_segments{"accounts.store_segments", R"(
 constexpr db::statement select_all_courses{
     "catalog.select_all_courses", "select course_id from catalog.courses order by course_id"};
 
-std::optional<progress_summary> read_progress_summary(const pqxx::row& r)
+std::optional<progress_summary> read_progress_summary(const pqxx::row& row)
 {
-    const auto course_id = db::get_optional<std::int64_t>(r, "course_id");
+    const auto course_id = db::get_optional<std::int64_t>(row, "course_id");
     if (!course_id)
         return std::nullopt;
-    auto out = db::read<progress_summary>(r);
+    auto out = db::read<progress_summary>(row);
     out.course_id = *course_id;
     return out;
 }

@@ -88,35 +88,35 @@ constexpr db::statement select_timeline{"accounts.select_timeline", R"(
       order by started_at desc limit $5)
     order by at desc, by_somebody desc, id desc limit $5)"};
 
-student_record read_student(const pqxx::row& r)
+student_record read_student(const pqxx::row& row)
 {
     student_record out;
-    out.user.id = db::get<base::uuid>(r, "id");
-    out.user.email = db::get<std::string>(r, "email");
-    out.user.first_name = db::get<std::string>(r, "first_name");
-    out.user.last_name = db::get<std::string>(r, "last_name");
-    out.is_own = db::get<bool>(r, "is_own");
+    out.user.id = db::get<base::uuid>(row, "id");
+    out.user.email = db::get<std::string>(row, "email");
+    out.user.first_name = db::get<std::string>(row, "first_name");
+    out.user.last_name = db::get<std::string>(row, "last_name");
+    out.is_own = db::get<bool>(row, "is_own");
     if (out.is_own) {
-        out.user.stepik_user_id = db::get_optional<std::int64_t>(r, "stepik_user_id");
-        out.user.pending_stepik_user_id = db::get_optional<std::int64_t>(r, "pending_stepik_user_id");
+        out.user.stepik_user_id = db::get_optional<std::int64_t>(row, "stepik_user_id");
+        out.user.pending_stepik_user_id = db::get_optional<std::int64_t>(row, "pending_stepik_user_id");
     }
-    out.is_unconfirmed_match = db::get<bool>(r, "is_only_noted");
+    out.is_unconfirmed_match = db::get<bool>(row, "is_only_noted");
     if (out.is_own && !out.is_unconfirmed_match) {
-        out.user.telegram_id = db::get_optional<std::int64_t>(r, "telegram_id");
-        out.user.phone = db::get_optional<std::string>(r, "phone");
-        out.telegram_username = db::get<std::string>(r, "telegram_username");
+        out.user.telegram_id = db::get_optional<std::int64_t>(row, "telegram_id");
+        out.user.phone = db::get_optional<std::string>(row, "phone");
+        out.telegram_username = db::get<std::string>(row, "telegram_username");
     }
-    out.user.role = db::get<std::string>(r, "role");
-    out.user.locale = db::get<std::string>(r, "locale");
-    out.user.has_code = db::get<bool>(r, "has_code");
-    out.user.boom_code_version = db::get<int>(r, "boom_code_version");
-    out.user.created_at = db::get<base::time_point>(r, "created_at");
-    out.has_linked_telegram = db::get<bool>(r, "has_linked_telegram");
+    out.user.role = db::get<std::string>(row, "role");
+    out.user.locale = db::get<std::string>(row, "locale");
+    out.user.has_code = db::get<bool>(row, "has_code");
+    out.user.boom_code_version = db::get<int>(row, "boom_code_version");
+    out.user.created_at = db::get<base::time_point>(row, "created_at");
+    out.has_linked_telegram = db::get<bool>(row, "has_linked_telegram");
     if (!out.is_unconfirmed_match)
-        out.created_by = db::get_optional<std::string>(r, "maker").value_or("");
-    out.is_staff = db::get<bool>(r, "is_staff");
-    out.has_signed_in = db::get<bool>(r, "has_signed_in");
-    out.courses = db::get<std::vector<std::int64_t>>(r, "courses");
+        out.created_by = db::get_optional<std::string>(row, "maker").value_or("");
+    out.is_staff = db::get<bool>(row, "is_staff");
+    out.has_signed_in = db::get<bool>(row, "has_signed_in");
+    out.courses = db::get<std::vector<std::int64_t>>(row, "courses");
     return out;
 }
 

@@ -116,16 +116,17 @@ void accept_team_invitation(
     const auto reader = db::get_optional<base::uuid>(taken[0], "reader");
     if (!reader)
         return;
-    events::notification_requested n(events::sender::school(), *reader,
+    events::notification_requested notification(events::sender::school(), *reader,
         "team_accepted/" + base::to_string(invitation.id), say("Your team invitation was accepted"),
         say("{name} wants to join the “{course}” team. Check their identity and confirm."),
         {{"name", invitation.accepted_by->name},
             {"course", require_course(tx, invitation.course_id, "course").name()}});
-    n.set_link("/admin/courses/" + std::to_string(invitation.course_id) + "/team", say("View team"));
-    n.course_id = invitation.course_id;
-    n.about_user_id = invitation.accepted_by->user_id;
-    n.until = invitation.expires_at;
-    outbox::add(tx, service_name, n);
+    notification.set_link(
+        "/admin/courses/" + std::to_string(invitation.course_id) + "/team", say("View team"));
+    notification.course_id = invitation.course_id;
+    notification.about_user_id = invitation.accepted_by->user_id;
+    notification.until = invitation.expires_at;
+    outbox::add(tx, service_name, notification);
 }
 
 bool confirm_team_invitation(db::transaction& tx, const actor& by, const base::uuid& manager,
@@ -139,12 +140,13 @@ bool confirm_team_invitation(db::transaction& tx, const actor& by, const base::u
     set_member_permissions(tx, by, manager, course_id, user_id,
         permissions_from_names(db::get<std::vector<std::string>>(rows[0], "permissions")),
         non_member_policy::add);
-    events::notification_requested n(events::sender::school(), user_id, "team_joined/" + base::to_string(id),
-        say("You have joined the team"), say("The author of “{course}” added you to the team."),
+    events::notification_requested notification(events::sender::school(), user_id,
+        "team_joined/" + base::to_string(id), say("You have joined the team"),
+        say("The author of “{course}” added you to the team."),
         {{"course", require_course(tx, course_id, "course").name()}});
-    n.set_link("/admin", say("Manage"));
-    n.course_id = course_id;
-    outbox::add(tx, service_name, n);
+    notification.set_link("/admin", say("Manage"));
+    notification.course_id = course_id;
+    outbox::add(tx, service_name, notification);
     return true;
 }
 

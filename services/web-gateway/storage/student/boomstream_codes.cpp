@@ -27,17 +27,18 @@ bool code_awaits_call(db::transaction& tx, const base::uuid& user_id, const std:
     return !tx.exec(select_has_waiting_buyer, user_id, video).empty();
 }
 
-std::map<int, base::secret> load_boomstream_codes(
-    db::transaction& tx, const base::keyring& keys, const base::uuid& user_id, const courses::access_trail& t)
+std::map<int, base::secret> load_boomstream_codes(db::transaction& tx, const base::keyring& keys,
+    const base::uuid& user_id, const courses::access_trail& trail)
 {
     std::vector<std::int64_t> parts;
     std::vector<std::string> subscriptions, videos;
-    for (const auto& m : t.media) {
-        if (watchable_part(t, m.part) == nullptr)
+    for (const auto& m : trail.media) {
+        if (watchable_part(trail, m.part) == nullptr)
             continue;
         parts.push_back(m.part);
-        subscriptions.push_back(courses::subscription_of(t, m).value_or(""));
-        videos.push_back(courses::playing_grant(t, m)->has_group_code ? "" : courses::playing_video(t, m));
+        subscriptions.push_back(courses::subscription_of(trail, m).value_or(""));
+        videos.push_back(
+            courses::playing_grant(trail, m)->has_group_code ? "" : courses::playing_video(trail, m));
     }
     if (parts.empty())
         return {};

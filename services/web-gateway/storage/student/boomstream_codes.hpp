@@ -15,7 +15,7 @@ namespace coursegate::web_gateway {
 // The codes of the lesson's watchable parts, by the number of the part. A part is left out while
 // Boomstream has no buyer for it, or if our keys can't decrypt its code.
 std::map<int, base::secret> load_boomstream_codes(db::transaction& tx, const base::keyring& keys,
-    const base::uuid& user_id, const courses::access_trail& t);
+    const base::uuid& user_id, const courses::access_trail& trail);
 
 // Whether Boomstream would refuse the student's code, because a call such as an extension is still queued.
 bool code_awaits_call(db::transaction& tx, const base::uuid& user_id, const std::string& video);

@@ -59,8 +59,8 @@ bool is_unlocked(db::transaction& tx, const part_key& key)
     const auto view = courses::read_student_snapshot(tx, std::get<0>(key));
     bool out = false;
     const auto check = [&](const courses::visible_lesson& lesson) {
-        if (lesson.t.lesson.id == std::get<2>(key))
-            out = watchable_part(lesson.t, std::get<3>(key)) != nullptr;
+        if (lesson.trail.lesson.id == std::get<2>(key))
+            out = watchable_part(lesson.trail, std::get<3>(key)) != nullptr;
     };
     for (const auto& own : view.courses)
         if (own.course.id == std::get<1>(key))

@@ -54,7 +54,7 @@ private:
     friend class loops;
 
     task<void> run();
-    void record_failure(const std::exception& e);
+    void record_failure(const std::exception& error);
     task<void> wait_for_next_step();
 
     std::string name_;

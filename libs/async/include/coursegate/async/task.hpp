@@ -24,6 +24,6 @@ task<executor> this_executor();
 
 // True for the exception that ends a cancelled wait. A loop that catches exceptions and continues must
 // rethrow this exception: after a cancellation every further co_await throws it at once.
-bool is_cancellation(const std::exception& e);
+bool is_cancellation(const std::exception& error);
 
 } // namespace coursegate::async

@@ -218,19 +218,19 @@ BOOST_DESCRIBE_ENUM(stage, open, revoked, access_ended, course_closed, no_video,
     not_in_course, pending, requested, retrying, needs_author, video_unavailable, being_decided)
 std::string_view to_string(stage s);
 
-stage stage_of(const access_trail& t);
+stage stage_of(const access_trail& trail);
 
 // The lesson is not passed, and none of its tasks can be solved now.
 bool is_blocked_by_tasks(stage s);
 
 // What boomstream-grant decided last, in one English sentence for staff.
-std::string describe_decision(const access_trail& t, const trail_decision& d);
+std::string describe_decision(const access_trail& trail, const trail_decision& d);
 
 // The queues where the next step of this stage waits; empty if no message is in flight.
 std::vector<std::string> queues_for_stage(stage s);
 
 // When the rule after_days unlocks the lesson; empty without such a rule or a date of joining.
-std::optional<base::time_point> unlock_date(const access_trail& t);
+std::optional<base::time_point> unlock_date(const access_trail& trail);
 
 // https://stepik.org/lesson/<id>/step/<position>, or the lesson's page where the position is not known.
 std::string stepik_step_url(std::int64_t lesson_id, std::optional<int> position);
@@ -245,16 +245,16 @@ void set_stepik_site(std::string url);
 const std::string& stepik_site();
 
 // The code of the video that plays for this student: the part's own, or one that it is about to replace.
-const std::string& playing_video(const access_trail& t, const media_part& part);
+const std::string& playing_video(const access_trail& trail, const media_part& part);
 
 // Whether the part's status keeps this student from watching.
-bool is_unavailable(const access_trail& t, const media_part& part);
+bool is_unavailable(const access_trail& trail, const media_part& part);
 
 // The confirmed grant whose code plays a part; nullptr if there is none. It is the grant in the part's own
 // subscription, or the one in the former subscription while the student is being moved.
-const trail_grant* playing_grant(const access_trail& t, const media_part& part);
+const trail_grant* playing_grant(const access_trail& trail, const media_part& part);
 
 // The subscription of playing_grant(), else the one that the author gave the part, or nothing.
-std::optional<std::string> subscription_of(const access_trail& t, const media_part& part);
+std::optional<std::string> subscription_of(const access_trail& trail, const media_part& part);
 
 } // namespace coursegate::courses

@@ -130,14 +130,15 @@ struct dashboard_view
 };
 
 // For an unlocked lesson: true if staff wrote a note about it to this student, or a grant has no devices left.
-bool has_extra_message(const access_trail& t);
+bool has_extra_message(const access_trail& trail);
 // "Solved 3 of 12 tasks"; empty for a lesson without any.
-std::string task_progress_text(const texts::localizer& tr, const access_trail& t);
+std::string task_progress_text(const texts::localizer& tr, const access_trail& trail);
 
 // `link_stepik` as for explain_access.
 dashboard_view make_dashboard_view(
-    const texts::localizer& tr, const student_snapshot& v, std::string_view link_stepik);
-// The same of one course of `v`.
-course_view make_course_view(const texts::localizer& tr, const student_snapshot& v, const student_course& c);
+    const texts::localizer& tr, const student_snapshot& snapshot, std::string_view link_stepik);
+// The same of one course of `snapshot`.
+course_view make_course_view(
+    const texts::localizer& tr, const student_snapshot& snapshot, const student_course& c);
 
 } // namespace coursegate::courses

@@ -18,7 +18,7 @@ struct progress_count
     bool counts_videos = false;
     bool has_passed_while_closed = false; // the course is then completed only once it is reopened
 
-    void add(const visible_lesson& l);
+    void add(const visible_lesson& lesson);
     bool is_complete() const { return is_finished(passed, passable) && !has_passed_while_closed; }
     // "Passed 3 of 5 lessons". If not all lessons count, it says which do, so that no page contradicts `lessons`.
     std::string count_text(const texts::localizer& tr) const;

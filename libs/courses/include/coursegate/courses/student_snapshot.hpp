@@ -61,7 +61,7 @@ std::string_view state_label_of(stage s);
 // One lesson that the student is shown.
 struct visible_lesson
 {
-    const access_trail& t; // valid only during the callback
+    const access_trail& trail; // valid only during the callback
     stage at;
     display_state seen;
     bool follows; // unlocks with the previous lesson, which is unlocked or unlocking
@@ -77,13 +77,13 @@ std::optional<base::time_point> access_expired_at(const student_course& c, base:
 // course it says that.
 std::string access_expiry_text(const texts::localizer& tr, const student_course& c);
 
-// Decides whether this student may access this lesson. `t` must name the student, the course and the lesson. Reads the
-// current facts and stores the verdict in `t`.
-void evaluate_lesson_access(db::transaction& tx, access_trail& t);
+// Decides whether this student may access this lesson. `trail` must name the student, the course and the lesson. Reads the
+// current facts and stores the verdict in `trail`.
+void evaluate_lesson_access(db::transaction& tx, access_trail& trail);
 
 // Calls `show` for each lesson of the course, in order. Skips a lesson that has left the course and is not unlocked,
 // unless its id is `named`.
-void for_each_lesson(const student_snapshot& v, const student_course& c,
+void for_each_lesson(const student_snapshot& snapshot, const student_course& c,
     const std::function<void(const visible_lesson&)>& show, std::int64_t named = 0);
 
 } // namespace coursegate::courses

@@ -40,6 +40,6 @@ struct next_task
 
 // A task that can be solved now, if there is one. A reviewed task comes after the others, because without a gradebook
 // we cannot see that it has been sent.
-next_task next_task_of(const access_trail& t);
+next_task next_task_of(const access_trail& trail);
 
 } // namespace coursegate::courses

@@ -18,7 +18,7 @@ struct video_view
     int elapsed = 0;         // `position` plus the length of the earlier parts
 };
 
-video_view make_video_view(const access_trail& t, bool is_open);
+video_view make_video_view(const access_trail& trail, bool is_open);
 
 // "0:45", "12:40", "1:02:05": the same in every language.
 std::string format_video_time(int seconds);

@@ -66,7 +66,7 @@ private:
 };
 
 // main's last catch: prints one message (bad_configuration: one line per error) to standard error and returns 1.
-int report_fatal(const std::exception& e);
+int report_fatal(const std::exception& error);
 
 // Call first in main: `read` reads the process's environment. Throws one base::bad_configuration that names every
 // error. --help prints `about` and the settings that `read` asks for, and exits with 0. --version also exits with 0,

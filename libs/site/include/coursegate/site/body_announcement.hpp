@@ -19,7 +19,7 @@ void announce_body(const base::secret& token, std::string_view target, http::cli
     base::time_point now = base::now());
 
 // True if the holder of `token` has announced `bytes` for this method and target, within signature_ttl.
-bool is_body_announced(
-    const base::secret& token, const http::request& r, std::size_t bytes, base::time_point now = base::now());
+bool is_body_announced(const base::secret& token, const http::request& request, std::size_t bytes,
+    base::time_point now = base::now());
 
 } // namespace coursegate::site

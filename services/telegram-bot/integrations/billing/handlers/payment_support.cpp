@@ -32,59 +32,60 @@ std::string_view order_status_text(order_state state)
 }
 
 // The contact stays tappable: it is what the person came for.
-std::string seller_line(const update_context& t, const std::string& seller, const std::string& contact)
+std::string seller_line(const update_context& update, const std::string& seller, const std::string& contact)
 {
-    return translate_html(t.tr, say("Seller: {seller}"), {{"seller", truncate_text(seller, 100)}}) +
+    return translate_html(update.tr, say("Seller: {seller}"), {{"seller", truncate_text(seller, 100)}}) +
            (contact.empty() ? "" : "\n" + escape_keeping_links(truncate_text(contact, 200)));
 }
 
 message orders_message(
-    const bot_context& ctx, const update_context& t, const std::vector<support_order>& orders)
+    const bot_context& ctx, const update_context& update, const std::vector<support_order>& orders)
 {
     message out;
     for (const auto& o : orders) {
-        const auto name = t.tr.text(say("Order #{number}"), {{"number", std::to_string(o.number)}});
-        out.html += bold_title_html(name) + " · " + escape_html(t.tr.format_day(o.created_at)) + "\n" +
+        const auto name = update.tr.text(say("Order #{number}"), {{"number", std::to_string(o.number)}});
+        out.html += bold_title_html(name) + " · " + escape_html(update.tr.format_day(o.created_at)) + "\n" +
                     title_html(o.title) + (o.stars ? " · " + std::to_string(*o.stars) + " ⭐" : "") + "\n" +
-                    translate_html(t.tr, order_status_text(o.state)) + "\n" +
-                    seller_line(t, o.seller, o.contact) + "\n\n";
+                    translate_html(update.tr, order_status_text(o.state)) + "\n" +
+                    seller_line(update, o.seller, o.contact) + "\n\n";
         if (o.is_own && !ctx.site.empty())
             out.rows.push_back({site_page_button(ctx, "/purchases/" + base::to_string(o.order_id), name)});
     }
     out.html += translate_html(
-        t.tr, say("For refunds or questions, contact the seller and include your order number. Telegram "
-                  "support cannot help with purchases made here."));
+        update.tr, say("For refunds or questions, contact the seller and include your order number. Telegram "
+                       "support cannot help with purchases made here."));
     return out;
 }
 
-message sellers_message(const update_context& t, const std::vector<star_product>& products)
+message sellers_message(const update_context& update, const std::vector<star_product>& products)
 {
-    message out{translate_html(t.tr, say("No orders found for this Telegram account."))};
+    message out{translate_html(update.tr, say("No orders found for this Telegram account."))};
     std::set<std::string> sellers;
     for (const auto& p : products)
-        if (t.bot.serves_course(p.course_id) && sellers.size() < 5)
-            sellers.insert(seller_line(t, p.seller, p.contact));
+        if (update.bot.serves_course(p.course_id) && sellers.size() < 5)
+            sellers.insert(seller_line(update, p.seller, p.contact));
     if (!sellers.empty())
         out.html +=
-            " " + translate_html(t.tr,
+            " " + translate_html(update.tr,
                       say("If you were still charged Stars, send your Telegram receipt to the seller."));
     for (const auto& line : sellers)
         out.html += "\n\n" + line;
-    out.rows.push_back({home_button(t)});
+    out.rows.push_back({home_button(update)});
     return out;
 }
 
 } // namespace
 
-async::task<response> show_payment_support(bot_context& ctx, const update_context& t)
+async::task<response> show_payment_support(bot_context& ctx, const update_context& update)
 {
-    if (t.update.is_group)
-        co_return private_chat_only_reply(t);
+    if (update.update.is_group)
+        co_return private_chat_only_reply(update);
     auto out = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto orders = orders_of_payer(tx, t.update.from.id);
-        return orders.empty() ? sellers_message(t, read_star_products(tx)) : orders_message(ctx, t, orders);
+        const auto orders = orders_of_payer(tx, update.update.from.id);
+        return orders.empty() ? sellers_message(update, read_star_products(tx))
+                              : orders_message(ctx, update, orders);
     });
-    out.rows.push_back({contact_support_button(t.tr)});
+    out.rows.push_back({contact_support_button(update.tr)});
     co_return response(std::move(out));
 }
 

@@ -37,7 +37,7 @@ std::string_view purchase_error_text(const std::string& refusal)
 }
 
 message invoice_message(
-    const update_context& t, const nlohmann::json& bought, std::int64_t stars, bool renews)
+    const update_context& update, const nlohmann::json& bought, std::int64_t stars, bool renews)
 {
     message out;
     out.html = (stars == 0 ? "✅ " : "⭐ ") + bold_title_html(bought.value("title", "")) + "\n";
@@ -45,72 +45,72 @@ message invoice_message(
     if (const auto how = bought.value("unlock_description", ""); !how.empty())
         out.html += escape_html(how) + "\n";
     if (stars == 0) {
-        out.html += translate_html(t.tr, say("You are all set. No payment is required."));
+        out.html += translate_html(update.tr, say("You are all set. No payment is required."));
         return out;
     }
     const auto link = bought.value("pay_url", "");
     if (link.empty()) {
-        out.html += translate_html(t.tr, say("The invoice is not ready yet. Try again in a minute."));
+        out.html += translate_html(update.tr, say("The invoice is not ready yet. Try again in a minute."));
         return out;
     }
-    const texts::values price{
-        {"stars", std::to_string(stars)}, {"day", t.tr.format_day(t.tr.now() + std::chrono::days(30))}};
+    const texts::values price{{"stars", std::to_string(stars)},
+        {"day", update.tr.format_day(update.tr.now() + std::chrono::days(30))}};
     if (renews)
         out.html +=
-            translate_html(t.tr,
+            translate_html(update.tr,
                 say("Telegram will charge ⭐ {stars} now, on {day}, and then every 30 days. Cancel anytime: /subscriptions"),
                 price) +
             "\n";
-    out.html += translate_html(t.tr, bought.value("held_until", nlohmann::json()).is_null()
-                                         ? say("The invoice expires in 30 minutes.")
-                                         : say("Your seat is reserved for 10 minutes."));
-    out.rows.push_back({url_button(t.tr.text(say("Pay ⭐ {stars}"), price), link)});
+    out.html += translate_html(update.tr, bought.value("held_until", nlohmann::json()).is_null()
+                                              ? say("The invoice expires in 30 minutes.")
+                                              : say("Your seat is reserved for 10 minutes."));
+    out.rows.push_back({url_button(update.tr.text(say("Pay ⭐ {stars}"), price), link)});
     if (!renews && bought.value("can_renew", false))
-        out.rows.push_back({callback_button(
-            t.tr.text(say("Subscribe: ⭐ {stars} every 30 days"), price), t.update.data + "_renews")});
+        out.rows.push_back({callback_button(update.tr.text(say("Subscribe: ⭐ {stars} every 30 days"), price),
+            update.update.data + "_renews")});
     return out;
 }
 
 // " · 3 seats left", " · Sold out"; empty for an unlimited product.
-std::string format_seats_left(const update_context& t, std::optional<int> left)
+std::string format_seats_left(const update_context& update, std::optional<int> left)
 {
     if (!left)
         return {};
-    return " · " + (*left == 0 ? t.tr.text(say("Sold out"))
-                               : t.tr.plural(say("{n} seat left"), say("{n} seats left"), *left));
+    return " · " + (*left == 0 ? update.tr.text(say("Sold out"))
+                               : update.tr.plural(say("{n} seat left"), say("{n} seats left"), *left));
 }
 
-std::string buy_label(const update_context& t, std::int64_t stars, bool renews)
+std::string buy_label(const update_context& update, std::int64_t stars, bool renews)
 {
-    return t.tr.text(stars == 0 ? say("Get it for free")
-                     : renews   ? say("Subscribe: ⭐ {stars} every 30 days")
-                                : say("Buy for {stars} ⭐"),
+    return update.tr.text(stars == 0 ? say("Get it for free")
+                          : renews   ? say("Subscribe: ⭐ {stars} every 30 days")
+                                     : say("Buy for {stars} ⭐"),
         {{"stars", std::to_string(stars)}});
 }
 
 } // namespace
 
-std::vector<offered_product> list_star_products(db::transaction& tx, const update_context& t)
+std::vector<offered_product> list_star_products(db::transaction& tx, const update_context& update)
 {
     std::vector<offered_product> out;
     for (const auto& p : read_star_products(tx)) {
-        auto price = p.stars == 0 ? t.tr.text(say("Free")) : std::to_string(p.stars) + " ⭐";
+        auto price = p.stars == 0 ? update.tr.text(say("Free")) : std::to_string(p.stars) + " ⭐";
         if (p.can_renew)
-            price = t.tr.text(say("{amount} every 30 days"), {{"amount", price}});
+            price = update.tr.text(say("{amount} every 30 days"), {{"amount", price}});
         out.push_back({.course_id = p.course_id,
-            .html = title_html(p.title) + " · " + price + format_seats_left(t, p.seats_left),
+            .html = title_html(p.title) + " · " + price + format_seats_left(update, p.seats_left),
             .label = "🛒 " + truncate_text(p.title, 36) + " · " + price,
-            .short_label = buy_label(t, p.stars, p.can_renew),
+            .short_label = buy_label(update, p.stars, p.can_renew),
             .path = "/shop/" + base::to_string(p.product_id)});
     }
     return out;
 }
 
 async::task<void> add_buy_with_stars_button(
-    bot_context& ctx, const update_context& t, const lesson_card& c, message& card)
+    bot_context& ctx, const update_context& update, const lesson_card& c, message& card)
 {
-    const bool is_unlinked = !t.account && ctx.has_mini_app; // the Mini App makes the account
-    if (!is_unlinked && (!t.account || !c.leads_to_shop()))
+    const bool is_unlinked = !update.account && ctx.has_mini_app; // the Mini App makes the account
+    if (!is_unlinked && (!update.account || !c.leads_to_shop()))
         co_return;
     const lesson_ref wanted{c.course_id, c.module_id, c.lesson.id};
     const auto offer =
@@ -118,49 +118,50 @@ async::task<void> add_buy_with_stars_button(
     if (!offer)
         co_return;
     const auto stars = std::to_string(offer->stars);
-    const auto label = buy_label(t, offer->stars, offer->can_renew) + format_seats_left(t, offer->seats_left);
+    const auto label =
+        buy_label(update, offer->stars, offer->can_renew) + format_seats_left(update, offer->seats_left);
     const bool opens_page =
         is_unlinked || (offer->seats_left == 0 && ctx.has_mini_app); // has the waiting list
     const auto data =
         "buy_" + encode_short_uuid(offer->product_id) + "_" + stars + "_" + offer->terms_version;
     if (offer->can_renew && !opens_page)
         card.rows.insert(card.rows.begin(),
-            std::vector<button>{
-                callback_button(t.tr.text(say("One month for {price}"), {{"price", stars + " ⭐"}}), data)});
+            std::vector<button>{callback_button(
+                update.tr.text(say("One month for {price}"), {{"price", stars + " ⭐"}}), data)});
     const auto buy_it = opens_page ? mini_app_button(ctx, "/shop/" + base::to_string(offer->product_id),
-                                         label, t.update.is_group)
+                                         label, update.update.is_group)
                                    : callback_button(label, offer->can_renew ? data + "_renews" : data);
     card.rows.insert(card.rows.begin(), std::vector<button>{buy_it});
 }
 
 // After a crash before the response is stored, the order is requested again with the same idempotency key.
-async::task<response> handle_buy_button(bot_context& ctx, const update_context& t)
+async::task<response> handle_buy_button(bot_context& ctx, const update_context& update)
 {
-    const callback_args pressed(t.update.data);
+    const callback_args pressed(update.update.data);
     const auto product_id = pressed.uuid_at(1);
     const auto stars = pressed.number_at(2);
-    if (!t.account)
-        co_return co_await show_link_options(ctx, t);
+    if (!update.account)
+        co_return co_await show_link_options(ctx, update);
     if (!product_id)
-        co_return co_await show_help(ctx, t);
+        co_return co_await show_help(ctx, update);
     gateway_call call;
     call.method = "POST";
     call.path = "/v1/me/purchases";
     call.body = {{"product_id", base::to_string(*product_id)}, {"payment_method", "stars"},
         {"currency", "XTR"}, {"amount", std::to_string(stars)}};
-    const bool renews = t.update.data.ends_with("_renews");
+    const bool renews = update.update.data.ends_with("_renews");
     if (renews)
         call.body.update({{"renews", true}, {"term", "month"}});
     if (const std::string version(pressed.string_at(3));
         !version.empty() && version != "renews") // older buttons have none
         call.body["terms_version"] = version;
-    call.actor_id = t.account->user_id;
-    call.key = t.idempotency_key();
+    call.actor_id = update.account->user_id;
+    call.key = update.idempotency_key();
     const auto api_response = co_await ctx.gateway.call(std::move(call));
     if (api_response.is_ok())
-        co_return response(invoice_message(t, api_response.body, stars, renews));
+        co_return response(invoice_message(update, api_response.body, stars, renews));
     message out;
-    out.html = translate_html(t.tr, purchase_error_text(api_response.error_code()));
+    out.html = translate_html(update.tr, purchase_error_text(api_response.error_code()));
     co_return response(std::move(out));
 }
 

@@ -23,87 +23,87 @@ std::string cancellation_data(const base::uuid& subscription_id)
     return "renewal_" + encode_short_uuid(subscription_id);
 }
 
-std::string subscription_status_html(const update_context& t, const buyer_subscription& s)
+std::string subscription_status_html(const update_context& update, const buyer_subscription& s)
 {
-    const auto amount = base::format_money(s.amount, t.tr.language());
+    const auto amount = base::format_money(s.amount, update.tr.language());
     if (s.is_on_hold)
-        return translate_html(t.tr, say("Renewal is on hold."));
+        return translate_html(update.tr, say("Renewal is on hold."));
     if (s.grace_ends_at)
-        return translate_html(t.tr,
+        return translate_html(update.tr,
             say("Your payment of {amount} did not go through. Pay by {when} to keep your access."),
-            {{"amount", amount}, {"when", t.tr.format_event_time(*s.grace_ends_at)}});
-    return translate_html(t.tr, say("Next payment: {amount} on {day}."),
-        {{"amount", amount}, {"day", t.tr.format_day(s.renews_at)}});
+            {{"amount", amount}, {"when", update.tr.format_event_time(*s.grace_ends_at)}});
+    return translate_html(update.tr, say("Next payment: {amount} on {day}."),
+        {{"amount", amount}, {"day", update.tr.format_day(s.renews_at)}});
 }
 
 message subscriptions_message(
-    const bot_context& ctx, const update_context& t, std::vector<buyer_subscription> all)
+    const bot_context& ctx, const update_context& update, std::vector<buyer_subscription> all)
 {
-    message out{bold_title_html(t.tr.text(say("Subscriptions")))};
+    message out{bold_title_html(update.tr.text(say("Subscriptions")))};
     if (all.empty())
-        out.html += "\n" + translate_html(t.tr, say("You have no active subscriptions."));
+        out.html += "\n" + translate_html(update.tr, say("You have no active subscriptions."));
     all.resize(std::min(all.size(), max_listed_subscriptions));
     for (const auto& s : all) {
         const auto title = truncate_text(s.title, 30);
-        out.html +=
-            "\n\n" + bold_title_html(truncate_text(s.title, 100)) + "\n" + subscription_status_html(t, s);
+        out.html += "\n\n" + bold_title_html(truncate_text(s.title, 100)) + "\n" +
+                    subscription_status_html(update, s);
         if (s.unpaid_order_id && !ctx.site.empty())
             out.rows.push_back({site_page_button(ctx, "/purchases/" + base::to_string(*s.unpaid_order_id),
-                t.tr.text(say("Pay now")) + " · " + title)});
-        out.rows.push_back({callback_button(
-            t.tr.text(say("Cancel “{title}”"), {{"title", title}}), cancellation_data(s.subscription_id))});
+                update.tr.text(say("Pay now")) + " · " + title)});
+        out.rows.push_back({callback_button(update.tr.text(say("Cancel “{title}”"), {{"title", title}}),
+            cancellation_data(s.subscription_id))});
     }
     if (!ctx.site.empty())
-        out.rows.push_back({site_page_button(ctx, "/purchases", t.tr.text(say("All purchases")))});
-    out.rows.push_back({home_button(t)});
+        out.rows.push_back({site_page_button(ctx, "/purchases", update.tr.text(say("All purchases")))});
+    out.rows.push_back({home_button(update)});
     return out;
 }
 
-message cancellation_question(const update_context& t, const buyer_subscription& s)
+message cancellation_question(const update_context& update, const buyer_subscription& s)
 {
     message out{translate_html(
-        t.tr, say("Cancel your subscription to “{title}”?"), {{"title", truncate_text(s.title, 100)}})};
+        update.tr, say("Cancel your subscription to “{title}”?"), {{"title", truncate_text(s.title, 100)}})};
     if (!s.is_blocked)
-        out.html +=
-            "\n" + (s.paid_until > t.tr.now()
-                           ? translate_html(t.tr, say("If you cancel, you keep your access until {ends}."),
-                                 {{"ends", t.tr.format_last_day(*s.paid_until)}})
-                           : translate_html(t.tr, say("If you cancel, your access ends now.")));
+        out.html += "\n" + (s.paid_until > update.tr.now()
+                                   ? translate_html(update.tr,
+                                         say("If you cancel, you keep your access until {ends}."),
+                                         {{"ends", update.tr.format_last_day(*s.paid_until)}})
+                                   : translate_html(update.tr, say("If you cancel, your access ends now.")));
     out.rows.push_back({callback_button(
-        t.tr.text(say("Cancel subscription")), cancellation_data(s.subscription_id) + "_yes")});
-    out.rows.push_back({callback_button(t.tr.text(say("Keep subscription")), "renewal")});
+        update.tr.text(say("Cancel subscription")), cancellation_data(s.subscription_id) + "_yes")});
+    out.rows.push_back({callback_button(update.tr.text(say("Keep subscription")), "renewal")});
     return out;
 }
 
 } // namespace
 
 // A cancellation is idempotent. After a crash that follows it, the person gets the list without that subscription.
-async::task<response> show_subscriptions(bot_context& ctx, const update_context& t)
+async::task<response> show_subscriptions(bot_context& ctx, const update_context& update)
 {
-    if (t.update.is_group)
-        co_return private_chat_only_reply(t);
-    if (!t.account)
-        co_return co_await show_link_options(ctx, t);
+    if (update.update.is_group)
+        co_return private_chat_only_reply(update);
+    if (!update.account)
+        co_return co_await show_link_options(ctx, update);
     const auto all = co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return read_buyer_subscriptions(tx, t.account->user_id); });
-    const callback_args pressed(t.update.data);
+        [&](db::transaction& tx) { return read_buyer_subscriptions(tx, update.account->user_id); });
+    const callback_args pressed(update.update.data);
     const auto chosen = std::ranges::find(
         all, pressed.uuid_at(1).value_or(base::uuid{}), &buyer_subscription::subscription_id);
     if (chosen == all.end())
-        co_return response::edit_or_send(t, subscriptions_message(ctx, t, all));
+        co_return response::edit_or_send(update, subscriptions_message(ctx, update, all));
     if (pressed.string_at(2) != "yes")
-        co_return response::edit_or_send(t, cancellation_question(t, *chosen));
+        co_return response::edit_or_send(update, cancellation_question(update, *chosen));
 
     gateway_call call;
     call.method = "DELETE";
     call.path = "/v1/me/subscriptions/" + base::to_string(chosen->subscription_id);
-    call.actor_id = t.account->user_id;
+    call.actor_id = update.account->user_id;
     const auto api_response = co_await ctx.gateway.call(std::move(call));
-    message out{
-        translate_html(t.tr, api_response.is_ok() ? say("Subscription cancelled")
-                                                  : say("Something went wrong. Try again in a minute."))};
-    out.rows.push_back({callback_button("← " + t.tr.text(say("Subscriptions")), "renewal")});
-    co_return response::edit_or_send(t, std::move(out));
+    message out{translate_html(update.tr, api_response.is_ok()
+                                              ? say("Subscription cancelled")
+                                              : say("Something went wrong. Try again in a minute."))};
+    out.rows.push_back({callback_button("← " + update.tr.text(say("Subscriptions")), "renewal")});
+    co_return response::edit_or_send(update, std::move(out));
 }
 
 // billing's key is "subscription/<id>/reminder/<time>".

@@ -56,74 +56,75 @@ struct post_preview
 
 // A null `body` reads.
 async::task<gateway_response> call_post_api(
-    bot_context& ctx, const update_context& t, std::string path, nlohmann::json body)
+    bot_context& ctx, const update_context& update, std::string path, nlohmann::json body)
 {
     gateway_call call;
     call.path = std::move(path);
-    call.actor_id = t.account->user_id;
+    call.actor_id = update.account->user_id;
     if (!body.is_null()) {
         call.method = "POST";
-        call.key = t.idempotency_key();
+        call.key = update.idempotency_key();
     }
     call.body = std::move(body);
     co_return co_await ctx.gateway.call(std::move(call));
 }
 
 async::task<post_preview> fetch_post_preview(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
     post_preview out;
     out.id = pressed.uuid_at(2).value_or(base::uuid{});
-    const auto path = "/v1/posts/" + base::to_string(out.id) + "/preview?lang=" + t.tr.language();
-    out.fetched = co_await call_post_api(ctx, t, path, nullptr);
+    const auto path = "/v1/posts/" + base::to_string(out.id) + "/preview?lang=" + update.tr.language();
+    out.fetched = co_await call_post_api(ctx, update, path, nullptr);
     co_return out;
 }
 
 std::vector<button> post_navigation_buttons(
-    const bot_context& ctx, const update_context& t, const post_preview& preview)
+    const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
-    std::vector<button> out{callback_button(t.tr.text(say("Posts awaiting approval")), "staff_posts")};
+    std::vector<button> out{callback_button(update.tr.text(say("Posts awaiting approval")), "staff_posts")};
     if (!ctx.site.empty())
         out.push_back(url_button(
-            t.tr.text(say("View post")), ctx.site + "/admin/posts/" + base::to_string(preview.id)));
+            update.tr.text(say("View post")), ctx.site + "/admin/posts/" + base::to_string(preview.id)));
     return out;
 }
 
-message post_status_message(
-    const bot_context& ctx, const update_context& t, const post_preview& preview, const std::string& sentence)
+message post_status_message(const bot_context& ctx, const update_context& update, const post_preview& preview,
+    const std::string& sentence)
 {
     return {bold_title_html(preview.string_field("title")) + "\n" + sentence,
-        {post_navigation_buttons(ctx, t, preview)}};
+        {post_navigation_buttons(ctx, update, preview)}};
 }
 
-message already_decided_message(const bot_context& ctx, const update_context& t, const post_preview& preview)
+message already_decided_message(
+    const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
     if (!preview.fetched.is_ok())
-        return gateway_error_message(t.tr, preview.fetched.error_code());
-    return post_status_message(ctx, t, preview,
-        translate_html(t.tr, preview.state() == post_state::cancelled
-                                 ? say("The post is cancelled.")
-                                 : say("The post is already approved.")));
+        return gateway_error_message(update.tr, preview.fetched.error_code());
+    return post_status_message(ctx, update, preview,
+        translate_html(update.tr, preview.state() == post_state::cancelled
+                                      ? say("The post is cancelled.")
+                                      : say("The post is already approved.")));
 }
 
-std::string format_publish_time(const update_context& t, const post_preview& preview)
+std::string format_publish_time(const update_context& update, const post_preview& preview)
 {
     const auto at = base::parse_iso8601(preview.string_field("send_at")).value();
-    return at <= t.tr.now()
-               ? translate_html(t.tr, say("Publish time: now"))
-               : translate_html(t.tr, say("Publish time: {when}"), {{"when", t.tr.format_event_time(at)}});
+    return at <= update.tr.now() ? translate_html(update.tr, say("Publish time: now"))
+                                 : translate_html(update.tr, say("Publish time: {when}"),
+                                       {{"when", update.tr.format_event_time(at)}});
 }
 
 // The post's channels, time and warnings, and the buttons.
-message approval_prompt(const bot_context& ctx, const update_context& t, const post_preview& preview)
+message approval_prompt(const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
-    const auto& v = t.tr;
+    const auto& v = update.tr;
     const auto& texts = preview.fetched.body.at("texts");
     std::string channels, findings;
     for (const auto& channel : preview.fetched.body.at("channels"))
         channels += (channels.empty() ? "" : ", ") + truncate_text(channel.get<std::string>(), 40);
     auto text =
-        format_publish_time(t, preview) + "\n" +
+        format_publish_time(update, preview) + "\n" +
         translate_html(v, say("Channels: {channels}"), {{"channels", channels.empty() ? "—" : channels}});
     if (texts.size() > 1)
         text += "\n" + translate_html(v, say("Each channel gets one of the two variants."));
@@ -142,7 +143,7 @@ message approval_prompt(const bot_context& ctx, const update_context& t, const p
     else if (preview.string_field("hold_reason") == "facts_changed")
         text +=
             "\n" + translate_html(v, say("The price, time or venue has changed since the last approval."));
-    auto out = post_status_message(ctx, t, preview, text + (findings.empty() ? "" : "\n" + findings));
+    auto out = post_status_message(ctx, update, preview, text + (findings.empty() ? "" : "\n" + findings));
     std::vector<button> choice{callback_button(v.text(say("Do not approve")), preview.button_data("postno"))};
     // Warnings that do not fit into the message cannot be confirmed here.
     if (!has_errors && count_characters(out.html) <= max_message_length)
@@ -155,7 +156,7 @@ message approval_prompt(const bot_context& ctx, const update_context& t, const p
 
 // Each text is a message of its own, as in the channel.
 void add_post_preview(
-    response& out, const bot_context& ctx, const update_context& t, const post_preview& preview)
+    response& out, const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
     for (const auto& one : preview.fetched.body.at("texts")) {
         message m{one.at("html").get<std::string>()};
@@ -164,27 +165,28 @@ void add_post_preview(
         m.preview_url = preview.string_field("poster_url");
         out.replies.push_back({std::move(m)});
     }
-    out.replies.push_back({approval_prompt(ctx, t, preview)});
+    out.replies.push_back({approval_prompt(ctx, update, preview)});
 }
 
 // Cancelling would delete the post in the channels that have it, and only the site warns of that.
-response partly_published_reply(const bot_context& ctx, const update_context& t, const post_preview& preview)
+response partly_published_reply(
+    const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
-    const auto text = translate_html(
-        t.tr, say("The post is already published in some channels. On the post page, you can skip the rest "
-                  "or unpublish it everywhere."));
-    return response::edit_or_send(t, post_status_message(ctx, t, preview, text));
+    const auto text = translate_html(update.tr,
+        say("The post is already published in some channels. On the post page, you can skip the rest "
+            "or unpublish it everywhere."));
+    return response::edit_or_send(update, post_status_message(ctx, update, preview, text));
 }
 
 // Nothing has been decided by this press.
-response post_changed_reply(const bot_context& ctx, const update_context& t, const post_preview& preview)
+response post_changed_reply(const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
     if (!preview.awaits_approval())
-        return response::edit_or_send(t, already_decided_message(ctx, t, preview));
+        return response::edit_or_send(update, already_decided_message(ctx, update, preview));
     auto out = response::edit_or_send(
-        t, {translate_html(
-               t.tr, say("The post has changed, so no action was taken. Here is the latest version."))});
-    add_post_preview(out, ctx, t, preview);
+        update, {translate_html(update.tr,
+                    say("The post has changed, so no action was taken. Here is the latest version."))});
+    add_post_preview(out, ctx, update, preview);
     return out;
 }
 
@@ -198,18 +200,18 @@ std::optional<base::uuid> parse_pending_post_id(std::string_view deduplication_k
     return id ? std::optional(*id) : std::nullopt;
 }
 
-async::task<std::vector<pending_post>> load_pending_posts(bot_context& ctx, const update_context& t)
+async::task<std::vector<pending_post>> load_pending_posts(bot_context& ctx, const update_context& update)
 {
-    const auto courses = staff_permissions(t, site::right::sales).editable_courses();
+    const auto courses = staff_permissions(update, site::right::sales).editable_courses();
     co_return co_await ctx.db.read_once([&](db::transaction& tx) { return list_pending_posts(tx, courses); });
 }
 
 } // namespace
 
-async::task<void> add_pending_posts_button(bot_context& ctx, const update_context& t, message& m)
+async::task<void> add_pending_posts_button(bot_context& ctx, const update_context& update, message& m)
 {
-    const auto& v = t.tr;
-    const auto posts = co_await load_pending_posts(ctx, t);
+    const auto& v = update.tr;
+    const auto posts = co_await load_pending_posts(ctx, update);
     if (!posts.empty())
         m.rows.push_back({callback_button(
             "📰 " + v.text(say("Posts awaiting approval")) + " · " + v.number(std::ssize(posts)),
@@ -224,74 +226,74 @@ void add_show_post_button(const texts::localizer& tr, std::string_view deduplica
 }
 
 async::task<response> show_pending_posts(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto all = co_await load_pending_posts(ctx, t);
+    const auto all = co_await load_pending_posts(ctx, update);
     const auto here = paginate(all.size(), pressed.number_at(2) + 1);
-    message m{all.empty() ? translate_html(t.tr, say("No posts are awaiting approval."))
-                          : bold_title_html(t.tr.text(say("Posts awaiting approval")))};
+    message m{all.empty() ? translate_html(update.tr, say("No posts are awaiting approval."))
+                          : bold_title_html(update.tr.text(say("Posts awaiting approval")))};
     for (auto i = here.from; i < here.to; ++i) {
         const auto name = std::to_string(i + 1) + ". " + all[i].title;
-        m.html += "\n" + title_html(name) + " · " + escape_html(t.tr.format_event_time(all[i].send_at));
+        m.html += "\n" + title_html(name) + " · " + escape_html(update.tr.format_event_time(all[i].send_at));
         m.rows.push_back({callback_button(name, "staff_post_" + encode_short_uuid(all[i].post_id))});
     }
-    m.rows.push_back(pagination_row(t.tr, here, "staff_posts_", std::string(back_to_admin)));
-    co_return response::edit_or_send(t, std::move(m));
+    m.rows.push_back(pagination_row(update.tr, here, "staff_posts_", std::string(back_to_admin)));
+    co_return response::edit_or_send(update, std::move(m));
 }
 
-async::task<response> show_post(bot_context& ctx, const update_context& t, const callback_args& pressed)
+async::task<response> show_post(bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto preview = co_await fetch_post_preview(ctx, t, pressed);
+    const auto preview = co_await fetch_post_preview(ctx, update, pressed);
     if (!preview.awaits_approval())
-        co_return response(already_decided_message(ctx, t, preview));
+        co_return response(already_decided_message(ctx, update, preview));
     response out;
-    add_post_preview(out, ctx, t, preview);
+    add_post_preview(out, ctx, update, preview);
     co_return out;
 }
 
 async::task<response> prompt_cancel_post(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto preview = co_await fetch_post_preview(ctx, t, pressed);
+    const auto preview = co_await fetch_post_preview(ctx, update, pressed);
     if (!preview.awaits_approval() || preview.version_tag() != pressed.string_at(3))
-        co_return post_changed_reply(ctx, t, preview);
+        co_return post_changed_reply(ctx, update, preview);
     if (preview.is_published())
-        co_return partly_published_reply(ctx, t, preview);
-    auto m = post_status_message(ctx, t, preview,
-        translate_html(
-            t.tr, say("The post will not be published without approval. Edit it on the site or cancel it "
-                      "permanently.")));
+        co_return partly_published_reply(ctx, update, preview);
+    auto m = post_status_message(ctx, update, preview,
+        translate_html(update.tr,
+            say("The post will not be published without approval. Edit it on the site or cancel it "
+                "permanently.")));
     m.rows.insert(m.rows.begin(),
-        std::vector{callback_button(t.tr.text(say("Cancel post")), preview.button_data("postend"))});
-    co_return response::edit_or_send(t, std::move(m));
+        std::vector{callback_button(update.tr.text(say("Cancel post")), preview.button_data("postend"))});
+    co_return response::edit_or_send(update, std::move(m));
 }
 
 async::task<response> handle_post_decision(
-    bot_context& ctx, const update_context& t, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& pressed)
 {
-    const auto preview = co_await fetch_post_preview(ctx, t, pressed);
+    const auto preview = co_await fetch_post_preview(ctx, update, pressed);
     if (!preview.awaits_approval() || preview.version_tag() != pressed.string_at(3))
-        co_return post_changed_reply(ctx, t, preview);
+        co_return post_changed_reply(ctx, update, preview);
     const bool approves = pressed.string_at(1) == "postyes";
     if (!approves && preview.is_published())
-        co_return partly_published_reply(ctx, t, preview);
+        co_return partly_published_reply(ctx, update, preview);
     auto body = nlohmann::json::object();
     if (approves)
         body = {{"revision", preview.fetched.body.at("revision")},
             {"facts_digest", preview.string_field("facts_digest")}, {"confirms_warnings", true}};
     const auto id = base::to_string(preview.id);
     const auto path = approves ? "/v1/posts/" + id + "/approve" : "/v1/posts/" + id + "/cancel";
-    const auto done = co_await call_post_api(ctx, t, path, body);
+    const auto done = co_await call_post_api(ctx, update, path, body);
     if (done.error_code() == "outdated") {
-        const auto now = co_await fetch_post_preview(ctx, t, pressed);
-        co_return post_changed_reply(ctx, t, now);
+        const auto now = co_await fetch_post_preview(ctx, update, pressed);
+        co_return post_changed_reply(ctx, update, now);
     }
     const auto sentence =
-        !done.is_ok() ? translate_html(t.tr, say("Something went wrong. See the post page for details."))
-        : approves    ? "✅ " + translate_html(t.tr, say("The post is approved.")) + "\n" +
-                         format_publish_time(t, preview)
-                   : translate_html(t.tr, say("The post is cancelled."));
-    co_return response::edit_or_send(t, post_status_message(ctx, t, preview, sentence));
+        !done.is_ok() ? translate_html(update.tr, say("Something went wrong. See the post page for details."))
+        : approves    ? "✅ " + translate_html(update.tr, say("The post is approved.")) + "\n" +
+                         format_publish_time(update, preview)
+                   : translate_html(update.tr, say("The post is cancelled."));
+    co_return response::edit_or_send(update, post_status_message(ctx, update, preview, sentence));
 }
 
 } // namespace coursegate::telegram_bot

@@ -12,15 +12,15 @@
 namespace coursegate::telegram_bot {
 
 async::task<response> show_pending_posts(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
-async::task<response> show_post(bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
+async::task<response> show_post(bot_context& ctx, const update_context& update, const callback_args& pressed);
 async::task<response> prompt_cancel_post(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 async::task<response> handle_post_decision(
-    bot_context& ctx, const update_context& t, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& pressed);
 
 // For the first screen of /admin, if any post waits.
-async::task<void> add_pending_posts_button(bot_context& ctx, const update_context& t, message& m);
+async::task<void> add_pending_posts_button(bot_context& ctx, const update_context& update, message& m);
 // For the notification that a post waits. Other notifications stay as they are.
 void add_show_post_button(const texts::localizer& tr, std::string_view deduplication_key, message& m);
 

@@ -130,10 +130,10 @@ async::task<void> post_sender::execute_post_call(
     try {
         co_await database_.transact(store);
     }
-    catch (const std::exception& e) {
-        if (async::is_cancellation(e))
+    catch (const std::exception& error) {
+        if (async::is_cancellation(error))
             throw;
-        log::warning("could not store post result; its claim will expire", {{"error", e.what()}});
+        log::warning("could not store post result; its claim will expire", {{"error", error.what()}});
     }
 }
 
