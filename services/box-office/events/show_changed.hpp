@@ -19,13 +19,13 @@ struct show_changed
 
     // "course/<id>"
     std::string subject() const { return events::subject_of_course(course_id); }
-    void list(auto& m)
+    void list(auto& members)
     {
-        m.uuid("show_id", show_id);
-        m.id("course_id", course_id);
-        m.text("title", title);
-        m.time("starts_at", starts_at);
-        m.flag("is_cancelled", is_cancelled);
+        members.uuid("show_id", show_id);
+        members.id("course_id", course_id);
+        members.text("title", title);
+        members.time("starts_at", starts_at);
+        members.flag("is_cancelled", is_cancelled);
     }
 };
 

@@ -29,8 +29,8 @@ bool shows_locked_video(const std::string& body)
 
 } // namespace
 
-canary::canary(db::pool& db, http::client& web, canary_settings s)
-    : db_(db), web_(web), settings_(std::move(s))
+canary::canary(db::pool& db, http::client& web, canary_settings settings)
+    : db_(db), web_(web), settings_(std::move(settings))
 {}
 
 async::task<void> canary::run_check()
@@ -71,23 +71,23 @@ async::task<std::optional<canary::outcome>> canary::try_once(std::chrono::second
     outcome out;
     const auto began = std::chrono::steady_clock::now();
     try {
-        const auto r = co_await db_.transact([&](db::transaction& tx) {
+        const auto run = co_await db_.transact([&](db::transaction& tx) {
             if (unsaved_run_)
                 finish_canary_run(tx, *unsaved_run_, "database", "");
             return start_canary_run(tx, settings_.student, unlock_interval);
         });
-        unsaved_run_ = r;
-        if (!r)
+        unsaved_run_ = run;
+        if (!run)
             co_return std::nullopt;
-        out = co_await run_all_steps(*r);
+        out = co_await run_all_steps(*run);
         co_await db_.transact(
-            [&](db::transaction& tx) { finish_canary_run(tx, *r, out.component, out.detail); });
+            [&](db::transaction& tx) { finish_canary_run(tx, *run, out.component, out.detail); });
         unsaved_run_.reset();
         if (out.component.empty())
             metrics::get_gauge("coursegate_canary_last_success_timestamp_seconds",
                 "Time of the last successful canary check, from Stepik to an unlocked video")
                 .set(std::chrono::duration<double>(base::now().time_since_epoch()).count());
-        if (out.component.empty() && r->lesson_id)
+        if (out.component.empty() && run->lesson_id)
             metrics::get_histogram("coursegate_canary_seconds",
                 "Duration of the canary check, from the Stepik request until the video is unlocked and locked "
                 "again")
@@ -100,30 +100,30 @@ async::task<std::optional<canary::outcome>> canary::try_once(std::chrono::second
     co_return out;
 }
 
-async::task<canary::outcome> canary::run_all_steps(const canary_run& r)
+async::task<canary::outcome> canary::run_all_steps(const canary_run& run)
 {
-    auto out = co_await wait_for_step(r, sync_step_status, "stepik-sync", "stepik");
+    auto out = co_await wait_for_step(run, sync_step_status, "stepik-sync", "stepik");
     if (!out.component.empty())
         co_return out;
-    if (r.lesson_id) {
-        co_await db_.transact([&](db::transaction& tx) { unlock_canary_lesson(tx, r); });
+    if (run.lesson_id) {
+        co_await db_.transact([&](db::transaction& tx) { unlock_canary_lesson(tx, run); });
     }
     out = co_await wait_for_step(
-        r, r.lesson_id ? unlock_step_status : boomstream_step_status, "boomstream-grant", "boomstream");
+        run, run.lesson_id ? unlock_step_status : boomstream_step_status, "boomstream-grant", "boomstream");
     if (!out.component.empty())
         co_return out;
-    out = co_await check_site(r);
-    if (!out.component.empty() || !r.lesson_id)
+    out = co_await check_site(run);
+    if (!out.component.empty() || !run.lesson_id)
         co_return out;
-    co_await db_.transact([&](db::transaction& tx) { lock_canary_lesson(tx, r); });
-    co_return co_await wait_for_step(r, lock_step_status, "boomstream-grant", "boomstream");
+    co_await db_.transact([&](db::transaction& tx) { lock_canary_lesson(tx, run); });
+    co_return co_await wait_for_step(run, lock_step_status, "boomstream-grant", "boomstream");
 }
 
 async::task<canary::outcome> canary::wait_for_step(
-    const canary_run& r, step_probe at, const char* daemon, const char* provider)
+    const canary_run& run, step_probe at, const char* daemon, const char* provider)
 {
     const auto ends_at = std::chrono::steady_clock::now() + step_timeout();
-    auto body = [&](db::transaction& tx) { return at(tx, r); };
+    auto body = [&](db::transaction& tx) { return at(tx, run); };
     for (;;) {
         const auto now = co_await db_.transact(body);
         outcome out;
@@ -143,16 +143,16 @@ async::task<canary::outcome> canary::wait_for_step(
 }
 
 // Asks the site, as the student, whether the lesson is unlocked.
-async::task<canary::outcome> canary::check_site(const canary_run& r)
+async::task<canary::outcome> canary::check_site(const canary_run& run)
 {
     http::client_request asked;
     asked.destination = http::destination::internal;
     asked.url = settings_.gateway_url + "/healthz";
-    if (r.lesson_id) {
-        asked.url = settings_.gateway_url + "/v1/me/lessons/" + std::to_string(*r.lesson_id) +
-                    "?course=" + std::to_string(r.course_id);
+    if (run.lesson_id) {
+        asked.url = settings_.gateway_url + "/v1/me/lessons/" + std::to_string(*run.lesson_id) +
+                    "?course=" + std::to_string(run.course_id);
         asked.headers.set("Authorization", "Bearer " + settings_.token.expose());
-        asked.headers.set("X-Actor", base::to_string(r.user_id));
+        asked.headers.set("X-Actor", base::to_string(run.user_id));
     }
     asked.deadline = step_timeout();
     asked.retries = 2;
@@ -161,14 +161,14 @@ async::task<canary::outcome> canary::check_site(const canary_run& r)
     out.component = "web-gateway";
     if (!got.has_value())
         out.detail = got.error().detail;
-    else if (r.lesson_id && got->status == 403) {
+    else if (run.lesson_id && got->status == 403) {
         // The site works. A compose.yaml of an earlier version gives the setting to monitor alone.
         log::warning("web-gateway does not recognize the canary student: set CANARY_STUDENT there as well");
         out.component.clear();
     }
     else if (got->status != 200)
         out.detail = "returned HTTP status " + std::to_string(got->status);
-    else if (r.lesson_id && shows_locked_video(got->body))
+    else if (run.lesson_id && shows_locked_video(got->body))
         out.detail = "the video is unlocked in Boomstream, but the site reports it as locked";
     else
         out.component.clear();
@@ -180,19 +180,19 @@ std::chrono::milliseconds canary::step_timeout() const
     return std::clamp<std::chrono::milliseconds>(settings_.interval / 4, 3s, 30s);
 }
 
-void canary::report_outcome(const outcome& o)
+void canary::report_outcome(const outcome& result)
 {
     for (const auto* component : component_names)
         metrics::get_gauge("coursegate_canary_broken", "1 while the canary check fails at this component",
             {{"component", component}})
-            .set(o.component == component ? 1 : 0);
-    if (o.component == last_failed_component_)
+            .set(result.component == component ? 1 : 0);
+    if (result.component == last_failed_component_)
         return;
-    last_failed_component_ = o.component;
-    if (o.component.empty())
+    last_failed_component_ = result.component;
+    if (result.component.empty())
         log::info("canary check recovered");
     else
-        log::error("canary check failed", {{"broken", o.component}, {"detail", o.detail}});
+        log::error("canary check failed", {{"broken", result.component}, {"detail", result.detail}});
 }
 
 } // namespace coursegate::monitor

@@ -27,7 +27,7 @@ struct canary_settings
 class canary
 {
 public:
-    canary(db::pool& db, http::client& web, canary_settings s);
+    canary(db::pool& db, http::client& web, canary_settings settings);
 
     // Runs one run and retries it once if it fails. A problem that begins between two runs is detected within twice
     // the interval plus a minute.
@@ -44,13 +44,13 @@ private:
     // Returns nullopt if there was nothing to try.
     async::task<std::optional<outcome>> try_once(std::chrono::seconds unlock_interval);
     async::task<std::optional<outcome>> last_recorded_outcome();
-    async::task<outcome> run_all_steps(const canary_run& r);
+    async::task<outcome> run_all_steps(const canary_run& run);
     // Polls `at` until the step is done or times out. `daemon` performs the step and calls `provider` for it.
     async::task<outcome> wait_for_step(
-        const canary_run& r, step_probe at, const char* daemon, const char* provider);
-    async::task<outcome> check_site(const canary_run& r);
+        const canary_run& run, step_probe at, const char* daemon, const char* provider);
+    async::task<outcome> check_site(const canary_run& run);
     std::chrono::milliseconds step_timeout() const;
-    void report_outcome(const outcome& o);
+    void report_outcome(const outcome& result);
 
     db::pool& db_;
     http::client& web_;

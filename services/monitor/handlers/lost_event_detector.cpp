@@ -20,16 +20,16 @@ std::vector<queue_status> read_queue_depths(amqp::inspector& inside, const std::
         return static_cast<std::int64_t>(inside.queue_depth(name).value_or(0));
     };
     std::vector<queue_status> out;
-    for (const auto& q : slices::full_topology().queues) {
-        const auto full = prefix + "." + q.name;
+    for (const auto& queue : slices::full_topology().queues) {
+        const auto full = prefix + "." + queue.name;
         queue_status one;
-        one.name = q.name;
-        one.is_counted = is_loss_tracked(q);
+        one.name = queue.name;
+        one.is_counted = is_loss_tracked(queue);
         const auto found = inside.inspect_queue(full);
         const auto now = found.value_or(amqp::queue_state{});
         one.empty_checks = found && now.ready == 0 && now.consumers == 0 ? 1 : 0;
         one.ready = static_cast<std::int64_t>(now.ready);
-        one.max_unacked = static_cast<std::int64_t>(now.consumers) * q.prefetch;
+        one.max_unacked = static_cast<std::int64_t>(now.consumers) * queue.prefetch;
         one.dead = messages(full + ".dead");
         for (const auto& waiting : amqp::retry_queues(full))
             one.retrying += messages(waiting);
@@ -38,28 +38,28 @@ std::vector<queue_status> read_queue_depths(amqp::inspector& inside, const std::
     return out;
 }
 
-void update_depth_metrics(const queue_status& q)
+void update_depth_metrics(const queue_status& queue)
 {
     const auto set = [&](const char* state, std::int64_t messages) {
         metrics::get_gauge("coursegate_broker_queue_messages",
             "Queue depth as reported by the broker, even while the consumer is down",
-            {{"queue", q.name}, {"state", state}})
+            {{"queue", queue.name}, {"state", state}})
             .set(static_cast<double>(messages));
     };
-    set("ready", q.ready);
-    set("retrying", q.retrying);
-    set("dead", q.dead);
-    if (q.is_counted)
+    set("ready", queue.ready);
+    set("retrying", queue.retrying);
+    set("dead", queue.dead);
+    if (queue.is_counted)
         metrics::get_gauge("coursegate_remainder",
-            "Events that entered a queue and disappeared without being processed", {{"queue", q.name}})
-            .set(static_cast<double>(q.lost));
+            "Events that entered a queue and disappeared without being processed", {{"queue", queue.name}})
+            .set(static_cast<double>(queue.lost));
 }
 
 // While messages wait in the queue, the consumers hold their full prefetch of other messages, which no queue shows.
-std::int64_t count_missing_events(const queue_status& q)
+std::int64_t count_missing_events(const queue_status& queue)
 {
-    const auto in_hand = q.ready > 0 ? q.max_unacked : 0;
-    return std::max<std::int64_t>(0, q.count.unsettled - q.ready - q.retrying - in_hand);
+    const auto in_hand = queue.ready > 0 ? queue.max_unacked : 0;
+    return std::max<std::int64_t>(0, queue.count.unsettled - queue.ready - queue.retrying - in_hand);
 }
 
 } // namespace
@@ -86,26 +86,28 @@ async::task<void> queue_monitor::check_queues()
         settle_pending_events(tx, dead);
         return count_queue_events(tx);
     });
-    for (auto& q : found) {
-        q.count = counts[q.name];
-        q.missing = count_missing_events(q);
+    for (auto& queue : found) {
+        queue.count = counts[queue.name];
+        queue.missing = count_missing_events(queue);
         const auto before = std::find_if(
-            statuses_.begin(), statuses_.end(), [&](const queue_status& b) { return b.name == q.name; });
+            statuses_.begin(), statuses_.end(), [&](const queue_status& b) { return b.name == queue.name; });
         if (before != statuses_.end()) {
-            q.lost = std::min(q.missing, before->missing);
-            q.empty_checks += q.empty_checks > 0 ? before->empty_checks : 0;
+            queue.lost = std::min(queue.missing, before->missing);
+            queue.empty_checks += queue.empty_checks > 0 ? before->empty_checks : 0;
         }
-        if (q.empty_checks > 0 && q.empty_checks < max_leaderless_checks)
-            q.lost = 0;
-        if (q.lost > 0 && before->lost == 0)
+        if (queue.empty_checks > 0 && queue.empty_checks < max_leaderless_checks)
+            queue.lost = 0;
+        if (queue.lost > 0 && before->lost == 0)
             log::error("events lost: they entered a queue and disappeared without being processed",
-                {{"queue", q.name}, {"events", q.lost}});
-        update_depth_metrics(q);
+                {{"queue", queue.name}, {"events", queue.lost}});
+        update_depth_metrics(queue);
     }
     statuses_ = std::move(found);
-    if (std::all_of(statuses_.begin(), statuses_.end(), [](const queue_status& q) { return q.missing == 0; }))
+    if (std::all_of(
+            statuses_.begin(), statuses_.end(), [](const queue_status& queue) { return queue.missing == 0; }))
         idle_until_ = std::chrono::steady_clock::now() + healthy_check_interval;
-    if (std::any_of(statuses_.begin(), statuses_.end(), [](const queue_status& q) { return q.lost > 0; }))
+    if (std::any_of(
+            statuses_.begin(), statuses_.end(), [](const queue_status& queue) { return queue.lost > 0; }))
         co_await db_.transact(recover_lost_passes);
 }
 

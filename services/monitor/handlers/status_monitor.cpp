@@ -97,14 +97,14 @@ async::task<void> status_monitor::process_new_events()
             rows = many;
             continue;
         }
-        for (const auto& v : step.opened) {
-            const metrics::labels course{{"course", std::to_string(v.course_id)}};
+        for (const auto& unlock : step.opened) {
+            const metrics::labels course{{"course", std::to_string(unlock.course_id)}};
             auto& late = metrics::get_counter("coursegate_access_late_total",
                 "Videos unlocked for passed lessons later than the target", course);
             metrics::get_counter(
                 "coursegate_access_videos_total", "Videos unlocked for passed lessons", course)
                 .increment();
-            if (v.seconds > static_cast<double>(target_.count()))
+            if (unlock.seconds > static_cast<double>(target_.count()))
                 late.increment();
         }
         more = step.more;
@@ -122,12 +122,12 @@ async::task<void> status_monitor::update_latency_metrics()
             .set(seconds);
     };
     auto before = std::exchange(measured_, {});
-    for (const auto& p : pace) {
-        show(p.course_id, "0.5", p.p50);
-        show(p.course_id, "0.95", p.p95);
-        show(p.course_id, "0.99", p.p99);
-        measured_.insert(p.course_id);
-        before.erase(p.course_id);
+    for (const auto& latency : pace) {
+        show(latency.course_id, "0.5", latency.p50);
+        show(latency.course_id, "0.95", latency.p95);
+        show(latency.course_id, "0.99", latency.p99);
+        measured_.insert(latency.course_id);
+        before.erase(latency.course_id);
     }
     for (const auto course_id : before) // no video has opened for a day
         for (const auto* const quantile : {"0.5", "0.95", "0.99"})

@@ -44,23 +44,23 @@ std::string format_seconds(double seconds, const context& ctx, const site::page_
 }
 
 // The status of each component, with the start time of any outage.
-nlohmann::json components_json(const status_history& h, const site::page_translator& tr)
+nlohmann::json components_json(const status_history& history, const site::page_translator& tr)
 {
     nlohmann::json out{{"headline", tr.text(say("All systems operational"))}, {"is_broken", false},
         {"parts", nlohmann::json::array()}};
-    for (const auto& w : component_labels) {
-        if (w.part == "bot" && !h.has_bot)
+    for (const auto& label : component_labels) {
+        if (label.part == "bot" && !history.has_bot)
             continue;
         nlohmann::json one{
-            {"name", tr.text(w.name)}, {"look", "open"}, {"state", tr.text(say("operational"))}};
-        for (const auto& o : h.outages)
-            if (o.part == w.part && !o.ended_at) {
+            {"name", tr.text(label.name)}, {"look", "open"}, {"state", tr.text(say("operational"))}};
+        for (const auto& outage : history.outages)
+            if (outage.part == label.part && !outage.ended_at) {
                 out["headline"] = tr.text(say("Some systems are having problems"));
                 out["is_broken"] = true;
                 one["look"] = "failed";
                 one["state"] = tr.text(say("outage"));
-                one["meaning"] = tr.text(w.impact);
-                one["since"] = tr.text(say("since {since}"), {{"since", tr.format_time(o.started_at)}});
+                one["meaning"] = tr.text(label.impact);
+                one["since"] = tr.text(say("since {since}"), {{"since", tr.format_time(outage.started_at)}});
             }
         out["parts"].push_back(std::move(one));
     }
@@ -69,24 +69,25 @@ nlohmann::json components_json(const status_history& h, const site::page_transla
 
 async::task<http::response> status_page(const context& ctx, http::request&, const visitor& who)
 {
-    const auto h = co_await ctx.db.snapshot(load_status_history);
+    const auto history = co_await ctx.db.snapshot(load_status_history);
     const site::page_translator tr(ctx.pages, who);
-    auto data = components_json(h, tr);
+    auto data = components_json(history, tr);
     data["promise"] =
         tr.text(say("After you pass a lesson on Stepik, its video unlocks automatically, usually within "
                     "{target}."),
             {{"target", format_seconds(static_cast<double>(ctx.target.count()), ctx, tr)}});
-    if (h.median_seconds)
+    if (history.median_seconds)
         data["usual"] = tr.text(say("In the last 24 hours, the typical wait was {usual}."),
-            {{"usual", format_seconds(std::max(1.0, *h.median_seconds), ctx, tr)}});
+            {{"usual", format_seconds(std::max(1.0, *history.median_seconds), ctx, tr)}});
     auto past = nlohmann::json::array();
-    for (const auto& o : h.outages)
+    for (const auto& outage : history.outages)
         for (const auto& w : component_labels)
-            if (o.part == w.part && o.ended_at)
-                past.push_back({{"name", tr.text(w.name)}, {"when", tr.format_time(o.started_at)},
-                    {"lasted", site::format_duration(std::max<base::duration>(
-                                                         *o.ended_at - o.started_at, std::chrono::minutes(1)),
-                                   ctx.pages, tr.seen_by)}});
+            if (outage.part == w.part && outage.ended_at)
+                past.push_back({{"name", tr.text(w.name)}, {"when", tr.format_time(outage.started_at)},
+                    {"lasted",
+                        site::format_duration(std::max<base::duration>(*outage.ended_at - outage.started_at,
+                                                  std::chrono::minutes(1)),
+                            ctx.pages, tr.seen_by)}});
     data["any_past"] = !past.empty();
     data["past"] = std::move(past);
     co_return to_response(ctx.pages.render_content("status", data, tr.seen_by));
@@ -120,27 +121,28 @@ nlohmann::json canary_json(
     return out;
 }
 
-nlohmann::json queue_json(const site::page_translator& tr, const queue_status& q)
+nlohmann::json queue_json(const site::page_translator& tr, const queue_status& queue)
 {
-    const auto waits = std::max(q.count.unsettled, q.ready + q.retrying);
-    const auto done =
-        std::max<std::int64_t>(0, q.count.received - q.count.dropped - q.count.dead_lettered - waits);
-    return {{"name", q.name}, {"came", tr.number(q.count.received)},
-        {"done", q.is_counted ? tr.number(done) : std::string("–")},
-        {"waits", tr.number(q.ready + q.retrying)}, {"dead", tr.number(q.dead)},
-        {"dropped", q.is_counted ? tr.number(q.count.dropped) : std::string("–")},
-        {"lost", q.is_counted ? tr.number(q.lost) : std::string("–")}, {"is_lost", q.lost > 0}};
+    const auto waits = std::max(queue.count.unsettled, queue.ready + queue.retrying);
+    const auto done = std::max<std::int64_t>(
+        0, queue.count.received - queue.count.dropped - queue.count.dead_lettered - waits);
+    return {{"name", queue.name}, {"came", tr.number(queue.count.received)},
+        {"done", queue.is_counted ? tr.number(done) : std::string("–")},
+        {"waits", tr.number(queue.ready + queue.retrying)}, {"dead", tr.number(queue.dead)},
+        {"dropped", queue.is_counted ? tr.number(queue.count.dropped) : std::string("–")},
+        {"lost", queue.is_counted ? tr.number(queue.lost) : std::string("–")}, {"is_lost", queue.lost > 0}};
 }
 
-std::vector<site::alert> outage_alerts(const status_history& h, const site::page_translator& tr)
+std::vector<site::alert> outage_alerts(const status_history& history, const site::page_translator& tr)
 {
     std::vector<site::alert> out;
-    for (const auto& o : h.outages)
-        for (const auto& w : component_labels)
-            if (o.part == w.part && !o.ended_at)
-                out.push_back({"outage-" + o.part, true, tr.text(w.name) + ": " + tr.text(say("outage")),
-                    {tr.text(say("since {since}"), {{"since", tr.format_time(o.started_at)}})}, {}, {},
-                    {tr.text(say("Students read: “{text}”"), {{"text", tr.text(w.impact)}})}});
+    for (const auto& outage : history.outages)
+        for (const auto& label : component_labels)
+            if (outage.part == label.part && !outage.ended_at)
+                out.push_back(
+                    {"outage-" + outage.part, true, tr.text(label.name) + ": " + tr.text(say("outage")),
+                        {tr.text(say("since {since}"), {{"since", tr.format_time(outage.started_at)}})}, {},
+                        {}, {tr.text(say("Students read: “{text}”"), {{"text", tr.text(label.impact)}})}});
     return out;
 }
 
@@ -149,10 +151,10 @@ async::task<http::response> health_page(const context& ctx, http::request&, cons
 {
     const auto may = site::rights_of(who);
     std::optional<canary_result> last;
-    status_history h;
+    status_history history;
     const auto pace = co_await ctx.db.snapshot([&](db::transaction& tx) {
         last = find_last_canary_result(tx);
-        h = load_status_history(tx);
+        history = load_status_history(tx);
         return may.sees_all ? load_unlock_latency(tx, ctx.target) : std::vector<unlock_latency>();
     });
     const site::page_translator tr(ctx.pages, who);
@@ -161,10 +163,11 @@ async::task<http::response> health_page(const context& ctx, http::request&, cons
     data["courses"] = data["queues"] = nlohmann::json::array();
     data["target"] = seconds(static_cast<double>(ctx.target.count()));
     data["sees_all"] = may.sees_all;
-    for (const auto& p : pace)
-        data["courses"].push_back({{"course_title", p.title}, {"videos", tr.number(p.videos)},
-            {"in_time", tr.text(say("{n} %"), {{"n", std::to_string(static_cast<int>(p.in_time * 100))}})},
-            {"p50", seconds(p.p50)}, {"p95", seconds(p.p95)}});
+    for (const auto& latency : pace)
+        data["courses"].push_back({{"course_title", latency.title}, {"videos", tr.number(latency.videos)},
+            {"in_time",
+                tr.text(say("{n} %"), {{"n", std::to_string(static_cast<int>(latency.in_time * 100))}})},
+            {"p50", seconds(latency.p50)}, {"p95", seconds(latency.p95)}});
     data["no_courses"] = data["courses"].empty();
     if (may.sees_all) {
         data["canary"] = canary_json(ctx, tr, last);
@@ -174,7 +177,7 @@ async::task<http::response> health_page(const context& ctx, http::request&, cons
                 data["has_lost"] = true;
         }
     }
-    auto alerts = outage_alerts(h, tr);
+    auto alerts = outage_alerts(history, tr);
     if (data.contains("has_lost"))
         alerts.push_back(
             {"lost", true, tr.text(say("Messages were lost")), {}, {tr.text(say("Queues")), "#queues"}});

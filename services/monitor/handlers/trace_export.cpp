@@ -26,9 +26,9 @@ nlohmann::json span_attribute(const char* key, const nlohmann::json& value)
 class trace
 {
 public:
-    explicit trace(const unlock_trace& p) : pass_(p)
+    explicit trace(const unlock_trace& pass) : pass_(pass)
     {
-        for (const char c : base::to_string(p.grant_id))
+        for (const char c : base::to_string(pass.grant_id))
             if (c != '-')
                 id_ += c;
     }
@@ -60,21 +60,21 @@ private:
 nlohmann::json traces_json(const std::vector<unlock_trace>& all)
 {
     std::map<std::string, nlohmann::json> spans; // by the service that runs the stage
-    for (const auto& p : all) {
-        const trace t(p);
-        const auto wanted = p.requested_at.value_or(p.confirmed_at);
-        spans["coursegate"].push_back(t.span_json(0, "unlock video for passed lesson", internal_kind,
-            p.latest_passed_at, p.notified_at.value_or(p.confirmed_at)));
-        spans["stepik-sync"].push_back(
-            t.span_json(1, "detect passed lesson on Stepik", internal_kind, p.latest_passed_at, p.seen_at));
+    for (const auto& pass : all) {
+        const trace pass_trace(pass);
+        const auto wanted = pass.requested_at.value_or(pass.confirmed_at);
+        spans["coursegate"].push_back(pass_trace.span_json(0, "unlock video for passed lesson", internal_kind,
+            pass.latest_passed_at, pass.notified_at.value_or(pass.confirmed_at)));
+        spans["stepik-sync"].push_back(pass_trace.span_json(
+            1, "detect passed lesson on Stepik", internal_kind, pass.latest_passed_at, pass.seen_at));
         spans["boomstream-grant"].push_back(
-            t.span_json(2, "evaluate access rules", internal_kind, p.seen_at, wanted));
-        if (p.requested_at)
-            spans["boomstream-grant"].push_back(
-                t.span_json(3, "ask Boomstream", client_kind, *p.requested_at, p.confirmed_at));
-        if (p.notified_at)
-            spans["telegram-bot"].push_back(
-                t.span_json(4, "notify student", internal_kind, p.confirmed_at, *p.notified_at));
+            pass_trace.span_json(2, "evaluate access rules", internal_kind, pass.seen_at, wanted));
+        if (pass.requested_at)
+            spans["boomstream-grant"].push_back(pass_trace.span_json(
+                3, "ask Boomstream", client_kind, *pass.requested_at, pass.confirmed_at));
+        if (pass.notified_at)
+            spans["telegram-bot"].push_back(pass_trace.span_json(
+                4, "notify student", internal_kind, pass.confirmed_at, *pass.notified_at));
     }
     auto resources = nlohmann::json::array();
     for (auto& [service, list] : spans) {

@@ -86,12 +86,12 @@ step_status read_step_status(const pqxx::result& found)
     return db::read<step_status>(found[0]);
 }
 
-void publish_entitlement_change(db::transaction& tx, const canary_run& r)
+void publish_entitlement_change(db::transaction& tx, const canary_run& run)
 {
-    events::entitlement_changed e;
-    e.user_id = r.user_id;
-    e.course_id = r.course_id;
-    outbox::add(tx, canary_service, e);
+    events::entitlement_changed event;
+    event.user_id = run.user_id;
+    event.course_id = run.course_id;
+    outbox::add(tx, canary_service, event);
 }
 
 } // namespace
@@ -108,12 +108,12 @@ std::optional<canary_run> start_canary_run(
     out.user_id = db::get<base::uuid>(begun[0], "user_id");
     out.course_id = db::get<std::int64_t>(begun[0], "course_id");
     out.lesson_id = db::get_optional<std::int64_t>(begun[0], "lesson_id");
-    events::sync_requested e;
-    e.request_id = out.run_id;
-    e.course_id = out.course_id;
-    e.stepik_user_id = db::get<std::int64_t>(begun[0], "stepik_user_id");
-    e.requested_by = canary_service;
-    outbox::add(tx, canary_service, e);
+    events::sync_requested event;
+    event.request_id = out.run_id;
+    event.course_id = out.course_id;
+    event.stepik_user_id = db::get<std::int64_t>(begun[0], "stepik_user_id");
+    event.requested_by = canary_service;
+    outbox::add(tx, canary_service, event);
     return out;
 }
 
@@ -122,38 +122,38 @@ bool is_canary_missing(db::transaction& tx, const std::string& email)
     return db::get<bool>(tx.exec(select_canary_missing, email)[0], "is_nobody");
 }
 
-void unlock_canary_lesson(db::transaction& tx, const canary_run& r)
+void unlock_canary_lesson(db::transaction& tx, const canary_run& run)
 {
-    tx.exec(mark_opened, r.run_id);
-    publish_entitlement_change(tx, r);
+    tx.exec(mark_opened, run.run_id);
+    publish_entitlement_change(tx, run);
 }
 
-void lock_canary_lesson(db::transaction& tx, const canary_run& r)
+void lock_canary_lesson(db::transaction& tx, const canary_run& run)
 {
-    if (tx.exec(mark_closed, r.run_id).affected_rows() > 0)
-        publish_entitlement_change(tx, r);
+    if (tx.exec(mark_closed, run.run_id).affected_rows() > 0)
+        publish_entitlement_change(tx, run);
 }
 
 void finish_canary_run(
-    db::transaction& tx, const canary_run& r, const std::string& component, const std::string& detail)
+    db::transaction& tx, const canary_run& run, const std::string& component, const std::string& detail)
 {
-    lock_canary_lesson(tx, r);
-    tx.exec(mark_ended, r.run_id, component, detail);
+    lock_canary_lesson(tx, run);
+    tx.exec(mark_ended, run.run_id, component, detail);
 }
 
-step_status sync_step_status(db::transaction& tx, const canary_run& r)
+step_status sync_step_status(db::transaction& tx, const canary_run& run)
 {
-    return read_step_status(tx.exec(select_sync_step, r.run_id));
+    return read_step_status(tx.exec(select_sync_step, run.run_id));
 }
 
-step_status unlock_step_status(db::transaction& tx, const canary_run& r)
+step_status unlock_step_status(db::transaction& tx, const canary_run& run)
 {
-    return read_step_status(tx.exec(select_unlock_step, r.user_id, r.course_id, r.lesson_id));
+    return read_step_status(tx.exec(select_unlock_step, run.user_id, run.course_id, run.lesson_id));
 }
 
-step_status lock_step_status(db::transaction& tx, const canary_run& r)
+step_status lock_step_status(db::transaction& tx, const canary_run& run)
 {
-    return read_step_status(tx.exec(select_lock_step, r.user_id, r.course_id, r.lesson_id));
+    return read_step_status(tx.exec(select_lock_step, run.user_id, run.course_id, run.lesson_id));
 }
 
 step_status boomstream_step_status(db::transaction& tx, const canary_run&)

@@ -29,12 +29,12 @@ std::optional<canary_run> start_canary_run(
     db::transaction& tx, const std::string& email, std::chrono::seconds unlock_interval);
 // True if the canary can't run: there is no such account, or it is in no course here.
 bool is_canary_missing(db::transaction& tx, const std::string& email);
-void unlock_canary_lesson(db::transaction& tx, const canary_run& r);
+void unlock_canary_lesson(db::transaction& tx, const canary_run& run);
 void lock_canary_lesson(
-    db::transaction& tx, const canary_run& r); // does nothing if the lesson is not unlocked
+    db::transaction& tx, const canary_run& run); // does nothing if the lesson is not unlocked
 // Also closes the lesson if it is still open.
 void finish_canary_run(
-    db::transaction& tx, const canary_run& r, const std::string& component, const std::string& detail);
+    db::transaction& tx, const canary_run& run, const std::string& component, const std::string& detail);
 
 // The state of a requested step.
 struct step_status
@@ -45,11 +45,11 @@ struct step_status
     bool is_unsent = false;      // our event is still in the outbox
     std::string problem;         // set if the step is done but failed
 };
-step_status sync_step_status(db::transaction& tx, const canary_run& r);
-step_status unlock_step_status(db::transaction& tx, const canary_run& r);
-step_status lock_step_status(db::transaction& tx, const canary_run& r);
+step_status sync_step_status(db::transaction& tx, const canary_run& run);
+step_status unlock_step_status(db::transaction& tx, const canary_run& run);
+step_status lock_step_status(db::transaction& tx, const canary_run& run);
 step_status boomstream_step_status(
-    db::transaction& tx, const canary_run& r); // whether Boomstream answers any course
+    db::transaction& tx, const canary_run& run); // whether Boomstream answers any course
 
 struct canary_result
 {

@@ -110,10 +110,10 @@ status_history load_status_history(db::transaction& tx)
 std::vector<unlock_latency> load_unlock_latency(db::transaction& tx, std::chrono::seconds target)
 {
     std::vector<unlock_latency> out;
-    for (const auto& r : tx.exec(select_latency, static_cast<double>(target.count())))
-        out.push_back({db::get<std::int64_t>(r, "course_id"), db::get<std::string>(r, "title"),
-            db::get<std::int64_t>(r, "videos"), db::get<double>(r, "in_time"), db::get<double>(r, "p50"),
-            db::get<double>(r, "p95"), db::get<double>(r, "p99")});
+    for (const auto& row : tx.exec(select_latency, static_cast<double>(target.count())))
+        out.push_back({db::get<std::int64_t>(row, "course_id"), db::get<std::string>(row, "title"),
+            db::get<std::int64_t>(row, "videos"), db::get<double>(row, "in_time"),
+            db::get<double>(row, "p50"), db::get<double>(row, "p95"), db::get<double>(row, "p99")});
     return out;
 }
 

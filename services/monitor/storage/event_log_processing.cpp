@@ -72,10 +72,10 @@ struct queue_bindings
 queue_bindings list_queue_bindings(const std::function<bool(const amqp::queue&)>& takes)
 {
     queue_bindings out;
-    for (const auto& q : slices::full_topology().queues)
-        for (const auto& key : q.bindings)
-            if (takes(q)) {
-                out.queues.push_back(q.name);
+    for (const auto& queue : slices::full_topology().queues)
+        for (const auto& key : queue.bindings)
+            if (takes(queue)) {
+                out.queues.push_back(queue.name);
                 out.types.push_back(key.substr(0, key.find('.')));
             }
     return out;
@@ -116,12 +116,12 @@ log_batch process_log_batch(db::transaction& tx, base::time_point inbox_expected
     const auto seq = db::get<std::int64_t>(end[0], "seq");
     out.more = db::get<std::int64_t>(end[0], "rows") == page_rows;
     static const auto all = list_queue_bindings([](const amqp::queue&) { return true; });
-    static const auto noted = list_queue_bindings([](const amqp::queue& q) { return !q.uses_inbox; });
+    static const auto noted = list_queue_bindings([](const amqp::queue& queue) { return !queue.uses_inbox; });
     const std::vector<db::param> page{from_xid, from_seq, xid, seq};
-    const auto page_with = [&](const queue_bindings& h) {
+    const auto page_with = [&](const queue_bindings& bindings) {
         auto args = page;
-        args.emplace_back(h.queues);
-        args.emplace_back(h.types);
+        args.emplace_back(bindings.queues);
+        args.emplace_back(bindings.types);
         return args;
     };
     auto page_of_notes = page_with(noted);

@@ -65,10 +65,10 @@ constexpr std::array<std::string_view, 3> traceable_queues{
 
 } // namespace
 
-bool is_loss_tracked(const amqp::queue& q)
+bool is_loss_tracked(const amqp::queue& queue)
 {
-    return !q.uses_inbox ||
-           std::find(traceable_queues.begin(), traceable_queues.end(), q.name) != traceable_queues.end();
+    return !queue.uses_inbox ||
+           std::find(traceable_queues.begin(), traceable_queues.end(), queue.name) != traceable_queues.end();
 }
 
 void settle_pending_events(db::transaction& tx, const std::map<std::string, std::int64_t>& dead)
@@ -87,20 +87,20 @@ void settle_pending_events(db::transaction& tx, const std::map<std::string, std:
 std::map<std::string, queue_count> count_queue_events(db::transaction& tx)
 {
     std::map<std::string, queue_count> out;
-    for (const auto& r : tx.exec(select_counts))
-        out[db::get<std::string>(r, "queue")] = {db::get<std::int64_t>(r, "received"),
-            db::get<std::int64_t>(r, "dropped"), db::get<std::int64_t>(r, "unsettled"),
-            db::get<std::int64_t>(r, "dead_letter_count")};
+    for (const auto& row : tx.exec(select_counts))
+        out[db::get<std::string>(row, "queue")] = {db::get<std::int64_t>(row, "received"),
+            db::get<std::int64_t>(row, "dropped"), db::get<std::int64_t>(row, "unsettled"),
+            db::get<std::int64_t>(row, "dead_letter_count")};
     return out;
 }
 
 void recover_lost_passes(db::transaction& tx)
 {
-    for (const auto& r : tx.exec(mark_recovered)) {
-        events::entitlement_changed e; // only triggers a reconciliation of the student
-        e.user_id = db::get<base::uuid>(r, "user_id");
-        e.course_id = db::get<std::int64_t>(r, "course_id");
-        outbox::add(tx, "monitor", e);
+    for (const auto& row : tx.exec(mark_recovered)) {
+        events::entitlement_changed event; // only triggers a reconciliation of the student
+        event.user_id = db::get<base::uuid>(row, "user_id");
+        event.course_id = db::get<std::int64_t>(row, "course_id");
+        outbox::add(tx, "monitor", event);
     }
 }
 

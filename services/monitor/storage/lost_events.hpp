@@ -23,7 +23,7 @@ struct queue_count
 
 // False for the event log's own queue, and for work that daemons give themselves or each other, which no log
 // records.
-bool is_loss_tracked(const amqp::queue& q);
+bool is_loss_tracked(const amqp::queue& queue);
 
 // `dead`: how many dead letters each counted queue has. An event that is no longer a dead letter, and is not
 // done a minute later, counts as dropped.

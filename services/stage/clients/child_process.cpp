@@ -85,10 +85,10 @@ std::string read_from_child(int descriptor)
     std::string bytes;
     std::array<char, 16'384> buffer{};
     while (bytes.size() < (1 << 18)) {
-        const auto n = ::read(descriptor, buffer.data(), buffer.size());
-        if (n <= 0)
+        const auto bytes_read = ::read(descriptor, buffer.data(), buffer.size());
+        if (bytes_read <= 0)
             break;
-        bytes.append(buffer.data(), static_cast<std::size_t>(n));
+        bytes.append(buffer.data(), static_cast<std::size_t>(bytes_read));
     }
     return bytes;
 }

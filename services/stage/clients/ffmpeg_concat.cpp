@@ -76,28 +76,29 @@ std::optional<probed_input> parse_ffprobe_output(const concat_input& input, cons
         return std::nullopt;
     probed_input out;
     static_cast<concat_input&>(out) = input;
-    for (const auto& s : probe["streams"])
-        if (s.value("codec_type", "") == "video" && out.size.width == 0) {
-            out.size = {s.value("width", 0), s.value("height", 0)};
-            out.can_copy_video = s.value("codec_name", "") == "h264" && !input.summary.video_changes &&
-                                 is_playable_h264(s.value("profile", ""), s.value("pix_fmt", ""));
+    for (const auto& track : probe["streams"])
+        if (track.value("codec_type", "") == "video" && out.size.width == 0) {
+            out.size = {track.value("width", 0), track.value("height", 0)};
+            out.can_copy_video = track.value("codec_name", "") == "h264" && !input.summary.video_changes &&
+                                 is_playable_h264(track.value("profile", ""), track.value("pix_fmt", ""));
             if (input.file.extension() == ".mp4")
                 out.summary.video_seconds =
-                    parse_decimal_field(s, "duration") - parse_decimal_field(s, "start_time");
+                    parse_decimal_field(track, "duration") - parse_decimal_field(track, "start_time");
         }
-        else if (s.value("codec_type", "") == "audio" && s.value("channels", 0) > 0) {
+        else if (track.value("codec_type", "") == "audio" && track.value("channels", 0) > 0) {
             out.has_audio = true;
-            out.sample_rate = static_cast<int>(parse_decimal_field(s, "sample_rate"));
-            out.channels = s.value("channels", 0);
-            out.can_copy_audio = s.value("codec_name", "") == "aac" && s.value("profile", "") == "LC" &&
-                                 out.channels <= 2 && !input.summary.audio_changes;
+            out.sample_rate = static_cast<int>(parse_decimal_field(track, "sample_rate"));
+            out.channels = track.value("channels", 0);
+            out.can_copy_audio = track.value("codec_name", "") == "aac" &&
+                                 track.value("profile", "") == "LC" && out.channels <= 2 &&
+                                 !input.summary.audio_changes;
         }
-    for (const auto& p : probe["packets"]) {
+    for (const auto& packet : probe["packets"]) {
         const double at =
-            parse_decimal_field(p, "dts_time") - parse_decimal_field(probe["format"], "start_time");
-        if (out.size.width > 0 && p.value("codec_type", "") == "video" &&
-            p.value("flags", "").starts_with('K') && (input.part.begins == 0 || at >= input.part.begins) &&
-            at < input.part.ends)
+            parse_decimal_field(packet, "dts_time") - parse_decimal_field(probe["format"], "start_time");
+        if (out.size.width > 0 && packet.value("codec_type", "") == "video" &&
+            packet.value("flags", "").starts_with('K') &&
+            (input.part.begins == 0 || at >= input.part.begins) && at < input.part.ends)
         {
             out.part.begins = input.part.begins == 0 ? 0 : at - 0.002; // the times are rounded
             return out;

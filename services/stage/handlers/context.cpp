@@ -22,48 +22,50 @@ std::string read_rtmp_url(runtime::environment& env, const std::string& name, co
     return text;
 }
 
-void read_relay_settings(runtime::environment& env, stage_settings& s)
+void read_relay_settings(runtime::environment& env, stage_settings& settings)
 {
-    s.origin_rtmp_url = read_rtmp_url(env, "ORIGIN_RTMP_URL",
+    settings.origin_rtmp_url = read_rtmp_url(env, "ORIGIN_RTMP_URL",
         "RTMP URL to which browser streams are relayed; empty: rtmp://HOST/live, with the host of "
         "ORIGIN_URL");
-    if (s.origin_rtmp_url.empty())
-        s.origin_rtmp_url = "rtmp://" + host_from_url(s.origin_url) + "/live";
-    s.max_browser_streams = 4; // each runs ffmpeg, which can take a whole core
+    if (settings.origin_rtmp_url.empty())
+        settings.origin_rtmp_url = "rtmp://" + host_from_url(settings.origin_url) + "/live";
+    settings.max_browser_streams = 4; // each runs ffmpeg, which can take a whole core
 }
 
 } // namespace
 
 stage_settings read_stage_settings(runtime::environment& env)
 {
-    stage_settings s;
-    s.inner = site::read_inner_settings(env);
-    s.gate_port = static_cast<int>(env.integer(
+    stage_settings settings;
+    settings.inner = site::read_inner_settings(env);
+    settings.gate_port = static_cast<int>(env.integer(
         "MEDIA_CALLBACK_PORT", "port for callbacks from the origin and edge servers", 0, 65'535, 8103));
-    s.media_token = env.secret("MEDIA_TOKEN", "secret shared by stage and the origin and edge servers");
-    s.site_url = env.url("APP_URL", "public URL of the site");
-    s.media_url = env.url("MEDIA_URL", "public URL of the live stream edge servers; empty: APP_URL", "");
-    s.rtmp_url = read_rtmp_url(env, "RTMP_URL",
+    settings.media_token =
+        env.secret("MEDIA_TOKEN", "secret shared by stage and the origin and edge servers");
+    settings.site_url = env.url("APP_URL", "public URL of the site");
+    settings.media_url =
+        env.url("MEDIA_URL", "public URL of the live stream edge servers; empty: APP_URL", "");
+    settings.rtmp_url = read_rtmp_url(env, "RTMP_URL",
         "server URL that authors enter in OBS; empty: rtmp://HOST/live, with the host of APP_URL");
-    s.origin_url =
+    settings.origin_url =
         env.url("ORIGIN_URL", "internal URL of the live stream origin server", "http://127.0.0.1:8104");
-    s.media_dir = env.text("MEDIA_DIR",
+    settings.media_dir = env.text("MEDIA_DIR",
         "media directory of the origin server; empty: another instance handles recordings and browser "
         "streams",
         "");
-    s.recording_min_free_percent = static_cast<int>(env.integer("RECORDING_MIN_FREE_PERCENT",
+    settings.recording_min_free_percent = static_cast<int>(env.integer("RECORDING_MIN_FREE_PERCENT",
         "minimum free disk space in MEDIA_DIR; below it, recording pauses and the stream continues", 0, 100,
         10));
-    s.recording_keep_days = static_cast<int>(env.integer("RECORDING_RETENTION_DAYS",
+    settings.recording_keep_days = static_cast<int>(env.integer("RECORDING_RETENTION_DAYS",
         "how long a recording is kept after the last access to it expires", 0, 3650, 30));
-    s.upload_field = env.text(
+    settings.upload_field = env.text(
         "BOOMSTREAM_UPLOAD_FIELD", "for tests: name of the file field in the Boomstream upload form", "file");
-    if (s.media_url.empty())
-        s.media_url = s.site_url;
-    if (s.rtmp_url.empty())
-        s.rtmp_url = "rtmp://" + host_from_url(s.site_url) + "/live";
-    read_relay_settings(env, s);
-    return s;
+    if (settings.media_url.empty())
+        settings.media_url = settings.site_url;
+    if (settings.rtmp_url.empty())
+        settings.rtmp_url = "rtmp://" + host_from_url(settings.site_url) + "/live";
+    read_relay_settings(env, settings);
+    return settings;
 }
 
 } // namespace coursegate::stage

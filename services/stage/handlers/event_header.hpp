@@ -9,6 +9,7 @@
 namespace coursegate::stage {
 
 // The value of `header` for box-office's event_header.part.html, which names the tabs.
-nlohmann::json event_header_data(const context& ctx, const visitor& who, const stream& s, const char* tab);
+nlohmann::json event_header_data(
+    const context& ctx, const visitor& who, const stream& stream, const char* tab);
 
 } // namespace coursegate::stage

@@ -19,15 +19,15 @@ std::unique_ptr<http::server> make_media_server(
     for (auto& route : routes)
         route.handler =
             std::bind_front(require_token_and_handle, settings.media_token, std::move(route.handler));
-    http::server_settings s;
-    s.host = daemon.configuration().admin_host;
-    s.port = settings.gate_port;
-    s.set_by = "HOST, MEDIA_CALLBACK_PORT";
-    s.body_limit = http::unchecked_body;
-    s.metrics_name = "gate";
-    s.access_log = false;
-    s.security_headers = false;
-    return std::make_unique<http::server>(daemon.executor(), std::move(s), std::move(routes));
+    http::server_settings options;
+    options.host = daemon.configuration().admin_host;
+    options.port = settings.gate_port;
+    options.set_by = "HOST, MEDIA_CALLBACK_PORT";
+    options.body_limit = http::unchecked_body;
+    options.metrics_name = "gate";
+    options.access_log = false;
+    options.security_headers = false;
+    return std::make_unique<http::server>(daemon.executor(), std::move(options), std::move(routes));
 }
 
 } // namespace coursegate::stage

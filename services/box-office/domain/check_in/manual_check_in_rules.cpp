@@ -7,11 +7,11 @@ namespace coursegate::box_office {
 
 using texts::say;
 
-void require_admission_to_venue(const ticket& t)
+void require_admission_to_venue(const ticket& ticket)
 {
-    if (t.state != ticket_state::valid)
+    if (ticket.state != ticket_state::valid)
         throw site::validation_error("ticket_id", say("This ticket has been returned."));
-    if (!t.has_entrance)
+    if (!ticket.has_entrance)
         throw site::validation_error("ticket_id", say("Ticket is for the live stream only"));
 }
 

@@ -8,7 +8,7 @@
 namespace coursegate::box_office {
 
 // Throws request_error for a returned or stream-only ticket.
-void require_admission_to_venue(const ticket& t);
+void require_admission_to_venue(const ticket& ticket);
 
 site::request_error check_in_closed_error();
 site::request_error too_many_check_ins_error();

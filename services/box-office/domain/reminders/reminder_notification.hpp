@@ -20,6 +20,6 @@ struct reminder_recipient
 // `step` is "day" or "hour". A ticket holder has opted in, so the one-hour reminder ignores quiet hours and sender
 // limits. A course's student has not.
 events::notification_requested reminder_notification(
-    const show& s, const std::string& step, const reminder_recipient& who, base::time_point now);
+    const show& show, const std::string& step, const reminder_recipient& who, base::time_point now);
 
 } // namespace coursegate::box_office

@@ -3,26 +3,26 @@
 namespace coursegate::box_office {
 namespace {
 
-bool has_status(const participant& p, attendee_status status)
+bool has_status(const participant& person, attendee_status status)
 {
     switch (status) {
     case attendee_status::registered:
-        return p.is_registered;
+        return person.is_registered;
     case attendee_status::attended:
-        return p.has_attended;
+        return person.has_attended;
     case attendee_status::no_show:
-        return p.is_registered && !p.has_attended;
+        return person.is_registered && !person.has_attended;
     case attendee_status::waitlist:
         break;
     }
-    return p.is_waiting;
+    return person.is_waiting;
 }
 
 } // namespace
 
-bool attendee_segment::contains(const participant& p) const
+bool attendee_segment::contains(const participant& person) const
 {
-    return has_status(p, status) && (bought.empty() || p.has_bought == (bought == "yes"));
+    return has_status(person, status) && (bought.empty() || person.has_bought == (bought == "yes"));
 }
 
 std::string attendee_segment::audience_terms(const base::uuid& show_id) const

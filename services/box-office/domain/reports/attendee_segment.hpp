@@ -25,7 +25,7 @@ struct attendee_segment
     attendee_status status = attendee_status::registered;
     std::string bought{}; // yes, no; empty: either
 
-    bool contains(const participant& p) const;
+    bool contains(const participant& person) const;
     // "attended:<show_id>,-event_buyers:<show_id>"
     std::string audience_terms(const base::uuid& show_id) const;
     // "?status=attended&bought=no"

@@ -17,10 +17,10 @@ texts::localizer author_localizer(const std::string& language)
 } // namespace
 
 std::string describe_season_pass(
-    const season_pass& s, const std::string& course_title, const std::string& language)
+    const season_pass& season, const std::string& course_title, const std::string& language)
 {
     return author_localizer(language).text(
-        s.covers == "course"
+        season.covers == "course"
             ? say("Includes all ticketed events of the course “{course}”. If capacity is limited, reserve "
                   "your free seat on the event page, subject to availability.")
             : say("Includes all ticketed events from this seller. If capacity is limited, reserve your free "
@@ -28,9 +28,10 @@ std::string describe_season_pass(
         {{"course", course_title}});
 }
 
-std::string pass_ticket_type_title(const show& s, const std::string& language)
+std::string pass_ticket_type_title(const show& show, const std::string& language)
 {
-    return author_localizer(language).text(s.is_for_course() ? say("For students") : say("With season pass"));
+    return author_localizer(language).text(
+        show.is_for_course() ? say("For students") : say("With season pass"));
 }
 
 } // namespace coursegate::box_office

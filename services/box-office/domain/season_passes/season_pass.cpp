@@ -12,14 +12,14 @@ namespace coursegate::box_office {
 
 using texts::say;
 
-void normalize_season(season_pass& s)
+void normalize_season(season_pass& season)
 {
-    s.title = validate_required_text(s.title, "title", 100);
-    site::validate_one_of(s.term, "term", {"month", "year"});
-    site::validate_one_of(s.covers, "covers", {"course", "seller"});
-    if (s.amount <= 0)
+    season.title = validate_required_text(season.title, "title", 100);
+    site::validate_one_of(season.term, "term", {"month", "year"});
+    site::validate_one_of(season.covers, "covers", {"course", "seller"});
+    if (season.amount <= 0)
         throw site::validation_error("amount", say("The price of a season pass must be greater than 0."));
-    if (s.currency == "XTR")
+    if (season.currency == "XTR")
         throw site::validation_error("currency", say("Telegram allows Stars only for online events."));
 }
 

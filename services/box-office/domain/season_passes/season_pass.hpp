@@ -28,7 +28,7 @@ struct season_pass
 };
 
 // Validates the fields and cleans the title.
-void normalize_season(season_pass& s);
+void normalize_season(season_pass& season);
 
 // A pass for all of a seller's `courses` requires permission in each of them.
 void require_seller_permission(const site::staff_rights& rights, const std::vector<std::int64_t>& courses);

@@ -7,9 +7,9 @@
 namespace coursegate::box_office {
 namespace {
 
-bool is_almost_free(const ticket_type& k)
+bool is_almost_free(const ticket_type& type)
 {
-    return site::is_nominal_price({k.amount, base::parse_currency(k.currency).value()});
+    return site::is_nominal_price({type.amount, base::parse_currency(type.currency).value()});
 }
 
 bool is_capacity_raised(std::optional<int> before, std::optional<int> after)
@@ -19,11 +19,11 @@ bool is_capacity_raised(std::optional<int> before, std::optional<int> after)
 
 // Tickets of a type that is no longer sold stay valid, so they can gain admission, too.
 bool ticket_type_gives_more(
-    const show& before, const ticket_type& old, const show& after, const ticket_type& k)
+    const show& before, const ticket_type& old, const show& after, const ticket_type& type)
 {
-    return (k.is_enabled && (!old.is_enabled || is_capacity_raised(old.capacity, k.capacity))) ||
-           (old.admits_to != "both" && k.admits_to != old.admits_to) ||
-           recording_days_of(after, k) > recording_days_of(before, old);
+    return (type.is_enabled && (!old.is_enabled || is_capacity_raised(old.capacity, type.capacity))) ||
+           (old.admits_to != "both" && type.admits_to != old.admits_to) ||
+           recording_days_of(after, type) > recording_days_of(before, old);
 }
 
 } // namespace
@@ -36,16 +36,17 @@ std::optional<std::string> field_extending_free_admission(const show& before, co
         return std::nullopt;
     bool has_free_guests = after.audience == "course";
     bool has_unlimited_free_seats = has_free_guests;
-    for (const auto& k : ticket_types) {
-        const auto old = std::ranges::find(kinds_before, k.ticket_type_id, &ticket_type::ticket_type_id);
+    for (const auto& type : ticket_types) {
+        const auto old = std::ranges::find(kinds_before, type.ticket_type_id, &ticket_type::ticket_type_id);
         const bool is_new = old == kinds_before.end();
-        if (!is_almost_free(k) && (is_new || !is_almost_free(*old)))
+        if (!is_almost_free(type) && (is_new || !is_almost_free(*old)))
             continue;
         // With a price on its type, a free ticket would pass for a paid one when the show is moved.
-        if (is_new || (has_channel && !is_almost_free(k)) || ticket_type_gives_more(before, *old, after, k))
+        if (is_new || (has_channel && !is_almost_free(type)) ||
+            ticket_type_gives_more(before, *old, after, type))
             return "ticket_types";
         has_free_guests = true;
-        has_unlimited_free_seats |= k.is_enabled && !k.capacity && k.admits_to != "stream";
+        has_unlimited_free_seats |= type.is_enabled && !type.capacity && type.admits_to != "stream";
     }
     if (has_unlimited_free_seats && is_capacity_raised(before.capacity, after.capacity))
         return "capacity";

@@ -73,11 +73,11 @@ struct ticket_type
 };
 
 // For how many days a ticket of this ticket type gives access to the recording. nullopt: the ticket has no stream.
-inline std::optional<int> recording_days_of(const show& s, const ticket_type& k)
+inline std::optional<int> recording_days_of(const show& show, const ticket_type& type)
 {
-    if (!s.is_live || k.admits_to == "entrance")
+    if (!show.is_live || type.admits_to == "entrance")
         return std::nullopt;
-    return k.recording_days.value_or(s.recording_days);
+    return type.recording_days.value_or(show.recording_days);
 }
 
 } // namespace coursegate::box_office

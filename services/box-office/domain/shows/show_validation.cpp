@@ -23,34 +23,34 @@ constexpr int max_notified_changes = 20; // docs/reference/storage.md
 
 } // namespace
 
-void require_stage_if_live(const show& s, bool is_stage_enabled)
+void require_stage_if_live(const show& show, bool is_stage_enabled)
 {
-    if (s.is_live && !is_stage_enabled)
+    if (show.is_live && !is_stage_enabled)
         throw site::validation_error(
             "is_live", say("Live streams are not enabled on this site. Contact the site administrator."));
 }
 
-void normalize_show(show& s, bool is_stage_enabled, base::time_point now)
+void normalize_show(show& show, bool is_stage_enabled, base::time_point now)
 {
-    s.title = validate_required_text(s.title, "title", 100);
-    s.description = site::validate_markdown(s.description, "description", 4000);
-    s.host = site::validate_form_line(s.host, "host", 100);
-    s.venue = s.is_online ? std::string() : validate_required_text(s.venue, "venue", 200);
-    s.join_url =
-        s.is_online && !s.is_live ? site::validate_form_line(s.join_url, "join_url", 500) : std::string();
-    if (!s.join_url.empty() && !site::is_web_url(s.join_url))
+    show.title = validate_required_text(show.title, "title", 100);
+    show.description = site::validate_markdown(show.description, "description", 4000);
+    show.host = site::validate_form_line(show.host, "host", 100);
+    show.venue = show.is_online ? std::string() : validate_required_text(show.venue, "venue", 200);
+    show.join_url = show.is_online && !show.is_live ? site::validate_form_line(show.join_url, "join_url", 500)
+                                                    : std::string();
+    if (!show.join_url.empty() && !site::is_web_url(show.join_url))
         throw site::validation_error("join_url", say("Enter the full link, starting with https://."));
-    require_stage_if_live(s, is_stage_enabled);
-    if (!site::is_time_zone(s.time_zone))
+    require_stage_if_live(show, is_stage_enabled);
+    if (!site::is_time_zone(show.time_zone))
         throw site::invalid("time_zone", "Must be an IANA time zone, such as Europe/Moscow.");
-    site::validate_one_of(s.audience, "audience", {"tickets", "course"});
-    site::validate_choice_among(base::api_name_of(s.state), "state", editable_show_states);
+    site::validate_one_of(show.audience, "audience", {"tickets", "course"});
+    site::validate_choice_among(base::api_name_of(show.state), "state", editable_show_states);
     // The form has whole minutes. Seconds would make its next save a change of time.
-    s.starts_at = std::chrono::floor<std::chrono::minutes>(s.starts_at);
-    s.ends_at = std::chrono::floor<std::chrono::minutes>(s.ends_at);
-    if (s.ends_at <= s.starts_at || s.ends_at - s.starts_at > std::chrono::days(14))
+    show.starts_at = std::chrono::floor<std::chrono::minutes>(show.starts_at);
+    show.ends_at = std::chrono::floor<std::chrono::minutes>(show.ends_at);
+    if (show.ends_at <= show.starts_at || show.ends_at - show.starts_at > std::chrono::days(14))
         throw site::invalid("ends_at", "The duration must be between 1 minute and 14 days.");
-    if (s.starts_at > now + std::chrono::days(5 * 365))
+    if (show.starts_at > now + std::chrono::days(5 * 365))
         throw site::validation_error(
             "starts_at", say("This date is more than five years away. Check the year."));
 }

@@ -37,24 +37,25 @@ void normalize_ticket_types(show_input& desired)
     std::set<std::string> titles;
     std::set<bool> free; // the venue and the stream may each have a free ticket type
     for (std::size_t i = 0; i < desired.ticket_types.size(); ++i) {
-        auto& k = desired.ticket_types[i];
-        k.title = validate_required_text(k.title, ticket_type_field_name(i, "title"), 40);
-        if (!titles.insert(k.title).second)
+        auto& type = desired.ticket_types[i];
+        type.title = validate_required_text(type.title, ticket_type_field_name(i, "title"), 40);
+        if (!titles.insert(type.title).second)
             throw site::validation_error(
                 ticket_type_field_name(i, "title"), say("Two ticket types have this name."));
         site::validate_one_of(
-            k.admits_to, ticket_type_field_name(i, "admits_to"), {"entrance", "stream", "both"});
+            type.admits_to, ticket_type_field_name(i, "admits_to"), {"entrance", "stream", "both"});
         if (!desired.details.has_venue_and_stream())
-            k.admits_to = "both";
-        if (!recording_days_of(desired.details, k))
-            k.recording_days.reset();
-        if (k.amount == 0 && !free.insert(k.admits_to == "stream").second)
+            type.admits_to = "both";
+        if (!recording_days_of(desired.details, type))
+            type.recording_days.reset();
+        if (type.amount == 0 && !free.insert(type.admits_to == "stream").second)
             throw site::validation_error(ticket_type_field_name(i, "amount"),
                 say("Only one ticket type can be free, so that no one gets two free seats."));
-        if (k.currency != desired.ticket_types.front().currency)
+        if (type.currency != desired.ticket_types.front().currency)
             throw site::invalid(ticket_type_field_name(i, "currency"),
                 "All ticket types of an event must use the same currency.");
-        if (k.currency == "XTR" && k.amount > 0 && !desired.details.is_online && k.admits_to != "stream")
+        if (type.currency == "XTR" && type.amount > 0 && !desired.details.is_online &&
+            type.admits_to != "stream")
             throw site::validation_error(
                 ticket_type_field_name(i, "currency"), say("Telegram allows Stars only for online events."));
     }
@@ -75,18 +76,19 @@ void validate_capacity(const seat_counter& taken_seats, const std::optional<base
 std::vector<ticket_type> merge_ticket_types(
     const seat_counter& taken_seats, const show_input& desired, std::vector<ticket_type> all)
 {
-    for (auto& k : all) {
-        k.is_enabled = false;
+    for (auto& type : all) {
+        type.is_enabled = false;
         if (!desired.details.has_venue_and_stream())
-            k.admits_to = "both";
+            type.admits_to = "both";
     }
     for (std::size_t i = 0; i < desired.ticket_types.size(); ++i) {
         auto requested = desired.ticket_types[i];
-        auto stored = std::ranges::find_if(all, [&](const ticket_type& k) {
+        auto stored = std::ranges::find_if(all, [&](const ticket_type& type) {
             if (!requested.ticket_type_id.is_nil())
-                return k.ticket_type_id == requested.ticket_type_id && !k.is_enabled;
-            return k.title == requested.title && std::ranges::count(desired.ticket_types, k.ticket_type_id,
-                                                     &ticket_type::ticket_type_id) == 0;
+                return type.ticket_type_id == requested.ticket_type_id && !type.is_enabled;
+            return type.title == requested.title &&
+                   std::ranges::count(
+                       desired.ticket_types, type.ticket_type_id, &ticket_type::ticket_type_id) == 0;
         });
         if (stored == all.end()) {
             if (!requested.ticket_type_id.is_nil() &&
@@ -117,17 +119,17 @@ void reject_sold_ticket_downgrade(const seat_counter& taken_seats, const show& b
     const show_input& desired, const std::vector<ticket_type>& kinds_before,
     const std::vector<ticket_type>& ticket_types)
 {
-    const auto& s = desired.details;
+    const auto& show = desired.details;
     for (std::size_t i = 0; i < kinds_before.size(); ++i) {
         const auto &old = kinds_before[i], &k = ticket_types[i];
-        const auto days = recording_days_of(s, k), sold_days = recording_days_of(before, old);
+        const auto days = recording_days_of(show, k), sold_days = recording_days_of(before, old);
         const bool loses_days = days.value_or(-1) < sold_days.value_or(-1);
         // A sold ticket neither loses its seat nor gets one that the venue may not have.
-        const bool moves = s.has_venue_and_stream() && !before.is_online &&
+        const bool moves = show.has_venue_and_stream() && !before.is_online &&
                            (k.admits_to == "stream") != (old.admits_to == "stream");
         if ((!loses_days && !moves) || taken_seats(k.ticket_type_id) == 0)
             continue;
-        if (!s.is_live)
+        if (!show.is_live)
             throw site::validation_error("is_live",
                 say("The live stream cannot be removed because tickets that include it have been sold."));
         const auto row =
@@ -150,16 +152,16 @@ void reject_sold_ticket_downgrade(const seat_counter& taken_seats, const show& b
 void reject_giveaway_prices(
     const show_input& desired, const std::vector<ticket_type>& before, const std::vector<ticket_type>& after)
 {
-    if (std::ranges::none_of(before, [](const ticket_type& k) { return k.amount > 0; }))
+    if (std::ranges::none_of(before, [](const ticket_type& type) { return type.amount > 0; }))
         return;
-    for (const auto& k : after) {
-        const auto old = std::ranges::find(before, k.ticket_type_id, &ticket_type::ticket_type_id);
-        const bool is_cheaper =
-            old == before.end() || !old->is_enabled || old->currency != k.currency || k.amount < old->amount;
-        if (!k.is_enabled || !is_cheaper ||
-            !site::is_nominal_price({k.amount, base::parse_currency(k.currency).value()}))
+    for (const auto& type : after) {
+        const auto old = std::ranges::find(before, type.ticket_type_id, &ticket_type::ticket_type_id);
+        const bool is_cheaper = old == before.end() || !old->is_enabled || old->currency != type.currency ||
+                                type.amount < old->amount;
+        if (!type.is_enabled || !is_cheaper ||
+            !site::is_nominal_price({type.amount, base::parse_currency(type.currency).value()}))
             continue;
-        const auto row = std::ranges::find(desired.ticket_types, k.title, &ticket_type::title) -
+        const auto row = std::ranges::find(desired.ticket_types, type.title, &ticket_type::title) -
                          desired.ticket_types.begin();
         throw site::validation_error(ticket_type_field_name(static_cast<std::size_t>(row), "amount"),
             say("This price makes the ticket almost free, which requires permission from the course owner."));

@@ -10,16 +10,16 @@
 namespace coursegate::box_office {
 
 // The start for those who watch a venue's stream from another zone; otherwise empty.
-inline std::string format_stream_start(const texts::localizer& tr, const show& s)
+inline std::string format_stream_start(const texts::localizer& tr, const show& show)
 {
-    const auto own = tr.format_event_time(s.starts_at, {s.time_zone});
-    return s.is_live && own != tr.format_event_time(s.starts_at, s.zone()) ? own : std::string();
+    const auto own = tr.format_event_time(show.starts_at, {show.time_zone});
+    return show.is_live && own != tr.format_event_time(show.starts_at, show.zone()) ? own : std::string();
 }
 
 // A search for the address, which phones open in their map application.
-inline std::string map_url(const show& s)
+inline std::string map_url(const show& show)
 {
-    return "https://www.google.com/maps/search/?api=1&query=" + base::percent_encode(s.venue);
+    return "https://www.google.com/maps/search/?api=1&query=" + base::percent_encode(show.venue);
 }
 
 } // namespace coursegate::box_office

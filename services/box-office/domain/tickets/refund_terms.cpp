@@ -10,14 +10,14 @@ namespace {
 
 using texts::say;
 
-std::string_view return_denial_reason(const ticket& t, base::time_point now)
+std::string_view return_denial_reason(const ticket& ticket, base::time_point now)
 {
-    if (t.state != ticket_state::valid || t.is_used())
-        return transfer_denial_reason(t, now);
-    if (t.request == "requested")
+    if (ticket.state != ticket_state::valid || ticket.is_used())
+        return transfer_denial_reason(ticket, now);
+    if (ticket.request == "requested")
         return say("You requested a refund. We will notify you when the seller responds. The ticket stays "
                    "valid until then.");
-    if (t.request == "declined")
+    if (ticket.request == "declined")
         return say("The seller declined your refund request. The ticket is still valid.");
     return say("The event has already started.");
 }
@@ -25,10 +25,10 @@ std::string_view return_denial_reason(const ticket& t, base::time_point now)
 } // namespace
 
 refund_terms calculate_refund_terms(
-    const ticket& t, const std::optional<refund_policy>& policy, base::time_point now)
+    const ticket& ticket, const std::optional<refund_policy>& policy, base::time_point now)
 {
-    if (!t.can_return)
-        return {return_denial_reason(t, now)};
+    if (!ticket.can_return)
+        return {return_denial_reason(ticket, now)};
     if (!policy)
         return {say("This ticket has been returned.")};
     if (!policy->is_per_ticket)
@@ -41,7 +41,7 @@ refund_terms calculate_refund_terms(
         return out;
     // Nobody should lose a part of the price because the seller has cancelled the show.
     const int percent = policy->percent;
-    out.needs_approval = percent == 0 || (t.is_cancelled && percent < 100);
+    out.needs_approval = percent == 0 || (ticket.is_cancelled && percent < 100);
     if (!out.needs_approval) {
         out.percent = percent;
         out.amount.parts -= out.amount.parts * (100 - percent) / 100; // rounded as billing does

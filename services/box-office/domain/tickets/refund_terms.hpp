@@ -30,7 +30,7 @@ struct refund_terms
 
 // `policy` is nullopt if billing has nothing left to refund for the order.
 refund_terms calculate_refund_terms(
-    const ticket& t, const std::optional<refund_policy>& policy, base::time_point now);
+    const ticket& ticket, const std::optional<refund_policy>& policy, base::time_point now);
 
 // Throws request_error (conflict) if the terms allow no return, or differ from the `amount` and `is_request` that the
 // holder has seen.

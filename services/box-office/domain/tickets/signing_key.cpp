@@ -17,15 +17,16 @@ signing_key generate_signing_key(const base::keyring& keys, int number)
 }
 
 std::string signed_ticket_code(
-    const base::keyring& keys, int number, std::string_view encrypted_private_key, const ticket& t)
+    const base::keyring& keys, int number, std::string_view encrypted_private_key, const ticket& ticket)
 {
     const auto key = keys.decrypt(
         {"tickets.keys", "private_key_ciphertext", std::to_string(number)}, encrypted_private_key);
     if (!key.has_value())
         throw std::runtime_error("SECRET_KEY cannot decrypt the signing key " + std::to_string(number));
-    return sign_ticket_code({static_cast<std::uint8_t>(number), static_cast<std::uint32_t>(t.show_number),
-                                static_cast<std::uint32_t>(t.number),
-                                static_cast<std::uint8_t>(t.kind_number), static_cast<std::uint8_t>(t.issue)},
+    return sign_ticket_code(
+        {static_cast<std::uint8_t>(number), static_cast<std::uint32_t>(ticket.show_number),
+            static_cast<std::uint32_t>(ticket.number), static_cast<std::uint8_t>(ticket.kind_number),
+            static_cast<std::uint8_t>(ticket.issue)},
         *key);
 }
 

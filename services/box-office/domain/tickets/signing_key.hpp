@@ -30,7 +30,7 @@ signing_key generate_signing_key(const base::keyring& keys, int number);
 // Returns the ticket's code, signed with the key of this number. Throws std::runtime_error if SECRET_KEY cannot
 // decrypt the key.
 std::string signed_ticket_code(
-    const base::keyring& keys, int number, std::string_view encrypted_private_key, const ticket& t);
+    const base::keyring& keys, int number, std::string_view encrypted_private_key, const ticket& ticket);
 
 // Returns true if the code names one of the accepted keys and has its signature.
 bool is_authentic_code(std::string_view code, const std::vector<public_key>& accepted);

@@ -71,14 +71,14 @@ std::optional<code_payload> parse_ticket_code(std::string_view code)
     const auto bytes = decode_code_bytes(code);
     if (bytes.empty())
         return std::nullopt;
-    const auto* b = reinterpret_cast<const unsigned char*>(bytes.data());
-    const auto number_at = [b](std::size_t first) {
+    const auto* octets = reinterpret_cast<const unsigned char*>(bytes.data());
+    const auto number_at = [octets](std::size_t first) {
         std::uint32_t out = 0;
         for (auto i = first; i < first + 4; ++i)
-            out = out << 8U | b[i];
+            out = out << 8U | octets[i];
         return out;
     };
-    return code_payload{b[1], number_at(2), number_at(6), b[10], b[11]};
+    return code_payload{octets[1], number_at(2), number_at(6), octets[10], octets[11]};
 }
 
 std::string ticket_code_url(std::string site_url, std::string_view code)

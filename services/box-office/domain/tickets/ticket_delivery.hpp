@@ -33,9 +33,10 @@ struct ticket_delivery
     }
 
     // A ticket may have been transferred or returned since it was queued.
-    bool admits_recipient(const ticket& t) const
+    bool admits_recipient(const ticket& ticket) const
     {
-        return t.holder_id == recipient_id && t.state == ticket_state::valid && !t.is_cancelled;
+        return ticket.holder_id == recipient_id && ticket.state == ticket_state::valid &&
+               !ticket.is_cancelled;
     }
 };
 

@@ -23,19 +23,19 @@
 namespace coursegate::box_office {
 namespace {
 
-bool can_view_attendees(const visitor& who, const show& s)
+bool can_view_attendees(const visitor& who, const show& show)
 {
-    return rights_of(who, site::right::students).can_view(s.course_id);
+    return rights_of(who, site::right::students).can_view(show.course_id);
 }
 
 // The link allows scanning and may show names, so it is returned only to a user who could create the same entrance.
 nlohmann::json entrance_json(
-    db::transaction& tx, const context& ctx, const visitor& who, const show& s, const entrance& one)
+    db::transaction& tx, const context& ctx, const visitor& who, const show& show, const entrance& one)
 {
     auto out = site::json_of(one);
     const bool has_link = (one.state == entrance_state::early || one.state == entrance_state::open) &&
-                          rights_of(who).can_edit(s.course_id) &&
-                          (!one.shows_attendee_names || can_view_attendees(who, s));
+                          rights_of(who).can_edit(show.course_id) &&
+                          (!one.shows_attendee_names || can_view_attendees(who, show));
     out["url"] = has_link ? nlohmann::json(ctx.site_url + scanner_link_path(ctx.keys, one.entrance_id))
                           : nlohmann::json();
     if (has_link)
@@ -72,28 +72,29 @@ nlohmann::json arrivals_chart_data(const site::page_translator& tr, const check_
 }
 
 // Times are in the show's time zone, as on the scanners.
-nlohmann::json check_in_page_data(db::transaction& tx, const context& ctx, const visitor& who, const show& s)
+nlohmann::json check_in_page_data(
+    db::transaction& tx, const context& ctx, const visitor& who, const show& show)
 {
     auto at_venue = reader_of(who);
-    at_venue.time_zone = s.time_zone;
+    at_venue.time_zone = show.time_zone;
     const site::page_translator tr(ctx.pages, at_venue);
-    const auto report = load_check_in_report(tx, s.show_id, can_view_attendees(who, s));
-    nlohmann::json data{{"wide", true}, {"show_id", base::to_string(s.show_id)},
-        {"header", event_header_data(ctx, who, s, "check_in")},
-        {"zone", site::format_time_zone(tr, s.time_zone, s.starts_at)},
-        {"once", base::to_string(base::new_uuid())}, {"edits", rights_of(who).can_edit(s.course_id)},
-        {"is_without_tickets", s.is_for_course() && s.is_online},
-        {"is_closed", s.is_cancelled() || s.is_over(tr.now())}, {"in", report.checked_in},
+    const auto report = load_check_in_report(tx, show.show_id, can_view_attendees(who, show));
+    nlohmann::json data{{"wide", true}, {"show_id", base::to_string(show.show_id)},
+        {"header", event_header_data(ctx, who, show, "check_in")},
+        {"zone", site::format_time_zone(tr, show.time_zone, show.starts_at)},
+        {"once", base::to_string(base::new_uuid())}, {"edits", rights_of(who).can_edit(show.course_id)},
+        {"is_without_tickets", show.is_for_course() && show.is_online},
+        {"is_closed", show.is_cancelled() || show.is_over(tr.now())}, {"in", report.checked_in},
         {"all", report.tickets}, {"has_entries", report.checked_in > 0},
         {"by_entrance", site::json_of(report.by_entrance)},
         {"duplicates", invalid_entries_view(report.duplicates, tr)},
         {"has_doubles", !report.duplicates.empty()}, {"invalid", invalid_entries_view(report.invalid, tr)},
         {"has_invalid", !report.invalid.empty()}};
     data["arrivals"] = arrivals_chart_data(tr, report);
-    for (const auto& one : list_entrances(tx, s.show_id)) {
+    for (const auto& one : list_entrances(tx, show.show_id)) {
         if (one.state == entrance_state::ended)
             continue;
-        auto row = entrance_json(tx, ctx, who, s, one);
+        auto row = entrance_json(tx, ctx, who, show, one);
         row.update({{"window", {{base::name_of(one.state), true}}}, {"opens", tr.format_time(one.opens_at)},
             {"closes", tr.format_time(one.closes_at)}});
         if (row["url"].is_string()) {
@@ -129,10 +130,10 @@ async::task<http::response> handle_add_entrance(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto show_id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto title = f.text("title");
-    const auto call = site::form_idempotency_key(who, request, f);
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto title = form.text("title");
+    const auto call = site::form_idempotency_key(who, request, form);
+    form.reject_unread_fields();
     auto error =
         co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
             site::run_idempotent(tx, ctx.keys, call, [&] {
@@ -164,11 +165,11 @@ async::task<http::response> list_entrances_route(
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
     const auto found = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto s = load_viewable_show(tx, who, show_id);
+        const auto show = load_viewable_show(tx, who, show_id);
         nlohmann::json out{{"entrances", nlohmann::json::array()},
-            {"report", site::json_of(load_check_in_report(tx, show_id, can_view_attendees(who, s)))}};
+            {"report", site::json_of(load_check_in_report(tx, show_id, can_view_attendees(who, show)))}};
         for (const auto& one : list_entrances(tx, show_id))
-            out["entrances"].push_back(entrance_json(tx, ctx, who, s, one));
+            out["entrances"].push_back(entrance_json(tx, ctx, who, show, one));
         return out;
     });
     co_return http::response::json(200, found);
@@ -182,10 +183,10 @@ async::task<http::response> add_entrance_route(const context& ctx, http::request
     sent.reject_unread_fields();
     const auto by = who.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto s = lock_editable_show(tx, who, show_id);
+        const auto show = lock_editable_show(tx, who, show_id);
         return site::json_response(
-            201, entrance_json(
-                     tx, ctx, who, s, add_entrance(tx, ctx.keys, by, s, title, can_view_attendees(who, s))));
+            201, entrance_json(tx, ctx, who, show,
+                     add_entrance(tx, ctx.keys, by, show, title, can_view_attendees(who, show))));
     });
 }
 

@@ -49,13 +49,13 @@ struct scanner_form
 // The id follows from the form and the ticket: a reload repeats the verdict, and another ticket gets its own.
 scanner_form parse_scanner_form(const http::request& request)
 {
-    auto f = site::submitted_form(request);
-    const auto once = site::validate_uuid(f.text("once"), "once");
-    const auto typed = f.text_or("code", "");
-    const auto number = f.text_if_sent("number");
+    auto form = site::submitted_form(request);
+    const auto once = site::validate_uuid(form.text("once"), "once");
+    const auto typed = form.text_or("code", "");
+    const auto number = form.text_if_sent("number");
     scan out{once, extract_ticket_code(typed), std::nullopt, base::now()};
-    out.is_undone = number && f.text_if_sent("undo");
-    f.reject_unread_fields();
+    out.is_undone = number && form.text_if_sent("undo");
+    form.reject_unread_fields();
     if (number)
         out.number = site::validate_number(*number, "number", 1, INT32_MAX);
     else if (is_attendee_search(typed))
@@ -73,10 +73,10 @@ async::task<http::response> scanner_page(const context& ctx, http::request& requ
     const auto sent = request.method == "POST" ? parse_scanner_form(request) : scanner_form();
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto at = load_entrance_by_link(tx, request);
-        const auto s = find_show(tx, at.show_id).value();
-        const texts::localizer tr(ctx.pages.translations(), {who.language, s.time_zone});
+        const auto show = find_show(tx, at.show_id).value();
+        const texts::localizer tr(ctx.pages.translations(), {who.language, show.time_zone});
         nlohmann::json out{{"entrance", at.title}, {"shows_attendee_names", at.shows_attendee_names},
-            {"event", s.title}, {"link", request.path}, {"state", {{base::name_of(at.state), true}}},
+            {"event", show.title}, {"link", request.path}, {"state", {{base::name_of(at.state), true}}},
             {"in", 0}, {"all", 0}, {"opens", tr.format_event_time(at.opens_at)},
             {"once", base::to_string(base::new_uuid())}};
         if (at.state != entrance_state::open)
@@ -88,13 +88,14 @@ async::task<http::response> scanner_page(const context& ctx, http::request& requ
         if (sent.entered && sent.entered->is_undone)
             record_scans(tx, at, {*sent.entered});
         else if (sent.entered) {
-            const auto v = record_scans(tx, at, {*sent.entered}).front();
-            if (sent.entered->number && v.verdict == "in")
-                out["undo"] = {{"scan_id", base::to_string(v.scan_id)}, {"number", *sent.entered->number}};
-            out.update(
-                {{"verdict", v.verdict}, {"is", {{v.verdict, true}}}, {"holder", v.name}, {"kind", v.kind}});
-            if (v.first_at)
-                out["first"] = tr.format_time(*v.first_at) + " · " + v.first_entrance.value_or("");
+            const auto result = record_scans(tx, at, {*sent.entered}).front();
+            if (sent.entered->number && result.verdict == "in")
+                out["undo"] = {
+                    {"scan_id", base::to_string(result.scan_id)}, {"number", *sent.entered->number}};
+            out.update({{"verdict", result.verdict}, {"is", {{result.verdict, true}}},
+                {"holder", result.name}, {"kind", result.kind}});
+            if (result.first_at)
+                out["first"] = tr.format_time(*result.first_at) + " · " + result.first_entrance.value_or("");
         }
         const auto today = count_todays_check_ins(tx, at.show_id);
         out.update({{"in", today.checked_in}, {"all", today.tickets}});

@@ -23,37 +23,39 @@ namespace {
 nlohmann::json revenue_json(const std::vector<revenue_row>& rows, const std::string& name)
 {
     auto out = nlohmann::json::array();
-    for (const auto& t : rows) {
-        const auto in = base::parse_currency(t.currency).value();
-        out.push_back(
-            {{"currency", t.currency}, {"seats", t.seats}, {"paid", base::to_decimal_string({t.paid, in})},
-                {"refunded", base::to_decimal_string({t.refunded, in})}});
+    for (const auto& row : rows) {
+        const auto in = base::parse_currency(row.currency).value();
+        out.push_back({{"currency", row.currency}, {"seats", row.seats},
+            {"paid", base::to_decimal_string({row.paid, in})},
+            {"refunded", base::to_decimal_string({row.refunded, in})}});
         if (!name.empty())
-            out.back()[name] = t.key;
+            out.back()[name] = row.key;
     }
     return out;
 }
 
-nlohmann::json analytics_json(const show_analytics& n)
+nlohmann::json analytics_json(const show_analytics& analytics)
 {
-    return {{"sold", n.sold}, {"held", n.held}, {"free", site::json_of(n.free)}, {"waiting", n.waiting},
-        {"season_pass_tickets", n.season_pass_tickets}, {"checked_in", n.came},
-        {"orders_without_ticket", n.orders_without_ticket}, {"ticket_types", site::json_of(n.ticket_types)},
-        {"totals", revenue_json(n.totals, "")}, {"days", revenue_json(n.days, "day")},
-        {"sources", revenue_json(n.sources, "tracking_tag")}};
+    return {{"sold", analytics.sold}, {"held", analytics.held}, {"free", site::json_of(analytics.free)},
+        {"waiting", analytics.waiting}, {"season_pass_tickets", analytics.season_pass_tickets},
+        {"checked_in", analytics.came}, {"orders_without_ticket", analytics.orders_without_ticket},
+        {"ticket_types", site::json_of(analytics.ticket_types)},
+        {"totals", revenue_json(analytics.totals, "")}, {"days", revenue_json(analytics.days, "day")},
+        {"sources", revenue_json(analytics.sources, "tracking_tag")}};
 }
 
-nlohmann::json overview_data(const show& s, const show_analytics& n)
+nlohmann::json overview_data(const show& show, const show_analytics& analytics)
 {
-    auto data = analytics_json(n);
+    auto data = analytics_json(analytics);
     for (auto& row : data["ticket_types"]) {
         row["has_limit"] = !row["free"].is_null();
         row["has_line"] = row["waiting"] != 0;
     }
-    data.update({{"show_id", base::to_string(s.show_id)}, {"title", s.title},
-        {"sells", !s.is_draft() && !n.ticket_types.empty()}, {"has_limit", n.free.has_value()},
-        {"has_line", n.waiting > 0}, {"has_held", n.held > 0}, {"has_seasons", n.season_pass_tickets > 0},
-        {"lacks_tickets", n.orders_without_ticket > 0}});
+    data.update({{"show_id", base::to_string(show.show_id)}, {"title", show.title},
+        {"sells", !show.is_draft() && !analytics.ticket_types.empty()},
+        {"has_limit", analytics.free.has_value()}, {"has_line", analytics.waiting > 0},
+        {"has_held", analytics.held > 0}, {"has_seasons", analytics.season_pass_tickets > 0},
+        {"lacks_tickets", analytics.orders_without_ticket > 0}});
     return data;
 }
 
@@ -63,23 +65,23 @@ async::task<http::response> overview_page(const context& ctx, http::request& req
     site::query_reader query(request);
     const auto source = site::validate_line(query.text("from").value_or(""), "from", 32);
     query.reject_unread_fields();
-    show s;
+    show show;
     show_status status;
     event_funnel funnel;
     const auto numbers = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        s = load_viewable_show(tx, who, show_id);
-        status = load_show_status(tx, s);
-        funnel = load_event_funnel(tx, s, site::rights_of(who));
-        return load_show_analytics(tx, s);
+        show = load_viewable_show(tx, who, show_id);
+        status = load_show_status(tx, show);
+        funnel = load_event_funnel(tx, show, site::rights_of(who));
+        return load_show_analytics(tx, show);
     });
     const site::page_translator tr(ctx.pages, who);
-    auto data = overview_data(s, numbers);
-    data["header"] = event_header_data(ctx, who, s, "overview");
-    data["status"] = show_status_data(ctx, who, s, status);
-    data["funnel"] = event_funnel_data(tr, who, s, funnel, numbers);
+    auto data = overview_data(show, numbers);
+    data["header"] = event_header_data(ctx, who, show, "overview");
+    data["status"] = show_status_data(ctx, who, show, status);
+    data["funnel"] = event_funnel_data(tr, who, show, funnel, numbers);
     data["from"] = source;
     if (!source.empty())
-        data["counting_link"] = ctx.site_url + s.path() + "?from=" + base::percent_encode(source);
+        data["counting_link"] = ctx.site_url + show.path() + "?from=" + base::percent_encode(source);
     auto part = ctx.pages.render_content("event_overview", data, reader_of(who));
     part.is_wide = true;
     co_return to_response(part);

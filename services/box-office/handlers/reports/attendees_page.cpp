@@ -34,10 +34,10 @@ struct attendee_query
     std::string text{};
     int offset = 0;
 
-    std::string at_offset(int n) const
+    std::string at_offset(int new_offset) const
     {
         return segment.query() + (text.empty() ? "" : "&q=" + base::percent_encode(text)) +
-               (n == 0 ? "" : "&cursor=" + std::to_string(n));
+               (new_offset == 0 ? "" : "&cursor=" + std::to_string(new_offset));
     }
 };
 
@@ -54,11 +54,12 @@ attendee_query parse_attendee_query(const http::request& request)
 }
 
 // Each chip keeps the choice of the other group. A second click on a purchase chip clears it.
-nlohmann::json filter_chips(const site::page_translator& tr, const show& s,
+nlohmann::json filter_chips(const site::page_translator& tr, const show& show,
     const std::vector<participant>& people, const attendee_segment& chosen, bool with_purchases)
 {
     const auto count = [&](const attendee_segment& segment) {
-        return std::ranges::count_if(people, [&](const participant& p) { return segment.contains(p); });
+        return std::ranges::count_if(
+            people, [&](const participant& person) { return segment.contains(person); });
     };
     const auto chip = [&](std::string_view label, const attendee_segment& segment, bool is_chosen) {
         const auto target = is_chosen ? attendee_segment{segment.status} : segment;
@@ -71,7 +72,7 @@ nlohmann::json filter_chips(const site::page_translator& tr, const show& s,
             out["statuses"].push_back(chip(label, {status, chosen.bought}, chosen.status == status));
     };
     const bool has_begun =
-        count({attendee_status::attended}) > 0 || (!s.is_cancelled() && s.starts_at <= tr.now());
+        count({attendee_status::attended}) > 0 || (!show.is_cancelled() && show.starts_at <= tr.now());
     add_status(say("Registered"), attendee_status::registered, true);
     add_status(say("Attended"), attendee_status::attended, has_begun);
     add_status(say("No-shows"), attendee_status::no_show, has_begun);
@@ -89,23 +90,23 @@ std::string format_watched_minutes(const std::optional<std::int64_t>& seconds)
     return seconds ? std::to_string(std::max<std::int64_t>((*seconds + 30) / 60, 1)) : std::string();
 }
 
-nlohmann::json attendee_data(const texts::localizer& tr, const attendee_row& a)
+nlohmann::json attendee_data(const texts::localizer& tr, const attendee_row& attendee)
 {
-    nlohmann::json out{{"ticket_id", base::to_string(a.ticket_id)}, {"email", a.email}, {"kind", a.kind},
-        {"number", a.number == 0 ? "" : std::to_string(a.number)}, {"has_entrance", a.has_entrance},
-        {"is_in_today", a.is_in_today},
-        {"came", a.checked_in_at ? tr.format_time(*a.checked_in_at) : std::string()},
-        {"live", format_watched_minutes(a.live_seconds)},
-        {"replayed", format_watched_minutes(a.recording_seconds)},
-        {"stars", a.stars ? std::to_string(*a.stars) : ""}, {"feedback", a.feedback}};
-    if (a.missed_free_event_count > 0)
+    nlohmann::json out{{"ticket_id", base::to_string(attendee.ticket_id)}, {"email", attendee.email},
+        {"kind", attendee.kind}, {"number", attendee.number == 0 ? "" : std::to_string(attendee.number)},
+        {"has_entrance", attendee.has_entrance}, {"is_in_today", attendee.is_in_today},
+        {"came", attendee.checked_in_at ? tr.format_time(*attendee.checked_in_at) : std::string()},
+        {"live", format_watched_minutes(attendee.live_seconds)},
+        {"replayed", format_watched_minutes(attendee.recording_seconds)},
+        {"stars", attendee.stars ? std::to_string(*attendee.stars) : ""}, {"feedback", attendee.feedback}};
+    if (attendee.missed_free_event_count > 0)
         out["missed"] = tr.plural(say("Registered for {n} other free event and never attended"),
-            say("Registered for {n} other free events and never attended"), a.missed_free_event_count);
+            say("Registered for {n} other free events and never attended"), attendee.missed_free_event_count);
     return out;
 }
 
 void add_attendee_rows(nlohmann::json& data, db::transaction& tx, const texts::localizer& tr,
-    const visitor& who, const show& s, const std::vector<participant>& people, const attendee_query& asked)
+    const visitor& who, const show& show, const std::vector<participant>& people, const attendee_query& asked)
 {
     attendee_filter filter{.text = asked.text, .limit = attendees_per_page + 1, .offset = asked.offset};
     filter.people.emplace();
@@ -114,53 +115,55 @@ void add_attendee_rows(nlohmann::json& data, db::transaction& tx, const texts::l
             filter.people->push_back(p.user_id);
     if (asked.segment.status == attendee_status::registered && asked.segment.bought.empty())
         filter.people->emplace_back(); // the ticket of a deleted account still admits
-    auto rows = list_attendees(tx, who, s.show_id, filter);
+    auto rows = list_attendees(tx, who, show.show_id, filter);
     if (site::drop_extra_row(rows, attendees_per_page))
         data["more"] = asked.at_offset(asked.offset + attendees_per_page);
     data["any"] = !rows.empty();
     const site::contact_links links(tx, who, rows, &attendee_row::user_id);
-    for (const auto& a : rows) {
-        auto row = attendee_data(tr, a);
-        links.add_to(row, a.user_id, a.name);
+    for (const auto& attendee : rows) {
+        auto row = attendee_data(tr, attendee);
+        links.add_to(row, attendee.user_id, attendee.name);
         const auto person =
-            std::ranges::find(people, a.user_id.value_or(base::uuid()), &participant::user_id);
+            std::ranges::find(people, attendee.user_id.value_or(base::uuid()), &participant::user_id);
         row["has_bought"] = person != people.end() && person->has_bought;
         data["attendees"].push_back(std::move(row));
     }
 }
 
-nlohmann::json attendees_page_data(
-    db::transaction& tx, const context& ctx, const visitor& who, const show& s, const attendee_query& asked)
+nlohmann::json attendees_page_data(db::transaction& tx, const context& ctx, const visitor& who,
+    const show& show, const attendee_query& asked)
 {
     const site::page_translator tr(ctx.pages, who);
     const auto may_edit = [&](site::right needed) {
-        return site::rights_of(who, needed).can_edit(s.course_id);
+        return site::rights_of(who, needed).can_edit(show.course_id);
     };
-    const site::audience_filter buyers{{{"event_buyers", base::to_string(s.show_id)}}};
+    const site::audience_filter buyers{{{"event_buyers", base::to_string(show.show_id)}}};
     const bool with_purchases = site::find_audience(tx, who, buyers, site::audience_use::list).has_value();
     if (!with_purchases && !asked.segment.bought.empty())
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "The sales permission is required.", "bought");
-    const auto people = list_participants(tx, s.show_id, with_purchases);
-    const bool is_check_in = is_check_in_open(tx, s);
-    const bool is_open = s.state == show_state::announced && !s.is_over(tr.now());
-    auto data = filter_chips(tr, s, people, asked.segment, with_purchases);
-    data.update({{"wide", true}, {"title", s.title}, {"header", event_header_data(ctx, who, s, "attendees")},
-        {"path", s.staff_path() + "/people"}, {"here_query", asked.at_offset(asked.offset)},
-        {"q", asked.text}, {"status", base::name_of(asked.segment.status)}, {"bought", asked.segment.bought},
-        {"may_check_in", is_check_in && may_edit(site::right::sales)},
-        {"awaits_check_in", is_open && !s.is_online && !is_check_in},
-        {"may_add_guest", is_open && !s.is_for_course() && may_edit(site::right::free_access)},
-        {"is_for_course", s.is_for_course() && s.is_online && !s.capacity}});
+    const auto people = list_participants(tx, show.show_id, with_purchases);
+    const bool is_check_in = is_check_in_open(tx, show);
+    const bool is_open = show.state == show_state::announced && !show.is_over(tr.now());
+    auto data = filter_chips(tr, show, people, asked.segment, with_purchases);
+    data.update(
+        {{"wide", true}, {"title", show.title}, {"header", event_header_data(ctx, who, show, "attendees")},
+            {"path", show.staff_path() + "/people"}, {"here_query", asked.at_offset(asked.offset)},
+            {"q", asked.text}, {"status", base::name_of(asked.segment.status)},
+            {"bought", asked.segment.bought}, {"may_check_in", is_check_in && may_edit(site::right::sales)},
+            {"awaits_check_in", is_open && !show.is_online && !is_check_in},
+            {"may_add_guest", is_open && !show.is_for_course() && may_edit(site::right::free_access)},
+            {"is_for_course", show.is_for_course() && show.is_online && !show.capacity}});
     const texts::localizer at_venue(
-        ctx.pages.translations(), {who.language, s.time_zone}); // as on the scanners
-    add_attendee_rows(data, tx, at_venue, who, s, people, asked);
+        ctx.pages.translations(), {who.language, show.time_zone}); // as on the scanners
+    add_attendee_rows(data, tx, at_venue, who, show, people, asked);
     data["has_people"] = !people.empty() || data["any"] == true;
     if (asked.text.empty()) // the buttons would reach more people than a search shows
-        data["audience_actions"] = site::audience_actions(tx, who, asked.segment.audience_terms(s.show_id));
+        data["audience_actions"] =
+            site::audience_actions(tx, who, asked.segment.audience_terms(show.show_id));
     data["has_no_arrivals"] = asked.segment.status == attendee_status::no_show &&
                               std::ranges::none_of(people, &participant::has_attended);
-    for (const auto& o : list_orders_without_ticket(tx, s.show_id))
+    for (const auto& o : list_orders_without_ticket(tx, show.show_id))
         data["orders_without_ticket"].push_back({{"order_id", base::to_string(o.order_id)},
             {"email", o.email}, {"paid", tr.time_ago(o.paid_at)}});
     data["any_without_ticket"] = data.contains("orders_without_ticket");
@@ -196,13 +199,13 @@ async::task<http::response> handle_manual_check_in(
     const auto by = who.as_actor(request);
     auto error =
         co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto s = load_viewable_show(tx, who, show_id);
-            site::require_can_edit(who, s.course_id);
-            site::require_can_view(site::rights_of(who, site::right::students), s.course_id);
+            const auto show = load_viewable_show(tx, who, show_id);
+            site::require_can_edit(who, show.course_id);
+            site::require_can_view(site::rights_of(who, site::right::students), show.course_id);
             if (request.path.ends_with("/undo-check-in"))
-                undo_check_in(tx, by, s, ticket_id);
+                undo_check_in(tx, by, show, ticket_id);
             else
-                check_in_ticket(tx, by, s, ticket_id, ctx.pages.text(who.language, say("Attendee list")));
+                check_in_ticket(tx, by, show, ticket_id, ctx.pages.text(who.language, say("Attendee list")));
         }));
     if (!error.empty())
         co_return co_await render_attendees_page(ctx, request, who, std::move(error));

@@ -22,10 +22,10 @@ std::string format_sums(const site::page_translator& tr, const std::vector<base:
     return out;
 }
 
-std::string format_total_revenue(const site::page_translator& tr, const funnel_figures& f)
+std::string format_total_revenue(const site::page_translator& tr, const funnel_figures& figures)
 {
     std::map<base::currency, std::int64_t> by_currency;
-    for (const auto* part : {&f.tickets, &f.tips, &f.products})
+    for (const auto* part : {&figures.tickets, &figures.tips, &figures.products})
         for (const auto& m : part->sums)
             by_currency[m.currency] += m.parts;
     std::vector<base::money> sums;
@@ -36,20 +36,21 @@ std::string format_total_revenue(const site::page_translator& tr, const funnel_f
 
 nlohmann::json revenue_metrics_data(const site::page_translator& tr, const event_funnel& funnel)
 {
-    const auto& f = funnel.current;
-    auto out = nlohmann::json::array({site::metric_json(tr.text(say("Revenue")), format_total_revenue(tr, f),
-        funnel.previous
-            ? tr.text(say("Previous event: {title}"), {{"title", format_total_revenue(tr, *funnel.previous)}})
-            : "")});
+    const auto& figures = funnel.current;
+    auto out =
+        nlohmann::json::array({site::metric_json(tr.text(say("Revenue")), format_total_revenue(tr, figures),
+            funnel.previous ? tr.text(say("Previous event: {title}"),
+                                  {{"title", format_total_revenue(tr, *funnel.previous)}})
+                            : "")});
     const auto add = [&](std::string_view title, const revenue_part& part) {
         if (part.orders > 0)
             out.push_back(site::metric_json(tr.text(title), format_sums(tr, part.sums),
                 tr.plural(say("{n} paid order"), say("{n} paid orders"), part.orders)));
     };
-    add(say("Tickets"), f.tickets);
-    add(say("Tips"), f.tips);
-    add(say("Products"), f.products);
-    add(say("Of these, through the live offer"), f.offered);
+    add(say("Tickets"), figures.tickets);
+    add(say("Tips"), figures.tips);
+    add(say("Products"), figures.products);
+    add(say("Of these, through the live offer"), figures.offered);
     return out;
 }
 
@@ -78,16 +79,16 @@ nlohmann::json daily_seats_chart(const site::page_translator& tr, const show_ana
 
 } // namespace
 
-nlohmann::json event_funnel_data(const site::page_translator& tr, const site::visitor& who, const show& s,
+nlohmann::json event_funnel_data(const site::page_translator& tr, const site::visitor& who, const show& show,
     const event_funnel& funnel, const show_analytics& sales)
 {
-    if (s.is_draft())
+    if (show.is_draft())
         return nullptr;
     const auto may = site::rights_of(who, site::right::students);
-    const auto id = base::to_string(s.show_id);
+    const auto id = base::to_string(show.show_id);
     const auto registered = "registered:" + id, attended = "attended:" + id, buyers = "event_buyers:" + id;
     const auto list_path = [&](const std::string& audience) {
-        return may.can_view(s.course_id) ? "/admin/students?audience=" + audience : "";
+        return may.can_view(show.course_id) ? "/admin/students?audience=" + audience : "";
     };
     const auto& people = funnel.current.people;
 
@@ -112,12 +113,12 @@ nlohmann::json event_funnel_data(const site::page_translator& tr, const site::vi
                 {{"sentence", tr.text(sentence, {{"n", tr.number(count)}})}, {"count", tr.number(count)},
                     {"list_path", list_path(audience)}, {"is_main", out["follow_ups"].empty()},
                     {"message_path",
-                        may.can_edit(s.course_id) ? "/admin/new-message?audience=" + audience : ""}});
+                        may.can_edit(show.course_id) ? "/admin/new-message?audience=" + audience : ""}});
     };
     if (funnel.has_purchases)
         add_follow_up(say("Attended, no other purchases: {n}"), people.attended - people.bought,
             attended + ",-" + buyers);
-    if (people.attended > 0 || (!s.is_cancelled() && s.starts_at <= tr.now())) {
+    if (people.attended > 0 || (!show.is_cancelled() && show.starts_at <= tr.now())) {
         add_follow_up(say("Registered and did not attend: {n}"), people.registered - people.attended,
             registered + ",-" + attended);
     }
@@ -136,15 +137,16 @@ nlohmann::json event_funnel_data(const site::page_translator& tr, const site::vi
 
 nlohmann::json event_funnel_json(const event_funnel& funnel)
 {
-    const auto& f = funnel.current;
+    const auto& figures = funnel.current;
     const auto part = [](const revenue_part& p) -> nlohmann::json {
         return {{"orders", p.orders}, {"revenue", site::json_of(p.sums)}};
     };
     const auto purchases = [&](nlohmann::json value) { return funnel.has_purchases ? value : nullptr; };
-    return {{"clicked", f.people.clicked}, {"registered", f.people.registered},
-        {"attended", f.people.attended}, {"bought", purchases(f.people.bought)},
-        {"bought_without_attending", purchases(f.people.bought_without_attending)},
-        {"tickets", part(f.tickets)}, {"tips", part(f.tips)}, {"products", purchases(part(f.products))}};
+    return {{"clicked", figures.people.clicked}, {"registered", figures.people.registered},
+        {"attended", figures.people.attended}, {"bought", purchases(figures.people.bought)},
+        {"bought_without_attending", purchases(figures.people.bought_without_attending)},
+        {"tickets", part(figures.tickets)}, {"tips", part(figures.tips)},
+        {"products", purchases(part(figures.products))}};
 }
 
 } // namespace coursegate::box_office

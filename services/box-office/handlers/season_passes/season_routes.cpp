@@ -35,16 +35,16 @@ base::currency parse_season_currency(const std::string& word)
 }
 
 // Of a season pass or an offer.
-base::money price_of_season(const auto& s)
+base::money price_of_season(const auto& season)
 {
-    return {s.amount, parse_season_currency(s.currency)};
+    return {season.amount, parse_season_currency(season.currency)};
 }
 
 // The API writes an amount as a decimal.
-nlohmann::json season_json(const auto& s)
+nlohmann::json season_json(const auto& season)
 {
-    auto out = site::json_of(s);
-    out["amount"] = base::to_decimal_string(price_of_season(s));
+    auto out = site::json_of(season);
+    out["amount"] = base::to_decimal_string(price_of_season(season));
     return out;
 }
 
@@ -78,17 +78,18 @@ async::task<http::response> render_seasons(
     });
     nlohmann::json data{{"none", all.empty()}};
     bool is_sent_new = !error.empty();
-    for (const auto& s : all) {
-        const season_form_values stored{base::to_string(s.season_id), std::to_string(s.course_id), s.title,
-            s.term, s.covers, s.currency, base::to_decimal_string(price_of_season(s)),
-            s.is_enabled ? "on" : ""};
+    for (const auto& season : all) {
+        const season_form_values stored{base::to_string(season.season_id), std::to_string(season.course_id),
+            season.title, season.term, season.covers, season.currency,
+            base::to_decimal_string(price_of_season(season)), season.is_enabled ? "on" : ""};
         is_sent_new = is_sent_new && stored.season_id != sent.season_id;
         data["season_passes"].push_back(season_form_data(stored, sent, error));
-        data["season_passes"].back().update(
-            {{"saved_title", s.title}, {"is_sold", s.is_enabled}, {"holders", std::to_string(s.holder_count)},
-                {"price", base::format_money(price_of_season(s), who.language)},
-                {"course_title", site::find_course_title(courses, s.course_id)},
-                {"may_change", rights.can_edit(s.course_id)}, {"lacks_" + s.missing, s.is_enabled}});
+        data["season_passes"].back().update({{"saved_title", season.title}, {"is_sold", season.is_enabled},
+            {"holders", std::to_string(season.holder_count)},
+            {"price", base::format_money(price_of_season(season), who.language)},
+            {"course_title", site::find_course_title(courses, season.course_id)},
+            {"may_change", rights.can_edit(season.course_id)},
+            {"lacks_" + season.missing, season.is_enabled}});
     }
     season_form_values fresh{is_sent_new ? sent.season_id : base::to_string(base::new_uuid()), "", "",
         "month", "course", usual_currency, "", "on"};
@@ -184,12 +185,13 @@ void add_season_offers_data(
     data["any_seasons"] = !offers.empty();
     data["has_season"] =
         std::ranges::any_of(offers, [](const season_offer& s) { return s.held_until.has_value(); });
-    for (const auto& s : offers)
-        data["season_passes"].push_back({{"season_id", base::to_string(s.season_id)},
-            {"season_title", s.title}, {"can_renew", s.can_renew}, {"season_about", s.description},
-            {"is_year", s.term == "year"}, {"is_on_sale", s.is_on_sale},
-            {"season_price", base::format_money(price_of_season(s), tr.language())},
-            {"held_until", s.held_until ? tr.format_last_day(*s.held_until) : std::string()}});
+    for (const auto& offer : offers)
+        data["season_passes"].push_back(
+            {{"season_id", base::to_string(offer.season_id)}, {"season_title", offer.title},
+                {"can_renew", offer.can_renew}, {"season_about", offer.description},
+                {"is_year", offer.term == "year"}, {"is_on_sale", offer.is_on_sale},
+                {"season_price", base::format_money(price_of_season(offer), tr.language())},
+                {"held_until", offer.held_until ? tr.format_last_day(*offer.held_until) : std::string()}});
 }
 
 std::vector<site::inner_route> season_routes(const context& ctx)

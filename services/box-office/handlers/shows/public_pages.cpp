@@ -42,19 +42,20 @@ struct order_params
     std::string kind, quantity, from, code;
 };
 
-base::money price_of_offer(const ticket_offer& k)
+base::money price_of_offer(const ticket_offer& offer)
 {
-    return {k.amount, base::parse_currency(k.currency).value()};
+    return {offer.amount, base::parse_currency(offer.currency).value()};
 }
 
-std::string format_price(const site::page_translator& tr, const ticket_offer& k)
+std::string format_price(const site::page_translator& tr, const ticket_offer& offer)
 {
-    return k.amount == 0 ? tr.text(say("Free")) : base::format_money(price_of_offer(k), tr.language());
+    return offer.amount == 0 ? tr.text(say("Free"))
+                             : base::format_money(price_of_offer(offer), tr.language());
 }
 
-bool is_sold_out(const ticket_offer& k)
+bool is_sold_out(const ticket_offer& offer)
 {
-    return k.seats_left && *k.seats_left <= 0 && !k.reserved_until;
+    return offer.seats_left && *offer.seats_left <= 0 && !offer.reserved_until;
 }
 
 std::string tracking_query(const std::string& from, char joiner)
@@ -75,48 +76,50 @@ order_params parse_order_params(const http::request& request)
 }
 
 // What a card in the list and the top of the page share.
-nlohmann::json show_summary_data(const site::page_translator& tr, const public_show_view& v)
+nlohmann::json show_summary_data(const site::page_translator& tr, const public_show_view& view)
 {
-    const auto& s = v.details;
-    nlohmann::json out{{"title", s.title}, {"path", s.path()}, {"poster", s.poster_path()},
-        {"when", tr.format_event_time(s.starts_at, s.zone())}, {"venue", s.venue}, {"is_online", s.is_online},
-        {"is_live", s.is_live}, {"has_ended", s.is_over(tr.now())},
-        {"has_ticket", v.visitor_admission.tickets > 0}, {"price", tr.text(say("For course students"))}};
-    if (const auto cheapest = std::ranges::min_element(v.offers, {}, &ticket_offer::amount);
-        !s.is_for_course() && cheapest != v.offers.end())
+    const auto& show = view.details;
+    nlohmann::json out{{"title", show.title}, {"path", show.path()}, {"poster", show.poster_path()},
+        {"when", tr.format_event_time(show.starts_at, show.zone())}, {"venue", show.venue},
+        {"is_online", show.is_online}, {"is_live", show.is_live}, {"has_ended", show.is_over(tr.now())},
+        {"has_ticket", view.visitor_admission.tickets > 0}, {"price", tr.text(say("For course students"))}};
+    if (const auto cheapest = std::ranges::min_element(view.offers, {}, &ticket_offer::amount);
+        !show.is_for_course() && cheapest != view.offers.end())
     {
         const auto price = format_price(tr, *cheapest);
-        out["price"] = std::ranges::all_of(v.offers, is_sold_out) ? tr.text(say("Sold out"))
-                       : v.offers.size() == 1 || cheapest->amount == 0
+        out["price"] = std::ranges::all_of(view.offers, is_sold_out) ? tr.text(say("Sold out"))
+                       : view.offers.size() == 1 || cheapest->amount == 0
                            ? price
                            : tr.text(say("from {price}"), {{"price", price}});
     }
-    for (const auto& k : v.offers)
-        if (k.reserved_until)
-            out["reservation"] = {{"by", tr.format_event_time(*k.reserved_until)}};
-        else if (k.waitlist_position)
-            out["on_waitlist"] = {{"waitlist_position", tr.number(*k.waitlist_position)}};
+    for (const auto& offer : view.offers)
+        if (offer.reserved_until)
+            out["reservation"] = {{"by", tr.format_event_time(*offer.reserved_until)}};
+        else if (offer.waitlist_position)
+            out["on_waitlist"] = {{"waitlist_position", tr.number(*offer.waitlist_position)}};
     return out;
 }
 
 nlohmann::json offer_data(
-    const site::page_translator& tr, const show& s, const ticket_offer& k, const order_params& asked)
+    const site::page_translator& tr, const show& show, const ticket_offer& offer, const order_params& asked)
 {
-    const auto id = base::to_string(k.ticket_type_id);
+    const auto id = base::to_string(offer.ticket_type_id);
     const auto kept = tracking_query(asked.from, '&') +
                       (asked.code.empty() ? "" : "&code=" + base::percent_encode(asked.code));
-    nlohmann::json out{{"ticket_type_id", id}, {"ticket_type_title", k.title}, {"price", format_price(tr, k)},
-        {"currency", k.currency}, {"decimal", base::to_decimal_string(price_of_offer(k))},
-        {"is_sold_out", is_sold_out(k)}, {"choice_path", s.path() + "?ticket_type=" + id + kept}};
-    out["gives"] =
-        s.is_live ? describe_admission(tr, !s.is_online && k.admits_to != "stream", k.recording_days) : "";
-    if (k.seats_left > 0)
-        out["left"] = tr.plural(say("{n} seat left"), say("{n} seats left"), *k.seats_left);
-    if (k.open_order_id)
-        out["order_path"] = "/purchases/" + base::to_string(*k.open_order_id);
-    else if (k.waitlist_position)
-        out["waitlist_position"] = tr.number(*k.waitlist_position);
-    else if (!k.can_be_ordered)
+    nlohmann::json out{{"ticket_type_id", id}, {"ticket_type_title", offer.title},
+        {"price", format_price(tr, offer)}, {"currency", offer.currency},
+        {"decimal", base::to_decimal_string(price_of_offer(offer))}, {"is_sold_out", is_sold_out(offer)},
+        {"choice_path", show.path() + "?ticket_type=" + id + kept}};
+    out["gives"] = show.is_live ? describe_admission(tr, !show.is_online && offer.admits_to != "stream",
+                                      offer.recording_days)
+                                : "";
+    if (offer.seats_left > 0)
+        out["left"] = tr.plural(say("{n} seat left"), say("{n} seats left"), *offer.seats_left);
+    if (offer.open_order_id)
+        out["order_path"] = "/purchases/" + base::to_string(*offer.open_order_id);
+    else if (offer.waitlist_position)
+        out["waitlist_position"] = tr.number(*offer.waitlist_position);
+    else if (!offer.can_be_ordered)
         out["is_closed"] = true;
     else
         out["product_path"] = "/shop/" + id + "?quantity=" + asked.quantity + kept;
@@ -126,61 +129,65 @@ nlohmann::json offer_data(
 // The ticket type whose button the page shows first.
 base::uuid preselected_ticket_type(const std::vector<ticket_offer>& offers, const order_params& asked)
 {
-    const auto rank = [&](const ticket_offer& k) {
-        return base::to_string(k.ticket_type_id) == asked.kind ? 0
-               : k.open_order_id                               ? 1
-               : k.waitlist_position                           ? 2
-               : k.can_be_ordered && !is_sold_out(k)           ? 3
-                                                               : 4;
+    const auto rank = [&](const ticket_offer& offer) {
+        return base::to_string(offer.ticket_type_id) == asked.kind ? 0
+               : offer.open_order_id                               ? 1
+               : offer.waitlist_position                           ? 2
+               : offer.can_be_ordered && !is_sold_out(offer)       ? 3
+                                                                   : 4;
     };
     return std::ranges::min_element(offers, {}, rank)->ticket_type_id;
 }
 
 nlohmann::json event_page_data(const context& ctx, const site::page_translator& tr, const visitor& who,
-    public_show_view v, const order_params& asked)
+    public_show_view view, const order_params& asked)
 {
-    const auto& s = v.details;
-    const bool is_open = s.state == show_state::announced && !s.is_over(tr.now());
-    auto data = show_summary_data(tr, v);
-    data.update(
-        {{"show_id", base::to_string(s.show_id)}, {"description", site::markdown_to_html(s.description, 2)},
-            {"starts_at", base::to_iso8601(s.starts_at)}, {"ends_at", base::to_iso8601(s.ends_at)},
-            {"stream_when", format_stream_start(tr, s)}, {"map_url", map_url(s)}, {"host", s.host},
-            {"organizer", v.organizer}, {"is_draft", s.is_draft()}, {"is_cancelled", s.is_cancelled()},
-            {"is_over", s.state == show_state::announced && !is_open && !v.visitor_admission.recording_days},
-            {"is_open", is_open}, {"is_for_course", s.is_for_course()}, {"address", ctx.site_url + s.path()},
-            {"source", tracking_query(asked.from, '?')},
+    const auto& show = view.details;
+    const bool is_open = show.state == show_state::announced && !show.is_over(tr.now());
+    auto data = show_summary_data(tr, view);
+    data.update({{"show_id", base::to_string(show.show_id)},
+        {"description", site::markdown_to_html(show.description, 2)},
+        {"starts_at", base::to_iso8601(show.starts_at)}, {"ends_at", base::to_iso8601(show.ends_at)},
+        {"stream_when", format_stream_start(tr, show)}, {"map_url", map_url(show)}, {"host", show.host},
+        {"organizer", view.organizer}, {"is_draft", show.is_draft()}, {"is_cancelled", show.is_cancelled()},
+        {"is_over",
+            show.state == show_state::announced && !is_open && !view.visitor_admission.recording_days},
+        {"is_open", is_open}, {"is_for_course", show.is_for_course()},
+        {"address", ctx.site_url + show.path()}, {"source", tracking_query(asked.from, '?')},
 
-            {"may_change", site::rights_of(who, site::right::sales).can_edit(s.course_id)}});
+        {"may_change", site::rights_of(who, site::right::sales).can_edit(show.course_id)}});
     if (is_open)
-        data["share_link"] = "https://t.me/share/url?url=" + base::percent_encode(ctx.site_url + s.path()) +
-                             "&text=" + base::percent_encode(s.title);
-    const auto minutes = (s.ends_at - s.starts_at) / std::chrono::minutes(1);
+        data["share_link"] =
+            "https://t.me/share/url?url=" + base::percent_encode(ctx.site_url + show.path()) +
+            "&text=" + base::percent_encode(show.title);
+    const auto minutes = (show.ends_at - show.starts_at) / std::chrono::minutes(1);
     data["length"] = minutes % 60 == 0 ? tr.plural(say("{n} hour"), say("{n} hours"), minutes / 60)
                                        : tr.plural(say("{n} minute"), say("{n} minutes"), minutes);
-    const bool has_link = is_open && v.visitor_admission.is_admitted && !s.join_url.empty();
-    const bool is_near = tr.now() >= s.starts_at - join_lead_time;
-    const bool joins = v.visitor_admission.recording_days ? is_near || v.visitor_admission.is_stream_only
-                                                          : has_link && (s.is_for_course() || is_near);
-    if (v.visitor_admission.recording_days)
-        data["watch"] = {{"live_path", s.live_path()},
-            {"gives", describe_admission(tr, false, v.visitor_admission.recording_days)}};
-    data["join_url"] = has_link ? s.join_url : std::string();
+    const bool has_link = is_open && view.visitor_admission.is_admitted && !show.join_url.empty();
+    const bool is_near = tr.now() >= show.starts_at - join_lead_time;
+    const bool joins = view.visitor_admission.recording_days
+                           ? is_near || view.visitor_admission.is_stream_only
+                           : has_link && (show.is_for_course() || is_near);
+    if (view.visitor_admission.recording_days)
+        data["watch"] = {{"live_path", show.live_path()},
+            {"gives", describe_admission(tr, false, view.visitor_admission.recording_days)}};
+    data["join_url"] = has_link ? show.join_url : std::string();
     data["joins"] = joins;
-    data["channels"] = v.channels;
-    data["is_admitted"] = v.visitor_admission.is_admitted;
-    add_season_offers_data(data, tr, v.seasons);
-    const bool is_in_by_season = data["has_season"] == true && v.visitor_admission.is_admitted && s.is_online;
-    data["is_in_by_season"] = is_in_by_season && v.visitor_admission.tickets == 0;
-    data["has_place"] = joins || is_in_by_season || v.visitor_admission.tickets > 0;
-    if (v.visitor_admission.tickets > 0)
-        std::erase_if(v.offers, [](const ticket_offer& k) { return k.amount == 0; });
-    data["sells"] = (is_open || s.is_draft()) && !v.offers.empty();
+    data["channels"] = view.channels;
+    data["is_admitted"] = view.visitor_admission.is_admitted;
+    add_season_offers_data(data, tr, view.seasons);
+    const bool is_in_by_season =
+        data["has_season"] == true && view.visitor_admission.is_admitted && show.is_online;
+    data["is_in_by_season"] = is_in_by_season && view.visitor_admission.tickets == 0;
+    data["has_place"] = joins || is_in_by_season || view.visitor_admission.tickets > 0;
+    if (view.visitor_admission.tickets > 0)
+        std::erase_if(view.offers, [](const ticket_offer& offer) { return offer.amount == 0; });
+    data["sells"] = (is_open || show.is_draft()) && !view.offers.empty();
     data["is_choosing"] = !asked.kind.empty();
-    data["has_choice"] = v.offers.size() > 1;
-    for (const auto& k : v.offers) {
-        data["offers"].push_back(offer_data(tr, s, k, asked));
-        data["offers"].back()["is_chosen"] = k.ticket_type_id == preselected_ticket_type(v.offers, asked);
+    data["has_choice"] = view.offers.size() > 1;
+    for (const auto& k : view.offers) {
+        data["offers"].push_back(offer_data(tr, show, k, asked));
+        data["offers"].back()["is_chosen"] = k.ticket_type_id == preselected_ticket_type(view.offers, asked);
     }
     return data;
 }
@@ -201,11 +208,11 @@ async::task<http::response> events_page(const context& ctx, http::request& reque
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{
         {"none", all.empty()}, {"source", tracking_query(parse_order_params(request).from, '?')}};
-    for (const auto& v : all) {
-        data["shows"].push_back(show_summary_data(tr, v));
-        if (const auto end = recordings.find(v.details.show_id); end != recordings.end())
-            data["shows"].back().update({{"path", v.details.live_path()},
-                {"recording", {{"when", tr.format_expiry(end->second, {v.details.time_zone})}}}});
+    for (const auto& view : all) {
+        data["shows"].push_back(show_summary_data(tr, view));
+        if (const auto end = recordings.find(view.details.show_id); end != recordings.end())
+            data["shows"].back().update({{"path", view.details.live_path()},
+                {"recording", {{"when", tr.format_expiry(end->second, {view.details.time_zone})}}}});
     }
     add_season_offers_data(data, tr, seasons);
     co_return to_response(ctx.pages.render_content("events", data, reader_of(who)));
@@ -214,15 +221,15 @@ async::task<http::response> events_page(const context& ctx, http::request& reque
 // Staff and those who have registered come back often, and are left out. A crash or an error of the database loses one
 // click, and nothing else.
 async::task<void> count_event_click(
-    const context& ctx, http::request& request, const visitor& who, const public_show_view& v)
+    const context& ctx, http::request& request, const visitor& who, const public_show_view& view)
 {
-    const auto& s = v.details;
-    const auto mark = site::visitor_mark(ctx.keys, s.path(), request);
-    if (!mark || s.is_draft() || v.visitor_admission.tickets > 0 ||
-        site::rights_of(who, site::right::member).can_view(s.course_id))
+    const auto& show = view.details;
+    const auto mark = site::visitor_mark(ctx.keys, show.path(), request);
+    if (!mark || show.is_draft() || view.visitor_admission.tickets > 0 ||
+        site::rights_of(who, site::right::member).can_view(show.course_id))
         co_return;
     const auto tag = site::normalize_source_tag(parse_order_params(request).from);
-    auto count = [&](db::transaction& tx) { record_click(tx, s.show_id, tag, *mark); };
+    auto count = [&](db::transaction& tx) { record_click(tx, show.show_id, tag, *mark); };
     try {
         co_await ctx.db.autocommit(count);
     }
@@ -234,32 +241,32 @@ async::task<void> count_event_click(
 async::task<http::response> event_page(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    const auto v = co_await ctx.db.snapshot([&](db::transaction& tx) -> std::optional<public_show_view> {
-        const auto s = find_visible_show(tx, who, id);
-        if (!s)
+    const auto view = co_await ctx.db.snapshot([&](db::transaction& tx) -> std::optional<public_show_view> {
+        const auto show = find_visible_show(tx, who, id);
+        if (!show)
             return std::nullopt;
-        return public_show_view{*s, list_ticket_offers(tx, id, who.user_id),
+        return public_show_view{*show, list_ticket_offers(tx, id, who.user_id),
             load_admission(tx, id, who.user_id), list_season_offers(tx, who.user_id, id),
             load_channel_titles(tx, id), load_organizer(tx, id)};
     });
     // A hidden show and a wrong id get the same response.
-    if (!v && who.is_authenticated())
+    if (!view && who.is_authenticated())
         throw site::not_found("Event not found.");
-    if (!v) {
+    if (!view) {
         const nlohmann::json data{{"path", request.path}};
         co_return to_response(ctx.pages.render_content("event_hidden", data, reader_of(who)), 404);
     }
-    co_await count_event_click(ctx, request, who, *v);
-    const auto& s = v->details;
+    co_await count_event_click(ctx, request, who, *view);
+    const auto& show = view->details;
     const site::page_translator tr(ctx.pages, who);
-    const auto data = event_page_data(ctx, tr, who, *v, parse_order_params(request));
+    const auto data = event_page_data(ctx, tr, who, *view, parse_order_params(request));
     auto part = ctx.pages.render_content("event", data, reader_of(who));
-    part.is_unlisted = s.is_draft() || s.is_for_course();
+    part.is_unlisted = show.is_draft() || show.is_for_course();
     // Messengers keep a preview for days, so it has the date and never "today".
-    part.summary = s.is_cancelled() ? tr.text(say("This event has been cancelled."))
-                                    : tr.with_full_dates().format_event_time(s.starts_at, s.zone()) + " · " +
-                                          (s.is_online ? tr.text(say("Online")) : s.venue);
-    part.image = s.poster_id ? ctx.site_url + s.poster_path() : std::string();
+    part.summary = show.is_cancelled() ? tr.text(say("This event has been cancelled."))
+                                       : tr.with_full_dates().format_event_time(show.starts_at, show.zone()) +
+                                             " · " + (show.is_online ? tr.text(say("Online")) : show.venue);
+    part.image = show.poster_id ? ctx.site_url + show.poster_path() : std::string();
     co_return to_response(part);
 }
 

@@ -81,10 +81,10 @@ show load_original(db::transaction& tx, const visitor& who, const std::string& s
     return load_viewable_show(tx, who, site::validate_uuid(show_id, "copy_of"));
 }
 
-nlohmann::json form_data(const site::page_translator& tr, const show_form& f)
+nlohmann::json form_data(const site::page_translator& tr, const show_form& form)
 {
-    auto entered = f.values;
-    if (!f.was_submitted || entered.ticket_types.empty())
+    auto entered = form.values;
+    if (!form.was_submitted || entered.ticket_types.empty())
         entered.ticket_types.resize(
             std::clamp<std::size_t>(entered.ticket_types.size() + 3, 4, max_ticket_types));
     std::size_t filled = 1; // the blank rows behind these are collapsed
@@ -93,13 +93,14 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& f)
             !(k.ticket_type_id + k.title + k.amount + k.capacity).empty())
             filled = row + 1;
     if (entered.currency.empty())
-        entered.currency = f.usual_currency;
-    nlohmann::json data{{"show_id", base::to_string(f.show_id)}, {"typed", site::json_of(entered)},
-        {"is_new", !f.stored}, {"is_draft", !f.stored || f.stored->is_draft()},
+        entered.currency = form.usual_currency;
+    nlohmann::json data{{"show_id", base::to_string(form.show_id)}, {"typed", site::json_of(entered)},
+        {"is_new", !form.stored}, {"is_draft", !form.stored || form.stored->is_draft()},
         {"where", {{entered.where, true}}}, {"is_for_course", entered.audience == "course"},
-        {"chooses_course", f.courses.size() > 1}, {"has_spare_rows", filled < entered.ticket_types.size()},
-        {"heading", f.stored ? f.stored->title : tr.text(say("New event"))}, {"poster", f.poster_path}};
-    data["has_kinds"] = !f.stored || f.stored->is_draft() || !f.stored->is_for_course();
+        {"chooses_course", form.courses.size() > 1}, {"has_spare_rows", filled < entered.ticket_types.size()},
+        {"heading", form.stored ? form.stored->title : tr.text(say("New event"))},
+        {"poster", form.poster_path}};
+    data["has_kinds"] = !form.stored || form.stored->is_draft() || !form.stored->is_for_course();
     for (std::size_t row = 0; row < entered.ticket_types.size(); ++row) {
         auto one = site::json_of(entered.ticket_types[row]);
         one["admits"] = {{entered.ticket_types[row].admits_to, true}};
@@ -107,7 +108,7 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& f)
         one["ordinal"] = std::to_string(row + 1);
         data[row < filled ? "rows" : "spare_rows"].push_back(std::move(one));
     }
-    for (const auto& c : f.courses)
+    for (const auto& c : form.courses)
         data["courses"].push_back({{"value", std::to_string(c.course_id)}, {"label", c.title},
             {"is_chosen", std::to_string(c.course_id) == entered.course_id}});
     for (const std::string c : {"RUB", "UAH", "USD", "EUR", "USDT", "TON", "XTR"})
@@ -115,15 +116,16 @@ nlohmann::json form_data(const site::page_translator& tr, const show_form& f)
             {"is_chosen", c == entered.currency}});
     data.update(site::time_choices(tr, entered.start()));
     // Sold tickets keep their days, but a course's students have no tickets.
-    if (f.stored && f.stored->is_for_course() && f.stored->recording_days > 0 && f.recipient_count > 0)
-        data["recording_viewers"] = tr.number(f.recipient_count);
-    if (f.recipient_count > 0)
+    if (form.stored && form.stored->is_for_course() && form.stored->recording_days > 0 &&
+        form.recipient_count > 0)
+        data["recording_viewers"] = tr.number(form.recipient_count);
+    if (form.recipient_count > 0)
         data["to_tell"] = tr.plural(
             say("If you change the time, venue or link, {n} attendee will be notified. Other changes send "
                 "no notification."),
             say("If you change the time, venue or link, {n} attendees will be notified. Other changes send "
                 "no notification."),
-            f.recipient_count);
+            form.recipient_count);
     return data;
 }
 
@@ -133,29 +135,30 @@ async::task<http::response> render_show_form(const context& ctx, const visitor& 
 {
     const site::page_translator tr(ctx.pages, who);
     auto form = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        show_form f{show_id.is_nil() ? base::new_uuid() : show_id};
+        show_form loaded{show_id.is_nil() ? base::new_uuid() : show_id};
         if (!show_id.is_nil() && (!sent || find_show(tx, show_id))) {
-            f.stored = load_viewable_show(tx, who, show_id);
-            f.values = to_form_values(*f.stored, list_ticket_types(tx, show_id));
-            f.recipient_count = count_people_to_notify(tx, show_id);
-            f.poster_path = f.stored->poster_path();
+            loaded.stored = load_viewable_show(tx, who, show_id);
+            loaded.values = to_form_values(*loaded.stored, list_ticket_types(tx, show_id));
+            loaded.recipient_count = count_people_to_notify(tx, show_id);
+            loaded.poster_path = loaded.stored->poster_path();
         }
         else {
-            f.courses = site::active_course_titles(tx, site::rights_of(who).editable_courses());
-            f.values = default_form_values(tr, who, f.courses.empty() ? 0 : f.courses.front().course_id);
+            loaded.courses = site::active_course_titles(tx, site::rights_of(who).editable_courses());
+            loaded.values =
+                default_form_values(tr, who, loaded.courses.empty() ? 0 : loaded.courses.front().course_id);
             if (request.query.get("where") == "stream" && slices::is_enabled("stage"))
-                apply_webinar_defaults(f.values);
+                apply_webinar_defaults(loaded.values);
             if (const auto id = sent ? sent->copy_of : request.query.get("copy_of").value_or(""); !id.empty())
             {
                 const auto original = load_original(tx, who, id);
-                f.values = duplicate_form_values(tx, original);
-                f.poster_path = original.poster_path();
+                loaded.values = duplicate_form_values(tx, original);
+                loaded.poster_path = original.poster_path();
             }
         }
-        if (f.stored || !f.courses.empty())
-            f.usual_currency = find_usual_currency(
-                tx, f.stored ? f.stored->course_id : f.courses.front().course_id, who.language);
-        return f;
+        if (loaded.stored || !loaded.courses.empty())
+            loaded.usual_currency = find_usual_currency(tx,
+                loaded.stored ? loaded.stored->course_id : loaded.courses.front().course_id, who.language);
+        return loaded;
     });
     if (form.stored ? form.stored->is_cancelled() : form.courses.empty())
         co_return http::response::redirect(

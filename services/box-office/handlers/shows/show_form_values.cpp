@@ -18,13 +18,13 @@ using texts::say;
 
 int parse_count(const std::string& text, const std::string& field, int limit, int min_value = 1)
 {
-    const auto n = input::parse_integer(text).value;
-    if (!n || *n < min_value || *n > limit)
+    const auto count = input::parse_integer(text).value;
+    if (!count || *count < min_value || *count > limit)
         throw site::validation_error(field,
             min_value == 0 ? say("Enter a whole number from 0 to {max}.")
                            : say("Enter a whole number from 1 to {max}."),
             {{"max", std::to_string(limit)}});
-    return static_cast<int>(*n);
+    return static_cast<int>(*count);
 }
 
 std::optional<int> parse_capacity(const std::string& text, const std::string& field)
@@ -68,25 +68,25 @@ show_form_values to_form_values(const site::multipart& form)
     return out;
 }
 
-show_form_values to_form_values(const show& s, const std::vector<ticket_type>& ticket_types)
+show_form_values to_form_values(const show& show, const std::vector<ticket_type>& ticket_types)
 {
     const auto number = [](std::optional<int> n) { return n ? std::to_string(*n) : std::string(); };
     const auto* where =
-        s.is_online ? (s.is_live ? "stream" : "online") : (s.is_live ? "hall_and_stream" : "hall");
-    const auto start = site::to_time_input(s.starts_at, s.time_zone);
-    show_form_values out{std::to_string(s.version), std::to_string(s.course_id), s.title, s.description,
-        start.local, start.repeat, s.time_zone,
-        std::to_string((s.ends_at - s.starts_at) / std::chrono::minutes(1)), where, s.venue, s.join_url,
-        number(s.capacity), s.audience, {}, number(s.recording_days), s.host};
-    for (const auto& k : ticket_types) {
-        if (!k.is_enabled)
+        show.is_online ? (show.is_live ? "stream" : "online") : (show.is_live ? "hall_and_stream" : "hall");
+    const auto start = site::to_time_input(show.starts_at, show.time_zone);
+    show_form_values out{std::to_string(show.version), std::to_string(show.course_id), show.title,
+        show.description, start.local, start.repeat, show.time_zone,
+        std::to_string((show.ends_at - show.starts_at) / std::chrono::minutes(1)), where, show.venue,
+        show.join_url, number(show.capacity), show.audience, {}, number(show.recording_days), show.host};
+    for (const auto& type : ticket_types) {
+        if (!type.is_enabled)
             continue;
-        out.currency = k.currency;
-        auto amount = base::to_decimal_string({k.amount, base::parse_currency(k.currency).value()});
+        out.currency = type.currency;
+        auto amount = base::to_decimal_string({type.amount, base::parse_currency(type.currency).value()});
         if (amount.ends_with(".00"))
             amount.resize(amount.size() - 3);
-        out.ticket_types.push_back({base::to_string(k.ticket_type_id), k.title, amount, number(k.capacity),
-            {}, k.admits_to, number(k.recording_days)});
+        out.ticket_types.push_back({base::to_string(type.ticket_type_id), type.title, amount,
+            number(type.capacity), {}, type.admits_to, number(type.recording_days)});
     }
     return out;
 }
@@ -95,51 +95,53 @@ show_input parse_show_form(const show_form_values& entered, std::vector<std::siz
 {
     show_input out;
     out.version = static_cast<int>(site::validate_number(entered.version, "version", 0, 1'000'000'000));
-    auto& s = out.details;
-    s.course_id = site::validate_stepik_id(entered.course_id, "course_id");
-    s.title = entered.title;
-    s.description = entered.description;
-    s.starts_at = site::validate_time_input(entered.start(), "starts_at");
-    s.ends_at = s.starts_at + std::chrono::minutes(parse_count(entered.minutes, "minutes", 14 * 24 * 60));
-    s.time_zone = entered.time_zone;
-    s.is_online = entered.where == "online" || entered.where == "stream";
-    s.is_live = entered.where == "stream" || entered.where == "hall_and_stream";
-    if (s.is_live)
-        s.recording_days =
-            parse_recording_days(entered.recording_days, "recording_days").value_or(s.recording_days);
-    s.venue = entered.venue;
-    s.host = entered.host;
-    s.join_url = entered.join_url;
-    s.capacity = parse_capacity(entered.capacity, "capacity");
-    s.audience = entered.audience;
-    for (std::size_t row = 0; row < entered.ticket_types.size() && !s.is_for_course(); ++row) {
-        const auto& t = entered.ticket_types[row];
-        if (!t.remove.empty() || base::trimmed(t.title + t.amount + t.capacity).empty())
+    auto& show = out.details;
+    show.course_id = site::validate_stepik_id(entered.course_id, "course_id");
+    show.title = entered.title;
+    show.description = entered.description;
+    show.starts_at = site::validate_time_input(entered.start(), "starts_at");
+    show.ends_at =
+        show.starts_at + std::chrono::minutes(parse_count(entered.minutes, "minutes", 14 * 24 * 60));
+    show.time_zone = entered.time_zone;
+    show.is_online = entered.where == "online" || entered.where == "stream";
+    show.is_live = entered.where == "stream" || entered.where == "hall_and_stream";
+    if (show.is_live)
+        show.recording_days =
+            parse_recording_days(entered.recording_days, "recording_days").value_or(show.recording_days);
+    show.venue = entered.venue;
+    show.host = entered.host;
+    show.join_url = entered.join_url;
+    show.capacity = parse_capacity(entered.capacity, "capacity");
+    show.audience = entered.audience;
+    for (std::size_t row = 0; row < entered.ticket_types.size() && !show.is_for_course(); ++row) {
+        const auto& fields = entered.ticket_types[row];
+        if (!fields.remove.empty() || base::trimmed(fields.title + fields.amount + fields.capacity).empty())
             continue;
         const auto currency = base::parse_currency(entered.currency);
         if (!currency)
             throw site::invalid("currency", "Unsupported currency.");
-        const bool is_free_webinar =
-            entered.where == "stream" && t.ticket_type_id.empty() && base::trimmed(t.amount).empty();
-        if (base::trimmed(t.amount).empty() && !is_free_webinar)
+        const bool is_free_webinar = entered.where == "stream" && fields.ticket_type_id.empty() &&
+                                     base::trimmed(fields.amount).empty();
+        if (base::trimmed(fields.amount).empty() && !is_free_webinar)
             throw site::validation_error(
                 ticket_type_input_name(row, "amount"), say("Enter a price, or 0 for a free ticket."));
-        ticket_type k;
-        if (!t.ticket_type_id.empty())
-            k.ticket_type_id =
-                site::validate_uuid(t.ticket_type_id, ticket_type_input_name(row, "ticket_type_id"));
-        k.title = t.title;
-        k.currency = entered.currency;
+        ticket_type type;
+        if (!fields.ticket_type_id.empty())
+            type.ticket_type_id =
+                site::validate_uuid(fields.ticket_type_id, ticket_type_input_name(row, "ticket_type_id"));
+        type.title = fields.title;
+        type.currency = entered.currency;
         if (!is_free_webinar)
-            k.amount = site::parse_money_input(t.amount, *currency, ticket_type_input_name(row, "amount"))
-                           .amount.parts;
-        k.capacity = parse_capacity(t.capacity, ticket_type_input_name(row, "capacity"));
-        if (!t.admits_to.empty())
-            k.admits_to = t.admits_to;
-        if (s.is_live)
-            k.recording_days =
-                parse_recording_days(t.recording_days, ticket_type_input_name(row, "recording_days"));
-        out.ticket_types.push_back(std::move(k));
+            type.amount =
+                site::parse_money_input(fields.amount, *currency, ticket_type_input_name(row, "amount"))
+                    .amount.parts;
+        type.capacity = parse_capacity(fields.capacity, ticket_type_input_name(row, "capacity"));
+        if (!fields.admits_to.empty())
+            type.admits_to = fields.admits_to;
+        if (show.is_live)
+            type.recording_days =
+                parse_recording_days(fields.recording_days, ticket_type_input_name(row, "recording_days"));
+        out.ticket_types.push_back(std::move(type));
         rows.push_back(row);
     }
     return out;

@@ -43,7 +43,7 @@ BOOST_DESCRIBE_STRUCT(show_form_values, (),
 
 // An input that was not sent is empty.
 show_form_values to_form_values(const site::multipart& form);
-show_form_values to_form_values(const show& s, const std::vector<ticket_type>& ticket_types);
+show_form_values to_form_values(const show& show, const std::vector<ticket_type>& ticket_types);
 
 // A draft without id and poster. `rows` gets the form's row for each ticket type of the input. Throws request_error
 // naming the input.

@@ -24,12 +24,12 @@ constexpr int max_capacity = 1'000'000;
 
 // `ticket_types` are structs with `currency` and `amount`. The API writes an amount as a decimal.
 template <class Kind>
-nlohmann::json show_json(const show& s, const std::vector<Kind>& ticket_types)
+nlohmann::json show_json(const show& show, const std::vector<Kind>& ticket_types)
 {
-    auto out = site::json_of(s);
+    auto out = site::json_of(show);
     out.erase("poster_id");
-    out["path"] = s.path();
-    out["poster_path"] = s.poster_id ? nlohmann::json(s.poster_path()) : nlohmann::json();
+    out["path"] = show.path();
+    out["poster_path"] = show.poster_id ? nlohmann::json(show.poster_path()) : nlohmann::json();
     out["ticket_types"] = site::json_of(ticket_types);
     for (std::size_t i = 0; i < ticket_types.size(); ++i)
         out["ticket_types"][i]["amount"] = base::to_decimal_string(
@@ -37,22 +37,23 @@ nlohmann::json show_json(const show& s, const std::vector<Kind>& ticket_types)
     return out;
 }
 
-nlohmann::json staff_show_json(db::transaction& tx, const show& s)
+nlohmann::json staff_show_json(db::transaction& tx, const show& show)
 {
-    auto out = show_json(s, list_ticket_types(tx, s.show_id));
-    out.update(site::json_of(load_show_status(tx, s)));
+    auto out = show_json(show, list_ticket_types(tx, show.show_id));
+    out.update(site::json_of(load_show_status(tx, show)));
     return out;
 }
 
-nlohmann::json cancellation_json(db::transaction& tx, const show& s)
+nlohmann::json cancellation_json(db::transaction& tx, const show& show)
 {
-    const auto count = count_returns(tx, s.show_id);
+    const auto count = count_returns(tx, show.show_id);
     std::vector<base::money> sums;
     for (const auto& total : count.money)
         sums.push_back({total.amount, base::parse_currency(total.currency).value()});
-    return {{"is_cancelled", s.is_cancelled()}, {"people_to_notify", count_people_to_notify(tx, s.show_id)},
-        {"tickets", count.tickets}, {"money", site::json_of(sums)}, {"is_refund_ordered", count.is_ordered},
-        {"orders", site::json_of(load_refund_progress(tx, s.show_id))}};
+    return {{"is_cancelled", show.is_cancelled()},
+        {"people_to_notify", count_people_to_notify(tx, show.show_id)}, {"tickets", count.tickets},
+        {"money", site::json_of(sums)}, {"is_refund_ordered", count.is_ordered},
+        {"orders", site::json_of(load_refund_progress(tx, show.show_id))}};
 }
 
 ticket_type parse_ticket_type(site::body_reader& body)
@@ -79,24 +80,24 @@ show_input parse_show_input(const http::request& request, site::image_body sent)
     auto& body = sent.fields;
     show_input out;
     out.poster = std::move(sent.file);
-    auto& s = out.details;
-    s.show_id = site::path_uuid(request, "show_id");
-    s.course_id = body.integer("course_id");
-    s.title = body.text("title");
-    s.description = body.optional_text("description").value_or("");
-    s.starts_at = site::validate_time(body.text("starts_at"), "starts_at");
-    s.ends_at = site::validate_time(body.text("ends_at"), "ends_at");
-    s.time_zone = site::canonical_zone_name(body.text("time_zone"));
-    s.is_online = body.optional_flag("is_online").value_or(false);
-    s.is_live = body.optional_flag("is_live").value_or(false);
-    s.recording_days =
-        body.optional_integer("recording_days", 0, max_recording_days).value_or(s.recording_days);
-    s.host = body.optional_text("host").value_or("");
-    s.venue = body.optional_text("venue").value_or("");
-    s.join_url = body.optional_text("join_url").value_or("");
-    s.capacity = body.optional_integer("capacity", 1, max_capacity);
-    s.audience = body.optional_text("audience").value_or("tickets");
-    s.state = site::validate_choice_among(
+    auto& show = out.details;
+    show.show_id = site::path_uuid(request, "show_id");
+    show.course_id = body.integer("course_id");
+    show.title = body.text("title");
+    show.description = body.optional_text("description").value_or("");
+    show.starts_at = site::validate_time(body.text("starts_at"), "starts_at");
+    show.ends_at = site::validate_time(body.text("ends_at"), "ends_at");
+    show.time_zone = site::canonical_zone_name(body.text("time_zone"));
+    show.is_online = body.optional_flag("is_online").value_or(false);
+    show.is_live = body.optional_flag("is_live").value_or(false);
+    show.recording_days =
+        body.optional_integer("recording_days", 0, max_recording_days).value_or(show.recording_days);
+    show.host = body.optional_text("host").value_or("");
+    show.venue = body.optional_text("venue").value_or("");
+    show.join_url = body.optional_text("join_url").value_or("");
+    show.capacity = body.optional_integer("capacity", 1, max_capacity);
+    show.audience = body.optional_text("audience").value_or("tickets");
+    show.state = site::validate_choice_among(
         body.optional_text("state").value_or("draft"), "state", editable_show_states);
     out.version = body.optional_integer("version", 0, 1'000'000'000);
     for (auto& one : body.objects("ticket_types", max_ticket_types))
@@ -113,10 +114,10 @@ async::task<http::response> list_shows_route(const context& ctx, http::request& 
     query.reject_unread_fields();
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"shows", nlohmann::json::array()}, {"next_cursor", nullptr}};
-        for (const auto& s :
+        for (const auto& show :
             list_course_shows(tx, site::rights_of(who).viewable_courses(), limit + 1, skipped))
             if (std::ssize(out["shows"]) < limit)
-                out["shows"].push_back(staff_show_json(tx, redact_for_staff(s, who)));
+                out["shows"].push_back(staff_show_json(tx, redact_for_staff(show, who)));
             else
                 out["next_cursor"] = std::to_string(skipped + limit);
         return out;
@@ -173,10 +174,10 @@ async::task<http::response> cancel_show_route(const context& ctx, http::request&
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto s = cancel_show(tx, who, by, id);
+        const auto show = cancel_show(tx, who, by, id);
         if (refunds)
-            refund_show(tx, who, by, s);
-        return site::json_response(200, cancellation_json(tx, s));
+            refund_show(tx, who, by, show);
+        return site::json_response(200, cancellation_json(tx, show));
     });
 }
 
@@ -185,13 +186,13 @@ async::task<http::response> own_shows_route(const context& ctx, http::request& r
     site::query_reader(request).reject_unread_fields();
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"shows", nlohmann::json::array()}};
-        for (auto s : list_visible_shows(tx, who.user_id)) {
-            const auto mine = load_admission(tx, s.show_id, who.user_id);
+        for (auto show : list_visible_shows(tx, who.user_id)) {
+            const auto mine = load_admission(tx, show.show_id, who.user_id);
             if (!mine.is_admitted)
-                s.join_url.clear();
+                show.join_url.clear();
             if (mine.recording_days)
-                s.join_url = ctx.site_url + s.live_path();
-            out["shows"].push_back(show_json(s, list_ticket_offers(tx, s.show_id, who.user_id)));
+                show.join_url = ctx.site_url + show.live_path();
+            out["shows"].push_back(show_json(show, list_ticket_offers(tx, show.show_id, who.user_id)));
             out["shows"].back()["tickets"] = mine.tickets;
         }
         return out;

@@ -45,10 +45,10 @@ async::task<http::response> render_show_list(
         all.pop_back();
         data["more"] = "/admin/events?skip=" + std::to_string(skipped + shows_per_page);
     }
-    for (const auto& [s, status] : all) {
-        const bool is_past = s.is_cancelled() || s.is_over(base::now());
+    for (const auto& [show, status] : all) {
+        const bool is_past = show.is_cancelled() || show.is_over(base::now());
         const std::string list = is_past ? "past" : data.contains("next") || skipped > 0 ? "later" : "next";
-        data[list].push_back(show_status_data(ctx, who, s, status));
+        data[list].push_back(show_status_data(ctx, who, show, status));
         data["has_" + list] = true;
     }
     auto part = ctx.pages.render_content("admin_events", data, reader_of(who));
@@ -96,25 +96,29 @@ struct cancellation
     refund_progress progress;
 };
 
-nlohmann::json cancellation_data(const site::page_translator& tr, const visitor& who, const cancellation& c)
+nlohmann::json cancellation_data(
+    const site::page_translator& tr, const visitor& who, const cancellation& summary)
 {
     std::vector<base::money> sums;
-    for (const auto& total : c.to_return.money)
+    for (const auto& total : summary.to_return.money)
         sums.push_back({total.amount, base::parse_currency(total.currency).value()});
-    const auto& p = c.progress;
-    const auto orders = p.returned + p.in_progress + p.not_started + std::ssize(p.stuck_orders);
-    nlohmann::json data{{"show_id", base::to_string(c.details.show_id)}, {"title", c.details.title},
-        {"is_cancelled", c.details.is_cancelled()}, {"may_refund", may_refund(who, c.details)},
-        {"to_tell", c.recipient_count == 0
+    const auto& progress = summary.progress;
+    const auto orders =
+        progress.returned + progress.in_progress + progress.not_started + std::ssize(progress.stuck_orders);
+    nlohmann::json data{{"show_id", base::to_string(summary.details.show_id)},
+        {"title", summary.details.title}, {"is_cancelled", summary.details.is_cancelled()},
+        {"may_refund", may_refund(who, summary.details)},
+        {"to_tell", summary.recipient_count == 0
                         ? std::string()
                         : tr.plural(say("{n} attendee will be notified immediately."),
-                              say("{n} attendees will be notified immediately."), c.recipient_count)},
-        {"sum", c.to_return.is_ordered ? std::string() : format_amounts(sums, tr.language())},
-        {"tickets", tr.plural(say("{n} ticket"), say("{n} tickets"), c.to_return.tickets)},
-        {"has_progress", c.to_return.is_ordered && orders > 0}, {"returned", std::to_string(p.returned)},
-        {"orders", std::to_string(orders)}, {"is_moving", p.in_progress + p.not_started > 0},
-        {"is_done", p.returned == orders}, {"has_stuck", !p.stuck_orders.empty()}};
-    for (const auto& order_id : p.stuck_orders)
+                              say("{n} attendees will be notified immediately."), summary.recipient_count)},
+        {"sum", summary.to_return.is_ordered ? std::string() : format_amounts(sums, tr.language())},
+        {"tickets", tr.plural(say("{n} ticket"), say("{n} tickets"), summary.to_return.tickets)},
+        {"has_progress", summary.to_return.is_ordered && orders > 0},
+        {"returned", std::to_string(progress.returned)}, {"orders", std::to_string(orders)},
+        {"is_moving", progress.in_progress + progress.not_started > 0},
+        {"is_done", progress.returned == orders}, {"has_stuck", !progress.stuck_orders.empty()}};
+    for (const auto& order_id : progress.stuck_orders)
         data["stuck"].push_back(
             {{"order_id", order_id}, {"ordinal", std::to_string(data["stuck"].size() + 1)}});
     return data;
@@ -125,13 +129,13 @@ async::task<http::response> render_cancellation(
     const context& ctx, http::request& request, const visitor& who, std::string error)
 {
     const auto id = site::path_uuid(request, "id");
-    const auto c = co_await ctx.db.snapshot([&](db::transaction& tx) {
+    const auto summary = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return cancellation{load_viewable_show(tx, who, id), count_people_to_notify(tx, id),
             count_returns(tx, id), load_refund_progress(tx, id)};
     });
-    if (c.details.is_draft())
-        co_return http::response::redirect(c.details.staff_path() + "/edit");
-    auto data = cancellation_data(site::page_translator(ctx.pages, who), who, c);
+    if (summary.details.is_draft())
+        co_return http::response::redirect(summary.details.staff_path() + "/edit");
+    auto data = cancellation_data(site::page_translator(ctx.pages, who), who, summary);
     data["error"] = error;
     auto part = ctx.pages.render_content("event_cancel", data, reader_of(who));
     part.is_wide = true;
@@ -165,24 +169,26 @@ async::task<http::response> handle_cancel_show(const context& ctx, http::request
 } // namespace
 
 nlohmann::json show_status_data(
-    const context& ctx, const visitor& who, const show& s, const show_status& status)
+    const context& ctx, const visitor& who, const show& show, const show_status& status)
 {
     const site::page_translator tr(ctx.pages, who);
-    nlohmann::json out{{"show_id", base::to_string(s.show_id)}, {"show_title", s.title},
-        {"when", tr.format_event_time(s.starts_at, s.zone())}, {"venue", s.venue}, {"is_draft", s.is_draft()},
-        {"has_studio", s.has_studio()}, {"is_cancelled", s.is_cancelled()}, {"link", ctx.site_url + s.path()},
-        {"is_open", s.state == show_state::announced && !s.is_over(tr.now())},
+    nlohmann::json out{{"show_id", base::to_string(show.show_id)}, {"show_title", show.title},
+        {"when", tr.format_event_time(show.starts_at, show.zone())}, {"venue", show.venue},
+        {"is_draft", show.is_draft()}, {"has_studio", show.has_studio()},
+        {"is_cancelled", show.is_cancelled()}, {"link", ctx.site_url + show.path()},
+        {"is_open", show.state == show_state::announced && !show.is_over(tr.now())},
         {"sold", tr.number(status.sold)},
-        {"is_running", s.state == show_state::announced && s.starts_at <= tr.now() && !s.is_over(tr.now()) &&
-                           !status.has_stream_ended},
-        {"is_for_course", s.is_for_course()}, {"is_free", status.is_free},
-        {"may_edit", site::rights_of(who).can_edit(s.course_id)},
+        {"is_running", show.state == show_state::announced && show.starts_at <= tr.now() &&
+                           !show.is_over(tr.now()) && !status.has_stream_ended},
+        {"is_for_course", show.is_for_course()}, {"is_free", status.is_free},
+        {"may_edit", site::rights_of(who).can_edit(show.course_id)},
         {"sold_label", tr.text(status.is_free ? say("Registrations") : say("Tickets sold"))},
         // For a hybrid show, `sold` includes stream-only tickets, which take no seat.
-        {"capacity", s.capacity && !s.has_venue_and_stream() ? tr.number(*s.capacity) : std::string()},
+        {"capacity",
+            show.capacity && !show.has_venue_and_stream() ? tr.number(*show.capacity) : std::string()},
         {"waiting", status.waiting == 0 ? std::string() : tr.number(status.waiting)},
         {"income", format_amounts(status.income, tr.language())},
-        {"has_missing", !status.missing.empty() && site::rights_of(who).can_edit(s.course_id)},
+        {"has_missing", !status.missing.empty() && site::rights_of(who).can_edit(show.course_id)},
         {"missing", nlohmann::json::object()}};
     for (const auto& what : status.missing)
         out["missing"][what] = true;

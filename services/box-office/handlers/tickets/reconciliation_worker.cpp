@@ -16,9 +16,9 @@ struct ticket_purchase_handler
     const base::keyring& keys;
 
     async::task<events::verdict> operator()(
-        const events::entitlement_changed& e, events::message_context&) const
+        const events::entitlement_changed& event, events::message_context&) const
     {
-        co_await db.transact([&](db::transaction& tx) { reconcile_tickets(tx, keys, e.user_id); });
+        co_await db.transact([&](db::transaction& tx) { reconcile_tickets(tx, keys, event.user_id); });
         co_return events::verdict::ack();
     }
 };

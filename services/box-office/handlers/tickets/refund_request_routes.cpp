@@ -27,11 +27,11 @@ show load_show_for_refunds(db::transaction& tx, const http::request& request, co
 void apply_refund_decision(
     db::transaction& tx, const context& ctx, const http::request& request, const visitor& who, bool grants)
 {
-    const auto s = load_show_for_refunds(tx, request, who);
-    site::require_can_edit(who, s.course_id);
-    require_own_sales(tx, who, s);
+    const auto show = load_show_for_refunds(tx, request, who);
+    site::require_can_edit(who, show.course_id);
+    require_own_sales(tx, who, show);
     decide_refund_request(
-        tx, ctx.keys, who.as_actor(request), s.show_id, site::path_uuid(request, "ticket_id"), grants);
+        tx, ctx.keys, who.as_actor(request), show.show_id, site::path_uuid(request, "ticket_id"), grants);
 }
 
 async::task<http::response> render_refund_requests(
@@ -39,16 +39,17 @@ async::task<http::response> render_refund_requests(
 {
     const site::page_translator tr(ctx.pages, who);
     const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto s = load_show_for_refunds(tx, request, who);
-        nlohmann::json out{{"show_title", s.title}, {"show_path", s.staff_path()}, {"error", error},
-            {"may_answer", site::rights_of(who).can_edit(s.course_id)}};
-        for (const auto& r : list_refund_requests(tx, s.show_id))
-            out["requests"].push_back({{"ticket_id", base::to_string(r.requested_ticket.ticket_id)},
-                {"order_id", base::to_string(r.requested_ticket.order_id)},
-                {"number", std::to_string(r.requested_ticket.number)},
-                {"ticket_type_title", r.requested_ticket.ticket_type_title},
-                {"asked", tr.format_time(r.requested_at)},
-                {"money", base::format_money(r.amount, tr.language())}});
+        const auto show = load_show_for_refunds(tx, request, who);
+        nlohmann::json out{{"show_title", show.title}, {"show_path", show.staff_path()}, {"error", error},
+            {"may_answer", site::rights_of(who).can_edit(show.course_id)}};
+        for (const auto& refund_request : list_refund_requests(tx, show.show_id))
+            out["requests"].push_back(
+                {{"ticket_id", base::to_string(refund_request.requested_ticket.ticket_id)},
+                    {"order_id", base::to_string(refund_request.requested_ticket.order_id)},
+                    {"number", std::to_string(refund_request.requested_ticket.number)},
+                    {"ticket_type_title", refund_request.requested_ticket.ticket_type_title},
+                    {"asked", tr.format_time(refund_request.requested_at)},
+                    {"money", base::format_money(refund_request.amount, tr.language())}});
         out["any"] = out.contains("requests");
         return out;
     });
@@ -87,11 +88,13 @@ async::task<http::response> list_refund_requests_route(
         return list_refund_requests(tx, load_show_for_refunds(tx, request, who).show_id);
     });
     nlohmann::json out{{"requests", nlohmann::json::array()}};
-    for (const auto& r : found)
-        out["requests"].push_back({{"ticket_id", site::json_of(r.requested_ticket.ticket_id)},
-            {"number", r.requested_ticket.number}, {"order_id", site::json_of(r.requested_ticket.order_id)},
-            {"requested_at", site::json_of(r.requested_at)}, {"currency", base::to_string(r.amount.currency)},
-            {"amount", base::to_decimal_string(r.amount)}});
+    for (const auto& refund_request : found)
+        out["requests"].push_back({{"ticket_id", site::json_of(refund_request.requested_ticket.ticket_id)},
+            {"number", refund_request.requested_ticket.number},
+            {"order_id", site::json_of(refund_request.requested_ticket.order_id)},
+            {"requested_at", site::json_of(refund_request.requested_at)},
+            {"currency", base::to_string(refund_request.amount.currency)},
+            {"amount", base::to_decimal_string(refund_request.amount)}});
     co_return http::response::json(200, out);
 }
 

@@ -25,14 +25,14 @@ using texts::say;
 
 // What the partial `ticket_summary` shows.
 nlohmann::json ticket_summary_data(
-    db::transaction& tx, const context& ctx, const visitor& who, const ticket& t)
+    db::transaction& tx, const context& ctx, const visitor& who, const ticket& ticket)
 {
-    const auto s = find_show(tx, t.show_id).value();
-    return {{"path", "/tickets/" + base::to_string(t.ticket_id)}, {"show_path", s.path()},
-        {"show_title", t.show_title}, {"ticket_type_title", t.ticket_type_title},
-        {"number", std::to_string(t.number)},
-        {"when", site::page_translator(ctx.pages, who).format_event_time(s.starts_at, s.zone())},
-        {"venue", s.venue}};
+    const auto show = find_show(tx, ticket.show_id).value();
+    return {{"path", "/tickets/" + base::to_string(ticket.ticket_id)}, {"show_path", show.path()},
+        {"show_title", ticket.show_title}, {"ticket_type_title", ticket.ticket_type_title},
+        {"number", std::to_string(ticket.number)},
+        {"when", site::page_translator(ctx.pages, who).format_event_time(show.starts_at, show.zone())},
+        {"venue", show.venue}};
 }
 
 // What a page adds to its data after a form.
@@ -49,19 +49,20 @@ async::task<http::response> render_action_page(
     const auto ticket_id = site::path_uuid(request, "id");
     const site::page_translator tr(ctx.pages, who);
     auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto t = load_own_ticket(tx, ticket_id, who.user_id);
-        auto out = ticket_summary_data(tx, ctx, who, t);
-        out.update({{"name", t.holder_name}, {"has_pending_transfer", t.has_pending_transfer},
-            {"is_buyer", t.buyer_id == t.holder_id}, {"order_id", base::to_string(t.order_id)}});
-        auto obstacle = transfer_denial_reason(t, base::now());
+        const auto ticket = load_own_ticket(tx, ticket_id, who.user_id);
+        auto out = ticket_summary_data(tx, ctx, who, ticket);
+        out.update({{"name", ticket.holder_name}, {"has_pending_transfer", ticket.has_pending_transfer},
+            {"is_buyer", ticket.buyer_id == ticket.holder_id},
+            {"order_id", base::to_string(ticket.order_id)}});
+        auto obstacle = transfer_denial_reason(ticket, base::now());
         if (page == "ticket_return") {
-            const auto terms = load_refund_terms(tx, t);
+            const auto terms = load_refund_terms(tx, ticket);
             obstacle = terms.obstacle;
             out.update(
                 {{"needs_approval", terms.needs_approval}, {"parts", std::to_string(terms.amount.parts)},
                     {"money", terms.amount.parts > 0 ? base::format_money(terms.amount, tr.language()) : ""},
                     {"percent", terms.percent < 100 ? std::to_string(terms.percent) : ""},
-                    {"can_transfer", t.can_transfer}});
+                    {"can_transfer", ticket.can_transfer}});
         }
         out["blocked_reason"] = obstacle.empty() ? "" : tr.text(obstacle);
         out["error"] = obstacle.empty() ? after.error : "";
@@ -129,11 +130,11 @@ async::task<http::response> handle_set_attendee_name(
 async::task<http::response> handle_return_ticket(
     const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
+    auto form = site::submitted_form(request);
     const auto parts =
-        site::validate_number(f.text("parts"), "parts", 0, std::numeric_limits<std::int64_t>::max());
-    const bool is_request = f.text_if_sent("ask").has_value();
-    f.reject_unread_fields();
+        site::validate_number(form.text("parts"), "parts", 0, std::numeric_limits<std::int64_t>::max());
+    const bool is_request = form.text_if_sent("ask").has_value();
+    form.reject_unread_fields();
     const auto ticket_id = site::path_uuid(request, "id");
     const auto by = who.as_actor(request);
     auto change = [&](db::transaction& tx) {

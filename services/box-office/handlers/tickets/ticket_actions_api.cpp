@@ -15,12 +15,12 @@
 namespace coursegate::box_office {
 namespace {
 
-site::stored_response ticket_response(const ticket& t)
+site::stored_response ticket_response(const ticket& ticket)
 {
-    return site::json_response(
-        200, {{"ticket_id", site::json_of(t.ticket_id)}, {"show_id", site::json_of(t.show_id)},
-                 {"number", t.number}, {"name", t.holder_name}, {"state", site::json_of(t.state)},
-                 {"has_pending_transfer", t.has_pending_transfer}, {"request", t.request}});
+    return site::json_response(200,
+        {{"ticket_id", site::json_of(ticket.ticket_id)}, {"show_id", site::json_of(ticket.show_id)},
+            {"number", ticket.number}, {"name", ticket.holder_name}, {"state", site::json_of(ticket.state)},
+            {"has_pending_transfer", ticket.has_pending_transfer}, {"request", ticket.request}});
 }
 
 // Runs `action` on the caller's ticket of the path, and responds with its result.
@@ -37,8 +37,8 @@ async::task<http::response> create_transfer_route(
     const context& ctx, http::request& request, const visitor& who)
 {
     site::body_reader(request).reject_unread_fields();
-    return run_ticket_action(ctx, request, who, [&ctx](db::transaction& tx, const ticket& t) {
-        const auto secret = create_transfer_link(tx, t);
+    return run_ticket_action(ctx, request, who, [&ctx](db::transaction& tx, const ticket& ticket) {
+        const auto secret = create_transfer_link(tx, ticket);
         return site::json_response(
             201, {{"secret", secret}, {"url", ctx.site_url + transfer_link_path(secret)}});
     });
@@ -47,8 +47,8 @@ async::task<http::response> create_transfer_route(
 async::task<http::response> cancel_transfer_route(
     const context& ctx, http::request& request, const visitor& who)
 {
-    return run_ticket_action(ctx, request, who, [](db::transaction& tx, const ticket& t) {
-        cancel_transfer(tx, t);
+    return run_ticket_action(ctx, request, who, [](db::transaction& tx, const ticket& ticket) {
+        cancel_transfer(tx, ticket);
         return site::stored_response{204, ""};
     });
 }
@@ -59,9 +59,9 @@ async::task<http::response> set_attendee_name_route(
     site::body_reader body(request);
     const auto name = body.text("name");
     body.reject_unread_fields();
-    return run_ticket_action(ctx, request, who, [name](db::transaction& tx, const ticket& t) {
-        set_attendee_name(tx, t, name);
-        return ticket_response(find_ticket(tx, t.ticket_id).value());
+    return run_ticket_action(ctx, request, who, [name](db::transaction& tx, const ticket& ticket) {
+        set_attendee_name(tx, ticket, name);
+        return ticket_response(find_ticket(tx, ticket.ticket_id).value());
     });
 }
 

@@ -90,21 +90,21 @@ http::response redirect_to_sign_in_setup(const std::string& next)
     return http::response::redirect("/profile/sign-in-methods?needed=1&next=" + base::percent_encode(next));
 }
 
-site::calendar_event calendar_event_of(const context& ctx, const show& s, const texts::localizer& tr)
+site::calendar_event calendar_event_of(const context& ctx, const show& show, const texts::localizer& tr)
 {
     site::calendar_event out;
-    out.uid = base::to_string(s.show_id) + "@coursegate";
-    out.starts_at = s.starts_at;
-    out.ends_at = s.ends_at;
-    out.sequence = s.sequence;
-    out.is_cancelled = s.is_cancelled();
-    out.summary = s.title;
-    out.location = s.is_online ? tr.text(say("Online")) : s.venue;
-    out.url = ctx.site_url + (s.is_live && s.is_online ? s.live_path() : s.path());
+    out.uid = base::to_string(show.show_id) + "@coursegate";
+    out.starts_at = show.starts_at;
+    out.ends_at = show.ends_at;
+    out.sequence = show.sequence;
+    out.is_cancelled = show.is_cancelled();
+    out.summary = show.title;
+    out.location = show.is_online ? tr.text(say("Online")) : show.venue;
+    out.url = ctx.site_url + (show.is_live && show.is_online ? show.live_path() : show.path());
     out.description = out.url;
-    if (s.has_venue_and_stream())
-        out.description += "\n" + tr.text(say("Live stream")) + ": " + ctx.site_url + s.live_path();
-    if (!s.is_for_course())
+    if (show.has_venue_and_stream())
+        out.description += "\n" + tr.text(say("Live stream")) + ": " + ctx.site_url + show.live_path();
+    if (!show.is_for_course())
         out.description += "\n" + tr.text(say("My tickets")) + ": " + ctx.site_url + "/tickets";
     return out;
 }

@@ -43,21 +43,21 @@ async::task<wallet> reconcile_and_load_wallet(const context& ctx, http::request&
 }
 
 nlohmann::json ticket_card_data(
-    const context& ctx, const texts::localizer& tr, const own_ticket& own, const show& s)
+    const context& ctx, const texts::localizer& tr, const own_ticket& own, const show& show)
 {
-    const auto& t = own.details;
-    nlohmann::json out{{"ticket_id", base::to_string(t.ticket_id)}, {"ticket_number", t.number},
-        {"ticket_type_title", t.ticket_type_title}, {"is", {{base::name_of(own.status), true}}},
+    const auto& ticket = own.details;
+    nlohmann::json out{{"ticket_id", base::to_string(ticket.ticket_id)}, {"ticket_number", ticket.number},
+        {"ticket_type_title", ticket.ticket_type_title}, {"is", {{base::name_of(own.status), true}}},
         {"code", own.code}};
     if (own.status == own_ticket_status::transferred)
         return out;
-    out.update({{"attendee_name", t.holder_name}, {"is_used", t.is_used()},
-        {"gives", s.is_live ? describe_admission(tr, t.has_entrance, t.recording_days) : ""},
-        {"has_pending_transfer", t.has_pending_transfer}, {"can_transfer", t.can_transfer},
-        {"can_return", t.can_return}});
-    if (t.state == ticket_state::valid)
-        out["request"][t.request] = true;
-    if (!own.code.empty() && t.has_entrance)
+    out.update({{"attendee_name", ticket.holder_name}, {"is_used", ticket.is_used()},
+        {"gives", show.is_live ? describe_admission(tr, ticket.has_entrance, ticket.recording_days) : ""},
+        {"has_pending_transfer", ticket.has_pending_transfer}, {"can_transfer", ticket.can_transfer},
+        {"can_return", ticket.can_return}});
+    if (ticket.state == ticket_state::valid)
+        out["request"][ticket.request] = true;
+    if (!own.code.empty() && ticket.has_entrance)
         out["qr"] = ticket_qr_data(ctx, own.code);
     return out;
 }
@@ -65,9 +65,9 @@ nlohmann::json ticket_card_data(
 void keep_tickets_of_order(wallet& all, const std::string& order_id, const std::string& ticket_type_id)
 {
     for (auto& s : all.shows)
-        std::erase_if(s.tickets, [&](const own_ticket& t) {
-            return base::to_string(t.details.order_id) != order_id ||
-                   base::to_string(t.details.ticket_type_id) != ticket_type_id;
+        std::erase_if(s.tickets, [&](const own_ticket& own) {
+            return base::to_string(own.details.order_id) != order_id ||
+                   base::to_string(own.details.ticket_type_id) != ticket_type_id;
         });
 }
 
@@ -86,26 +86,26 @@ async::task<http::response> own_tickets_page(const context& ctx, http::request& 
     for (const auto& title : found.awaited)
         data["pending_events"].push_back({{"show_title", title}});
     bool has_next = false;
-    for (const auto& [s, channels, tickets] : found.shows) {
-        auto one = ticket_show_data(ctx, s, who);
+    for (const auto& [show, channels, tickets] : found.shows) {
+        auto one = ticket_show_data(ctx, show, who);
         const auto valid = std::ranges::find(tickets, own_ticket_status::valid, &own_ticket::status);
         const bool is_valid = valid != tickets.end();
-        for (const auto& t : tickets) {
-            auto line = ticket_card_data(ctx, tr, t, s);
-            line["is_open"] = is_valid && !has_next && t.details.has_entrance && &t == &*valid;
-            one[t.status == own_ticket_status::valid ? "valid" : "others"].push_back(std::move(line));
+        for (const auto& own : tickets) {
+            auto line = ticket_card_data(ctx, tr, own, show);
+            line["is_open"] = is_valid && !has_next && own.details.has_entrance && &own == &*valid;
+            one[own.status == own_ticket_status::valid ? "valid" : "others"].push_back(std::move(line));
         }
         one["has_others"] = one.contains("others");
         const bool watches = std::ranges::any_of(tickets,
             [&](const auto& t) { return t.details.may_watch && t.details.holder_id == who.user_id; });
         if (watches)
-            one["watch"] = {{"live_path", s.live_path()}, {"is_second", has_next || !is_valid}};
+            one["watch"] = {{"live_path", show.live_path()}, {"is_second", has_next || !is_valid}};
         if (is_valid)
-            one["admits"] = {{"join_url", s.is_online ? s.join_url : ""}, {"is_second", has_next},
+            one["admits"] = {{"join_url", show.is_online ? show.join_url : ""}, {"is_second", has_next},
                 {"channels", channels}, {"first_code", valid->code},
-                {"google", site::google_calendar_url(calendar_event_of(ctx, s, tr))}};
+                {"google", site::google_calendar_url(calendar_event_of(ctx, show, tr))}};
         has_next = has_next || is_valid;
-        const bool is_news = s.is_cancelled() && !s.is_over(tr.now()) &&
+        const bool is_news = show.is_cancelled() && !show.is_over(tr.now()) &&
                              std::ranges::any_of(tickets,
                                  [](const auto& t) { return t.status != own_ticket_status::transferred; });
         if (is_valid || is_news || watches)
@@ -133,20 +133,20 @@ async::task<http::response> list_own_tickets(const context& ctx, http::request& 
         return is ? nlohmann::json(text) : nlohmann::json();
     };
     nlohmann::json out{{"tickets", nlohmann::json::array()}, {"pending_events", found.awaited}};
-    for (const auto& [s, channels, tickets] : found.shows)
-        for (const auto& [t, status, code] : tickets) {
+    for (const auto& [show, channels, tickets] : found.shows)
+        for (const auto& [ticket, status, code] : tickets) {
             const bool is_held = status != own_ticket_status::transferred;
-            const auto link = is_held && t.may_watch                    ? ctx.site_url + s.live_path()
-                              : code.empty()                            ? ""
-                              : s.join_url.empty() && !channels.empty() ? ctx.site_url + "/channels"
-                                                                        : s.join_url;
-            out["tickets"].push_back({{"ticket_id", site::json_of(t.ticket_id)}, {"number", t.number},
-                {"show_id", site::json_of(s.show_id)}, {"title", s.title},
-                {"starts_at", site::json_of(s.starts_at)}, {"ends_at", site::json_of(s.ends_at)},
-                {"venue", s.venue}, {"kind", t.ticket_type_title}, {"status", site::json_of(status)},
-                {"attendee_name", text_if(is_held && !t.holder_name.empty(), t.holder_name)},
-                {"is_used", is_held && t.is_used()}, {"can_transfer", is_held && t.can_transfer},
-                {"can_return", is_held && t.can_return},
+            const auto link = is_held && ticket.may_watch                  ? ctx.site_url + show.live_path()
+                              : code.empty()                               ? ""
+                              : show.join_url.empty() && !channels.empty() ? ctx.site_url + "/channels"
+                                                                           : show.join_url;
+            out["tickets"].push_back({{"ticket_id", site::json_of(ticket.ticket_id)},
+                {"number", ticket.number}, {"show_id", site::json_of(show.show_id)}, {"title", show.title},
+                {"starts_at", site::json_of(show.starts_at)}, {"ends_at", site::json_of(show.ends_at)},
+                {"venue", show.venue}, {"kind", ticket.ticket_type_title}, {"status", site::json_of(status)},
+                {"attendee_name", text_if(is_held && !ticket.holder_name.empty(), ticket.holder_name)},
+                {"is_used", is_held && ticket.is_used()}, {"can_transfer", is_held && ticket.can_transfer},
+                {"can_return", is_held && ticket.can_return},
                 {"address", text_if(!code.empty(), ticket_code_url(ctx.site_url, code))},
                 {"join_url", text_if(!link.empty(), link)}});
         }
@@ -155,13 +155,14 @@ async::task<http::response> list_own_tickets(const context& ctx, http::request& 
 
 } // namespace
 
-nlohmann::json ticket_show_data(const context& ctx, const show& s, const visitor& who)
+nlohmann::json ticket_show_data(const context& ctx, const show& show, const visitor& who)
 {
     const auto tr = site::page_translator(ctx.pages, who).with_full_dates(); // tickets are kept offline
-    return {{"show_title", s.title}, {"show_path", s.path()},
-        {"when", tr.format_event_time(s.starts_at, s.zone())}, {"stream_when", format_stream_start(tr, s)},
-        {"map_url", map_url(s)}, {"venue", s.venue}, {"is_online", s.is_online}, {"is_live", s.is_live},
-        {"has_ended", s.is_over(tr.now())}, {"is_cancelled", s.is_cancelled()}};
+    return {{"show_title", show.title}, {"show_path", show.path()},
+        {"when", tr.format_event_time(show.starts_at, show.zone())},
+        {"stream_when", format_stream_start(tr, show)}, {"map_url", map_url(show)}, {"venue", show.venue},
+        {"is_online", show.is_online}, {"is_live", show.is_live}, {"has_ended", show.is_over(tr.now())},
+        {"is_cancelled", show.is_cancelled()}};
 }
 
 nlohmann::json ticket_qr_data(const context& ctx, const std::string& code)

@@ -44,10 +44,10 @@ public_ticket_view rejected_code_view(
     return out;
 }
 
-public_ticket_view load_ticket_view(const context& ctx, db::transaction& tx, const ticket& t)
+public_ticket_view load_ticket_view(const context& ctx, db::transaction& tx, const ticket& ticket)
 {
-    return {t, find_show(tx, t.show_id).value(), current_ticket_code(tx, ctx.keys, t), school_name(tx),
-        load_organizer(tx, t.show_id)};
+    return {ticket, find_show(tx, ticket.show_id).value(), current_ticket_code(tx, ctx.keys, ticket),
+        school_name(tx), load_organizer(tx, ticket.show_id)};
 }
 
 async::task<public_ticket_view> load_ticket_by_code(
@@ -62,36 +62,37 @@ async::task<public_ticket_view> load_ticket_by_code(
         if (!coded->is_current)
             return rejected_code_view(ctx, who, 410, say("This code is no longer valid"),
                 say("The ticket was transferred, and its new holder has a new code."));
-        const auto& t = coded->found;
-        if (t.state != ticket_state::valid)
+        const auto& ticket = coded->found;
+        if (ticket.state != ticket_state::valid)
             return rejected_code_view(ctx, who, 410, say("This ticket was returned"),
-                t.is_cancelled ? say("This event has been cancelled.")
-                               : say("Its code is no longer valid for entry."));
-        return load_ticket_view(ctx, tx, t);
+                ticket.is_cancelled ? say("This event has been cancelled.")
+                                    : say("Its code is no longer valid for entry."));
+        return load_ticket_view(ctx, tx, ticket);
     });
 }
 
 async::task<http::response> public_ticket_page(const context& ctx, http::request& request, const visitor& who)
 {
-    auto t = co_await load_ticket_by_code(ctx, request, who);
-    if (t.error_response)
-        co_return std::move(*t.error_response);
+    auto view = co_await load_ticket_by_code(ctx, request, who);
+    if (view.error_response)
+        co_return std::move(*view.error_response);
     const site::page_translator tr(ctx.pages, who);
-    const bool is_over = t.for_show.is_over(tr.now());
-    auto data = ticket_show_data(ctx, t.for_show, who);
-    data.update({{"ticket_number", t.details.number}, {"ticket_type_title", t.details.ticket_type_title},
-        {"is_used", t.details.is_used()},
-        {"gives", t.for_show.is_live
-                      ? describe_admission(tr, t.details.has_entrance, t.details.recording_days)
+    const bool is_over = view.for_show.is_over(tr.now());
+    auto data = ticket_show_data(ctx, view.for_show, who);
+    data.update({{"ticket_number", view.details.number},
+        {"ticket_type_title", view.details.ticket_type_title}, {"is_used", view.details.is_used()},
+        {"gives", view.for_show.is_live
+                      ? describe_admission(tr, view.details.has_entrance, view.details.recording_days)
                       : ""},
-        {"watch_path", t.details.may_watch ? t.for_show.live_path() : ""},
-        {"is_over", is_over && !t.for_show.is_cancelled()}, {"is_own", t.details.holder_id == who.user_id},
+        {"watch_path", view.details.may_watch ? view.for_show.live_path() : ""},
+        {"is_over", is_over && !view.for_show.is_cancelled()},
+        {"is_own", view.details.holder_id == who.user_id},
         {"as_of", tr.with_full_dates().format_event_time(tr.now())}});
-    if (!is_over && !t.for_show.is_cancelled()) {
-        data["admits"] = {{"first_code", t.code},
-            {"google", site::google_calendar_url(calendar_event_of(ctx, t.for_show, tr))}};
-        if (t.details.has_entrance)
-            data["qr"] = ticket_qr_data(ctx, t.code);
+    if (!is_over && !view.for_show.is_cancelled()) {
+        data["admits"] = {{"first_code", view.code},
+            {"google", site::google_calendar_url(calendar_event_of(ctx, view.for_show, tr))}};
+        if (view.details.has_entrance)
+            data["qr"] = ticket_qr_data(ctx, view.code);
     }
     auto part = ctx.pages.render_content("ticket", data, tr.seen_by);
     part.is_unlisted = true;
@@ -106,32 +107,34 @@ async::task<http::response> redirect_to_canonical_url(const context&, http::requ
 }
 
 // The PDF uses the show's time zone. The QR code is in the upper half, so that no fold crosses it.
-std::string render_ticket_pdf(const context& ctx, const public_ticket_view& t, const std::string& language)
+std::string render_ticket_pdf(const context& ctx, const public_ticket_view& view, const std::string& language)
 {
     constexpr double left = 48, width = 270, side = 220;
     constexpr pdf::colour ink = 0x1a2230, soft = 0x4f5b6e;
-    const texts::localizer tr(ctx.pages.translations(), {language, t.for_show.time_zone});
+    const texts::localizer tr(ctx.pages.translations(), {language, view.for_show.time_zone});
     const auto number =
-        tr.text(say("Ticket {ticket_number}"), {{"ticket_number", std::to_string(t.details.number)}});
-    pdf::page page(
-        pdf::a4_short, pdf::a4_long, t.for_show.title + " · " + number, language, t.for_show.updated_at);
-    page.draw_text({left, 48, width, 20}, t.school, {"DejaVu Sans 12px", soft});
+        tr.text(say("Ticket {ticket_number}"), {{"ticket_number", std::to_string(view.details.number)}});
+    pdf::page page(pdf::a4_short, pdf::a4_long, view.for_show.title + " · " + number, language,
+        view.for_show.updated_at);
+    page.draw_text({left, 48, width, 20}, view.school, {"DejaVu Sans 12px", soft});
     double y = 76;
-    y += page.draw_text({left, y, width, 96}, t.for_show.title, {"DejaVu Sans Bold 24px", ink}) + 14;
+    y += page.draw_text({left, y, width, 96}, view.for_show.title, {"DejaVu Sans Bold 24px", ink}) + 14;
     y += page.draw_text({left, y, width, 40},
-             tr.with_full_dates().format_event_time(t.for_show.starts_at, t.for_show.zone()),
+             tr.with_full_dates().format_event_time(view.for_show.starts_at, view.for_show.zone()),
              {"DejaVu Sans Bold 14px", ink}) +
          6;
     y += page.draw_text({left, y, width, 56},
-             t.details.has_entrance ? t.for_show.venue : tr.text(say("Online")), {"DejaVu Sans 14px", ink}) +
+             view.details.has_entrance ? view.for_show.venue : tr.text(say("Online")),
+             {"DejaVu Sans 14px", ink}) +
          14;
-    page.draw_text({left, y, width, 40}, t.details.ticket_type_title, {"DejaVu Sans 14px", ink});
-    const auto qr = images::make_qr_code(ticket_code_url(ctx.site_url, t.code));
+    page.draw_text({left, y, width, 40}, view.details.ticket_type_title, {"DejaVu Sans 14px", ink});
+    const auto qr = images::make_qr_code(ticket_code_url(ctx.site_url, view.code));
     page.draw_bit_matrix({340, 40, side, side}, qr.is_black, qr.side);
     page.draw_text({340, 44 + side, side, 20}, number, {"DejaVu Sans Bold 14px", ink, 1, true});
-    if (!t.organizer.empty())
+    if (!view.organizer.empty())
         page.draw_text({left, 386, pdf::a4_short - 2 * left, 40},
-            tr.text(say("Organizer: {organizer}"), {{"organizer", t.organizer}}), {"DejaVu Sans 12px", ink});
+            tr.text(say("Organizer: {organizer}"), {{"organizer", view.organizer}}),
+            {"DejaVu Sans 12px", ink});
     page.draw_line({{left, 352}, {pdf::a4_short - left, 352}}, soft, 0.5);
     page.draw_text({left, 362, pdf::a4_short - 2 * left, 24},
         tr.text(say("This code admits one person, once. Share it only with the attendee.")),
@@ -139,10 +142,11 @@ std::string render_ticket_pdf(const context& ctx, const public_ticket_view& t, c
     return page.finish();
 }
 
-http::response as_ticket_download(http::response file, const public_ticket_view& t, const std::string& ending)
+http::response as_ticket_download(
+    http::response file, const public_ticket_view& view, const std::string& ending)
 {
     file.headers.set("Content-Disposition",
-        "attachment; filename=\"ticket-" + std::to_string(t.details.number) + ending + "\"");
+        "attachment; filename=\"ticket-" + std::to_string(view.details.number) + ending + "\"");
     file.headers.set("X-Robots-Tag", "noindex");
     return file;
 }
@@ -150,33 +154,35 @@ http::response as_ticket_download(http::response file, const public_ticket_view&
 async::task<http::response> download_ticket_pdf(
     const context& ctx, http::request& request, const visitor& who)
 {
-    auto t = co_await load_ticket_by_code(ctx, request, who);
-    if (t.error_response)
-        co_return std::move(*t.error_response);
-    if (t.for_show.is_cancelled())
-        co_return http::response::redirect("/T/" + t.code);
-    const auto draw = [&ctx, t, language = who.language] { return render_ticket_pdf(ctx, t, language); };
+    auto view = co_await load_ticket_by_code(ctx, request, who);
+    if (view.error_response)
+        co_return std::move(*view.error_response);
+    if (view.for_show.is_cancelled())
+        co_return http::response::redirect("/T/" + view.code);
+    const auto draw = [&ctx, view, language = who.language] {
+        return render_ticket_pdf(ctx, view, language);
+    };
     auto file = co_await ctx.pdf_threads->run(draw);
-    co_return as_ticket_download(http::response::text(200, std::move(file), "application/pdf"), t, ".pdf");
+    co_return as_ticket_download(http::response::text(200, std::move(file), "application/pdf"), view, ".pdf");
 }
 
 async::task<http::response> download_ticket_ics(
     const context& ctx, http::request& request, const visitor& who)
 {
-    auto t = co_await load_ticket_by_code(ctx, request, who);
-    if (t.error_response)
-        co_return std::move(*t.error_response);
+    auto view = co_await load_ticket_by_code(ctx, request, who);
+    if (view.error_response)
+        co_return std::move(*view.error_response);
     const site::page_translator tr(ctx.pages, who);
-    const std::vector events{calendar_event_of(ctx, t.for_show, tr)};
-    co_return as_ticket_download(site::icalendar_response("", events, tr.now()), t, ".ics");
+    const std::vector events{calendar_event_of(ctx, view.for_show, tr)};
+    co_return as_ticket_download(site::icalendar_response("", events, tr.now()), view, ".ics");
 }
 
 } // namespace
 
 std::function<std::string()> ticket_pdf_renderer(
-    const context& ctx, db::transaction& tx, const ticket& t, const std::string& language)
+    const context& ctx, db::transaction& tx, const ticket& ticket, const std::string& language)
 {
-    return [&ctx, view = load_ticket_view(ctx, tx, t), language] {
+    return [&ctx, view = load_ticket_view(ctx, tx, ticket), language] {
         return render_ticket_pdf(ctx, view, language);
     };
 }

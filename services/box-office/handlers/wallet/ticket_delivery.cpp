@@ -21,29 +21,29 @@ struct delivery_draft
 
 delivery_draft draft_delivery(const context& ctx, db::transaction& tx, const std::string& deduplication_key)
 {
-    const auto d = find_delivery(tx, deduplication_key);
-    if (!d)
+    const auto delivery = find_delivery(tx, deduplication_key);
+    if (!delivery)
         return {};
-    const texts::localizer tr(ctx.pages.translations(), d->locale);
-    const auto s = find_show(tx, d->tickets.front().show_id).value();
-    delivery_draft out{delivery_notification(*d, s, tr)};
-    if (d->needs_claim_link()) {
-        out.claimed_ticket_id = d->tickets.front().ticket_id;
+    const texts::localizer tr(ctx.pages.translations(), delivery->locale);
+    const auto show = find_show(tx, delivery->tickets.front().show_id).value();
+    delivery_draft out{delivery_notification(*delivery, show, tr)};
+    if (delivery->needs_claim_link()) {
+        out.claimed_ticket_id = delivery->tickets.front().ticket_id;
         out.claim_secret = generate_link_secret();
         out.notification->set_link(transfer_link_path(out.claim_secret), texts::say("Accept ticket"));
     }
-    auto held = d->tickets;
-    std::erase_if(held, [&](const ticket& t) { return !d->admits_recipient(t); });
+    auto held = delivery->tickets;
+    std::erase_if(held, [&](const ticket& ticket) { return !delivery->admits_recipient(ticket); });
     out.notification->qr_codes = ticket_qr_codes(tx, ctx.keys, held);
-    if (!d->has_email || held.empty())
+    if (!delivery->has_email || held.empty())
         return out;
-    out.files["event.ics"] = [event = calendar_event_of(ctx, s, tr)] {
+    out.files["event.ics"] = [event = calendar_event_of(ctx, show, tr)] {
         return site::icalendar_response("", {event}, base::now()).body;
     };
-    for (const auto& t : held)
-        if (t.has_entrance && out.files.size() < events::max_attachments)
-            out.files["ticket-" + std::to_string(t.number) + ".pdf"] =
-                ticket_pdf_renderer(ctx, tx, t, d->locale.language);
+    for (const auto& ticket : held)
+        if (ticket.has_entrance && out.files.size() < events::max_attachments)
+            out.files["ticket-" + std::to_string(ticket.number) + ".pdf"] =
+                ticket_pdf_renderer(ctx, tx, ticket, delivery->locale.language);
     return out;
 }
 

@@ -24,18 +24,18 @@ std::vector<site::inner_route> calendar_feed_routes(const context& ctx);
 http::response redirect_to_sign_in_setup(const std::string& next);
 
 // The data of ticket_event_details.part.html. The date is never "today", because the page is kept for days offline.
-nlohmann::json ticket_show_data(const context& ctx, const show& s, const visitor& who);
+nlohmann::json ticket_show_data(const context& ctx, const show& show, const visitor& who);
 // The data of ticket_qr.part.html.
 nlohmann::json ticket_qr_data(const context& ctx, const std::string& code);
 
 // Loads what the ticket's PDF shows. Call the result on `ctx.pdf_threads`.
 std::function<std::string()> ticket_pdf_renderer(
-    const context& ctx, db::transaction& tx, const ticket& t, const std::string& language);
+    const context& ctx, db::transaction& tx, const ticket& ticket, const std::string& language);
 
 // The step of the loop that empties storage/tickets/deliveries.hpp.
 async::task<std::chrono::microseconds> deliver_next_tickets(const context& ctx);
 
 // Calendars are stored on third-party servers, so the event has neither a code nor the link of an online show.
-site::calendar_event calendar_event_of(const context& ctx, const show& s, const texts::localizer& tr);
+site::calendar_event calendar_event_of(const context& ctx, const show& show, const texts::localizer& tr);
 
 } // namespace coursegate::box_office

@@ -67,9 +67,9 @@ constexpr db::statement select_invalid_entries{"entrances.select_invalid_entries
     left join lateral (select e.first_at, e.first_entrance) f on w.reason = 'duplicate'
     where e.show_id = $1 order by e.scanned_at, e.scan_id)"};
 
-std::string entrance_audit_target(const show& s, const base::uuid& entrance_id)
+std::string entrance_audit_target(const show& show, const base::uuid& entrance_id)
 {
-    return "course/" + std::to_string(s.course_id) + "/entrance/" + base::to_string(entrance_id);
+    return "course/" + std::to_string(show.course_id) + "/entrance/" + base::to_string(entrance_id);
 }
 
 } // namespace
@@ -85,28 +85,28 @@ std::vector<entrance> list_entrances(db::transaction& tx, const base::uuid& show
     return db::read_all<entrance>(tx.exec(select_entrances_of_show, show_id));
 }
 
-entrance add_entrance(db::transaction& tx, const base::keyring& keys, const site::actor& by, const show& s,
+entrance add_entrance(db::transaction& tx, const base::keyring& keys, const site::actor& by, const show& show,
     std::string_view title, bool shows_attendee_names)
 {
-    const auto name = validate_new_entrance(title, list_entrances(tx, s.show_id));
+    const auto name = validate_new_entrance(title, list_entrances(tx, show.show_id));
     const auto entrance_id = base::new_uuid();
     const auto secret = derive_scanner_secret(keys, entrance_id);
-    tx.exec(insert_entrance, entrance_id, s.show_id, name, db::bytea_param(link_lookup_key(secret)),
+    tx.exec(insert_entrance, entrance_id, show.show_id, name, db::bytea_param(link_lookup_key(secret)),
         shows_attendee_names);
-    site::write_audit(tx, "box-office", by, "entrance.create", entrance_audit_target(s, entrance_id), nullptr,
-        {{"event", s.title}, {"title", name}, {"shows_attendee_names", shows_attendee_names}});
+    site::write_audit(tx, "box-office", by, "entrance.create", entrance_audit_target(show, entrance_id),
+        nullptr, {{"event", show.title}, {"title", name}, {"shows_attendee_names", shows_attendee_names}});
     return find_entrance(tx, secret).value();
 }
 
 void revoke_scanner_link(
-    db::transaction& tx, const site::actor& by, const show& s, const base::uuid& entrance_id)
+    db::transaction& tx, const site::actor& by, const show& show, const base::uuid& entrance_id)
 {
-    const auto all = list_entrances(tx, s.show_id);
+    const auto all = list_entrances(tx, show.show_id);
     if (std::ranges::none_of(all, [&](const entrance& o) { return o.entrance_id == entrance_id; }))
         throw site::not_found("Entrance not found for this event.", "entrance_id");
     if (const auto title = db::get_first<std::string>(tx.exec(update_entrance_ended, entrance_id), "title"))
-        site::write_audit(tx, "box-office", by, "entrance.revoke", entrance_audit_target(s, entrance_id),
-            {{"event", s.title}, {"title", *title}}, nullptr);
+        site::write_audit(tx, "box-office", by, "entrance.revoke", entrance_audit_target(show, entrance_id),
+            {{"event", show.title}, {"title", *title}}, nullptr);
 }
 
 void record_link_viewer(db::transaction& tx, const base::uuid& entrance_id, const base::uuid& user_id)

@@ -27,11 +27,11 @@ std::vector<entrance> list_entrances(db::transaction& tx, const base::uuid& show
 
 // The caller of these two has the show from lock_editable_show(). Both write the audit log. Throws request_error: a
 // bad title, the title of another entrance that is not revoked, or more than max_entrances.
-entrance add_entrance(db::transaction& tx, const base::keyring& keys, const site::actor& by, const show& s,
+entrance add_entrance(db::transaction& tx, const base::keyring& keys, const site::actor& by, const show& show,
     std::string_view title, bool shows_attendee_names);
 // Idempotent. Throws request_error (not_found).
 void revoke_scanner_link(
-    db::transaction& tx, const site::actor& by, const show& s, const base::uuid& entrance_id);
+    db::transaction& tx, const site::actor& by, const show& show, const base::uuid& entrance_id);
 
 // Call it wherever the link is shown. The link ends when one of its viewers loses `sales` or signs out everywhere, and
 // shows no names while one of them may not see names. A nil `user_id`, the operator's token, is not recorded.

@@ -27,41 +27,41 @@ constexpr db::statement undo_entries_of_today{"manual.undo_entries_of_today", R"
     update tickets.scans set is_admitted = false, rejection_reason = 'undone'
     where scan_id in (select scan_id from tickets.entries where show_id = $1 and ticket_id = $2 and is_today))"};
 
-ticket lock_ticket_for_check_in(db::transaction& tx, const show& s, const base::uuid& ticket_id)
+ticket lock_ticket_for_check_in(db::transaction& tx, const show& show, const base::uuid& ticket_id)
 {
-    if (tx.exec(lock_listed_ticket, ticket_id, s.show_id).empty())
+    if (tx.exec(lock_listed_ticket, ticket_id, show.show_id).empty())
         throw site::not_found("Ticket not found.", "ticket_id");
-    if (!is_check_in_open(tx, s))
+    if (!is_check_in_open(tx, show))
         throw check_in_closed_error();
     return find_ticket(tx, ticket_id).value();
 }
 
 } // namespace
 
-bool is_check_in_open(db::transaction& tx, const show& s)
+bool is_check_in_open(db::transaction& tx, const show& show)
 {
-    return !s.is_online && s.state == show_state::announced &&
-           !tx.exec(select_open_check_in, s.show_id).empty();
+    return !show.is_online && show.state == show_state::announced &&
+           !tx.exec(select_open_check_in, show.show_id).empty();
 }
 
-void check_in_ticket(db::transaction& tx, const site::actor& by, const show& s, const base::uuid& ticket_id,
-    const std::string& entrance_title)
+void check_in_ticket(db::transaction& tx, const site::actor& by, const show& show,
+    const base::uuid& ticket_id, const std::string& entrance_title)
 {
-    const auto t = lock_ticket_for_check_in(tx, s, ticket_id);
-    require_admission_to_venue(t);
-    if (!tx.exec(select_entry_of_today, s.show_id, ticket_id).empty())
+    const auto ticket = lock_ticket_for_check_in(tx, show, ticket_id);
+    require_admission_to_venue(ticket);
+    if (!tx.exec(select_entry_of_today, show.show_id, ticket_id).empty())
         return;
-    tx.exec(insert_list_entrance, s.show_id, entrance_title);
-    if (!db::get_first<bool>(tx.exec(insert_manual_scan, s.show_id, t.number), "is_new_entry")
+    tx.exec(insert_list_entrance, show.show_id, entrance_title);
+    if (!db::get_first<bool>(tx.exec(insert_manual_scan, show.show_id, ticket.number), "is_new_entry")
             .value_or(false))
         throw too_many_check_ins_error();
-    audit_ticket(tx, by, "ticket.check_in", t);
+    audit_ticket(tx, by, "ticket.check_in", ticket);
 }
 
-void undo_check_in(db::transaction& tx, const site::actor& by, const show& s, const base::uuid& ticket_id)
+void undo_check_in(db::transaction& tx, const site::actor& by, const show& show, const base::uuid& ticket_id)
 {
-    const auto t = lock_ticket_for_check_in(tx, s, ticket_id);
-    if (tx.exec(undo_entries_of_today, s.show_id, ticket_id).affected_rows() > 0)
+    const auto t = lock_ticket_for_check_in(tx, show, ticket_id);
+    if (tx.exec(undo_entries_of_today, show.show_id, ticket_id).affected_rows() > 0)
         audit_ticket(tx, by, "ticket.undo_check_in", t);
 }
 

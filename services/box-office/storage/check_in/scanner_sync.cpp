@@ -58,42 +58,43 @@ constexpr db::statement select_matching_tickets{"scans.select_matching_tickets",
     order by t.number limit 10)",
     db::plan_each_call};
 
-void audit_manual_scan(db::transaction& tx, const entrance& d, const char* what, const pqxx::row& scanned)
+void audit_manual_scan(
+    db::transaction& tx, const entrance& entrance, const char* what, const pqxx::row& scanned)
 {
     site::actor by;
-    by.who = "scanner: " + d.title;
+    by.who = "scanner: " + entrance.title;
     audit_ticket(tx, by, what, find_ticket(tx, db::get<base::uuid>(scanned, "ticket_id")).value());
 }
 
-scan_result record_scan(db::transaction& tx, const entrance& d, const scan& one)
+scan_result record_scan(db::transaction& tx, const entrance& entrance, const scan& one)
 {
     if (one.is_undone) {
-        for (const auto& row : tx.exec(undo_manual_scan, d.entrance_id, one.scan_id))
-            audit_manual_scan(tx, d, "ticket.undo_check_in", row);
+        for (const auto& row : tx.exec(undo_manual_scan, entrance.entrance_id, one.scan_id))
+            audit_manual_scan(tx, entrance, "ticket.undo_check_in", row);
         return {one.scan_id, "undone"};
     }
     const auto code = parse_ticket_code(one.code);
-    const auto rows = tx.exec(insert_scan, d.entrance_id, one.scan_id,
+    const auto rows = tx.exec(insert_scan, entrance.entrance_id, one.scan_id,
         one.number ? *one.number : std::int64_t{code->ticket},
         one.number ? std::nullopt : std::optional<int>(code->issue), one.is_admitted, one.scanned_at,
-        d.shows_attendee_names);
+        entrance.shows_attendee_names);
     if (rows.empty())
         return {one.scan_id, "unknown"};
     if (one.number && db::get<bool>(rows[0], "is_new_entry"))
-        audit_manual_scan(tx, d, "ticket.check_in", rows[0]);
+        audit_manual_scan(tx, entrance, "ticket.check_in", rows[0]);
     return db::read<scan_result>(rows[0]);
 }
 
 } // namespace
 
 std::vector<ticket_match> search_tickets_at_door(
-    db::transaction& tx, const entrance& d, const std::string& text)
+    db::transaction& tx, const entrance& entrance, const std::string& text)
 {
     return db::read_all<ticket_match>(
-        tx.exec(select_matching_tickets, d.show_id, text, d.shows_attendee_names));
+        tx.exec(select_matching_tickets, entrance.show_id, text, entrance.shows_attendee_names));
 }
 
-std::string offline_ticket_list_json(db::transaction& tx, const entrance& d)
+std::string offline_ticket_list_json(db::transaction& tx, const entrance& entrance)
 {
     std::vector<std::int64_t> numbers;
     std::vector<std::string> keys;
@@ -101,15 +102,17 @@ std::string offline_ticket_list_json(db::transaction& tx, const entrance& d)
         numbers.push_back(k.number);
         keys.push_back(base::to_base64(k.key));
     }
-    return db::get<std::string>(
-        tx.exec(select_offline_ticket_list, d.entrance_id, numbers, keys, d.shows_attendee_names)[0], "list");
+    return db::get<std::string>(tx.exec(select_offline_ticket_list, entrance.entrance_id, numbers, keys,
+                                    entrance.shows_attendee_names)[0],
+        "list");
 }
 
-std::vector<scan_result> record_scans(db::transaction& tx, const entrance& d, const std::vector<scan>& scans)
+std::vector<scan_result> record_scans(
+    db::transaction& tx, const entrance& entrance, const std::vector<scan>& scans)
 {
     const auto keys = list_public_keys(tx);
-    const int show_number = find_show(tx, d.show_id).value().number;
-    const auto ticket_types = list_ticket_types(tx, d.show_id);
+    const int show_number = find_show(tx, entrance.show_id).value().number;
+    const auto ticket_types = list_ticket_types(tx, entrance.show_id);
     std::vector<scan_result> out;
     std::vector<std::int64_t> numbers;
     for (const auto& one : scans) {
@@ -118,10 +121,10 @@ std::vector<scan_result> record_scans(db::transaction& tx, const entrance& d, co
         if (out.back().verdict.empty())
             numbers.push_back(one.number ? *one.number : parse_ticket_code(one.code).value().ticket);
     }
-    tx.exec(lock_scanned_tickets, d.show_id, numbers);
+    tx.exec(lock_scanned_tickets, entrance.show_id, numbers);
     for (std::size_t i = 0; i < scans.size(); ++i)
         if (out[i].verdict.empty())
-            out[i] = record_scan(tx, d, scans[i]);
+            out[i] = record_scan(tx, entrance, scans[i]);
     return out;
 }
 

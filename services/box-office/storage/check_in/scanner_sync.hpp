@@ -12,7 +12,7 @@ namespace coursegate::box_office {
 inline constexpr std::size_t max_scans_per_batch = 200; // they fit into a body of 64 KB
 
 // All that a device needs to validate codes offline, as JSON; README.md has its shape.
-std::string offline_ticket_list_json(db::transaction& tx, const entrance& d);
+std::string offline_ticket_list_json(db::transaction& tx, const entrance& entrance);
 
 struct ticket_match
 {
@@ -24,7 +24,7 @@ BOOST_DESCRIBE_STRUCT(ticket_match, (), (number, name, kind))
 
 // Up to ten tickets with this number or name, for a scanner without JavaScript. It reveals no more than the list does.
 std::vector<ticket_match> search_tickets_at_door(
-    db::transaction& tx, const entrance& d, const std::string& text);
+    db::transaction& tx, const entrance& entrance, const std::string& text);
 
 struct scan
 {
@@ -51,6 +51,7 @@ BOOST_DESCRIBE_STRUCT(scan_result, (), (scan_id, verdict, name, kind, first_at, 
 // Verifies the codes, stores each scan id once, and returns a verdict for each scan, in order. The tickets are locked,
 // so of two entrances that scan a ticket at the same moment one gets `duplicate`. A crash before COMMIT stores nothing.
 // After COMMIT the device may miss the response; it sends the same ids again, and gets the same verdicts.
-std::vector<scan_result> record_scans(db::transaction& tx, const entrance& d, const std::vector<scan>& scans);
+std::vector<scan_result> record_scans(
+    db::transaction& tx, const entrance& entrance, const std::vector<scan>& scans);
 
 } // namespace coursegate::box_office

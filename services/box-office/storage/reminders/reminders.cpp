@@ -73,29 +73,30 @@ constexpr db::statement copy_reminders{"tickets.copy_reminders", R"(
 constexpr db::statement delete_reminders_of{
     "tickets.delete_reminders_of", "delete from tickets.reminders where user_id = $1"};
 
-void send_reminder(db::transaction& tx, const base::keyring& keys, const show& s, const std::string& step,
+void send_reminder(db::transaction& tx, const base::keyring& keys, const show& show, const std::string& step,
     const reminder_recipient& who)
 {
-    auto n = reminder_notification(s, step, who, base::now());
-    if (n.urgent) {
+    auto notification = reminder_notification(show, step, who, base::now());
+    if (notification.urgent) {
         auto held = list_user_tickets(tx, who.user_id);
-        std::erase_if(
-            held, [&](const ticket& t) { return t.show_id != s.show_id || t.holder_id != who.user_id; });
-        n.qr_codes = ticket_qr_codes(tx, keys, held);
+        std::erase_if(held, [&](const ticket& ticket) {
+            return ticket.show_id != show.show_id || ticket.holder_id != who.user_id;
+        });
+        notification.qr_codes = ticket_qr_codes(tx, keys, held);
     }
-    outbox::add(tx, "box-office", n);
+    outbox::add(tx, "box-office", notification);
 }
 
 // True: more may be due.
 bool send_reminder_batch(db::transaction& tx, const base::keyring& keys, const pending_reminder& open)
 {
-    const auto s = db::read_first<show>(tx.exec(lock_show_for_share, open.show_id));
-    if (!s)
+    const auto locked_show = db::read_first<show>(tx.exec(lock_show_for_share, open.show_id));
+    if (!locked_show)
         return false;
     const auto people = db::read_all<reminder_recipient>(
         tx.exec(insert_due_reminders, open.show_id, open.step, reminder_batch_size));
     for (const auto& who : people)
-        send_reminder(tx, keys, *s, open.step, who);
+        send_reminder(tx, keys, *locked_show, open.step, who);
     return !people.empty();
 }
 

@@ -43,36 +43,36 @@ constexpr db::statement count_show_tickets{"tickets.count_show_tickets", R"(
 
 } // namespace
 
-show_analytics load_show_analytics(db::transaction& tx, const show& s)
+show_analytics load_show_analytics(db::transaction& tx, const show& show)
 {
     show_analytics out;
     int taken = 0; // of the show's seats
     bool is_limited = true;
-    for (const auto& row : tx.exec(select_ticket_type_sales, s.show_id)) {
-        const auto& k = out.ticket_types.emplace_back(db::read<ticket_type_sales>(row));
-        out.sold += k.sold;
-        out.held += k.held;
-        out.waiting += k.waiting;
+    for (const auto& row : tx.exec(select_ticket_type_sales, show.show_id)) {
+        const auto& sales = out.ticket_types.emplace_back(db::read<ticket_type_sales>(row));
+        out.sold += sales.sold;
+        out.held += sales.held;
+        out.waiting += sales.waiting;
         if (!db::get<bool>(row, "takes_place"))
             continue;
-        taken += k.sold + k.held;
-        is_limited = is_limited && k.free;
-        out.free = is_limited ? std::optional(out.free.value_or(0) + *k.free) : std::nullopt;
+        taken += sales.sold + sales.held;
+        is_limited = is_limited && sales.free;
+        out.free = is_limited ? std::optional(out.free.value_or(0) + *sales.free) : std::nullopt;
     }
-    const auto counts = tx.exec(count_show_tickets, s.show_id);
-    out.season_pass_tickets = s.is_for_course() ? 0 : db::get<int>(counts[0], "season_pass_tickets");
+    const auto counts = tx.exec(count_show_tickets, show.show_id);
+    out.season_pass_tickets = show.is_for_course() ? 0 : db::get<int>(counts[0], "season_pass_tickets");
     out.came = db::get<int>(counts[0], "checked_in");
-    if (out.free && s.capacity) // the ticket types and the pass share the show's seats
-        out.free = std::clamp(*s.capacity - taken - out.season_pass_tickets, 0, *out.free);
-    for (const auto& r : tx.exec(select_revenue, s.show_id, s.time_zone)) {
-        const auto list = db::get<std::string>(r, "list");
+    if (out.free && show.capacity) // the ticket types and the pass share the show's seats
+        out.free = std::clamp(*show.capacity - taken - out.season_pass_tickets, 0, *out.free);
+    for (const auto& row : tx.exec(select_revenue, show.show_id, show.time_zone)) {
+        const auto list = db::get<std::string>(row, "list");
         (list == "days"         ? out.days
             : list == "sources" ? out.sources
                                 : out.totals)
-            .push_back(db::read<revenue_row>(r));
+            .push_back(db::read<revenue_row>(row));
     }
     out.sources.resize(std::min(out.sources.size(), max_sources_shown));
-    out.orders_without_ticket = static_cast<int>(list_orders_without_ticket(tx, s.show_id).size());
+    out.orders_without_ticket = static_cast<int>(list_orders_without_ticket(tx, show.show_id).size());
     return out;
 }
 

@@ -51,6 +51,6 @@ struct show_analytics
     std::vector<revenue_row> days{};    // the newest first
     std::vector<revenue_row> sources{}; // the 50 with the most seats
 };
-show_analytics load_show_analytics(db::transaction& tx, const show& s);
+show_analytics load_show_analytics(db::transaction& tx, const show& show);
 
 } // namespace coursegate::box_office

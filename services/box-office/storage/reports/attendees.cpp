@@ -93,15 +93,16 @@ std::vector<participant> list_participants(
 }
 
 std::vector<attendee_row> list_attendees(
-    db::transaction& tx, const site::visitor& who, const base::uuid& show_id, const attendee_filter& s)
+    db::transaction& tx, const site::visitor& who, const base::uuid& show_id, const attendee_filter& filter)
 {
     const auto search = [&](const char* tolerance) {
-        return read_with_display_emails<attendee_row>(tx.exec(select_attendees, show_id, s.text,
-            s.only_absent, s.after, s.limit, s.offset, s.people, tolerance, base::uuid(),
-            site::rights_of(who, site::right::students).viewable_courses(), who.name()));
+        return read_with_display_emails<attendee_row>(tx.exec(select_attendees, show_id, filter.text,
+            filter.only_absent, filter.after, filter.limit, filter.offset, filter.people, tolerance,
+            base::uuid(), site::rights_of(who, site::right::students).viewable_courses(), who.name()));
     };
     auto out = search("part");
-    return out.empty() && !s.text.empty() && s.after == 0 && s.offset == 0 ? search("typo") : out;
+    return out.empty() && !filter.text.empty() && filter.after == 0 && filter.offset == 0 ? search("typo")
+                                                                                          : out;
 }
 
 attendance load_attendance(db::transaction& tx, const base::uuid& show_id)

@@ -64,7 +64,7 @@ struct attendee_filter
 };
 // Tickets come first, by number. If the text matches nobody, a typo is tolerated.
 std::vector<attendee_row> list_attendees(
-    db::transaction& tx, const site::visitor& who, const base::uuid& show_id, const attendee_filter& s);
+    db::transaction& tx, const site::visitor& who, const base::uuid& show_id, const attendee_filter& filter);
 
 // Counts of valid tickets.
 struct attendance

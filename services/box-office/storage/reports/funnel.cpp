@@ -88,18 +88,18 @@ funnel_figures load_funnel_figures(
 
 } // namespace
 
-event_funnel load_event_funnel(db::transaction& tx, const show& s, const site::staff_rights& may_sell)
+event_funnel load_event_funnel(db::transaction& tx, const show& show, const site::staff_rights& may_sell)
 {
-    auto courses = db::column<std::int64_t>(tx.exec(select_seller_courses, s.course_id), "course_id");
+    auto courses = db::column<std::int64_t>(tx.exec(select_seller_courses, show.course_id), "course_id");
     event_funnel out;
     const auto hidden = std::erase_if(courses, [&](std::int64_t id) { return !may_sell.can_view(id); });
     out.has_purchases = hidden == 0 && !courses.empty();
-    courses.push_back(s.course_id); // it may have no seller
-    out.current = load_funnel_figures(tx, s.show_id, s.title, out.has_purchases);
-    for (const auto& row : tx.exec(select_previous_show, s.course_id, s.starts_at))
+    courses.push_back(show.course_id); // it may have no seller
+    out.current = load_funnel_figures(tx, show.show_id, show.title, out.has_purchases);
+    for (const auto& row : tx.exec(select_previous_show, show.course_id, show.starts_at))
         out.previous = load_funnel_figures(
             tx, db::get<base::uuid>(row, "show_id"), db::get<std::string>(row, "title"), out.has_purchases);
-    for (const auto& row : tx.exec(select_event_sources, s.show_id, courses)) {
+    for (const auto& row : tx.exec(select_event_sources, show.show_id, courses)) {
         auto source = db::read<event_source>(row);
         if (out.sources.empty() || out.sources.back().title != source.title ||
             out.sources.back().path != source.path)

@@ -63,6 +63,6 @@ struct event_funnel
     std::vector<event_source> sources{};      // the 50 with the most seats, and then clicks
 };
 // `may_sell`: the reader's rights where `sales` is needed.
-event_funnel load_event_funnel(db::transaction& tx, const show& s, const site::staff_rights& may_sell);
+event_funnel load_event_funnel(db::transaction& tx, const show& show, const site::staff_rights& may_sell);
 
 } // namespace coursegate::box_office

@@ -68,17 +68,17 @@ std::optional<season_pass> find_season_pass(db::transaction& tx, const base::uui
     return db::read_first<season_pass>(tx.exec(select_seasons, nullptr, season_id));
 }
 
-void validate_new_season(db::transaction& tx, const season_pass& s)
+void validate_new_season(db::transaction& tx, const season_pass& season)
 {
-    site::claim_item_id(tx, s.season_id, "season_id");
-    const auto quota = tx.exec(select_season_quota, s.course_id)[0];
+    site::claim_item_id(tx, season.season_id, "season_id");
+    const auto quota = tx.exec(select_season_quota, season.course_id)[0];
     if (db::get<std::int64_t>(quota, "season_passes") >= max_seasons_per_course)
         throw season_limit_error();
 }
 
-nlohmann::json season_audit_json(const season_pass& s)
+nlohmann::json season_audit_json(const season_pass& season)
 {
-    auto out = site::json_of(s);
+    auto out = site::json_of(season);
     out.erase("holder_count");
     out.erase("missing");
     return out;
@@ -134,9 +134,9 @@ std::vector<season_offer> list_season_offers(
     return db::read_all<season_offer>(tx.exec(select_season_offers, user_id, show_id));
 }
 
-void ensure_pass_ticket_type(db::transaction& tx, const show& s, const std::string& language)
+void ensure_pass_ticket_type(db::transaction& tx, const show& show, const std::string& language)
 {
-    tx.exec(upsert_pass, s.show_id, s.course_id, pass_ticket_type_title(s, language));
+    tx.exec(upsert_pass, show.show_id, show.course_id, pass_ticket_type_title(show, language));
 }
 
 } // namespace coursegate::box_office

@@ -52,6 +52,6 @@ std::vector<season_offer> list_season_offers(
 
 // Gives the show its pass: the free ticket type by which holders of a season pass, or the students of a show for the
 // course, take a seat. Its title is in `language`.
-void ensure_pass_ticket_type(db::transaction& tx, const show& s, const std::string& language);
+void ensure_pass_ticket_type(db::transaction& tx, const show& show, const std::string& language);
 
 } // namespace coursegate::box_office

@@ -50,9 +50,9 @@ std::vector<show> list_course_shows(
     return db::read_all<show>(tx.exec(select_shows_of_courses, courses, limit, skipped));
 }
 
-show_status load_show_status(db::transaction& tx, const show& s)
+show_status load_show_status(db::transaction& tx, const show& show)
 {
-    const auto rows = tx.exec(select_show_status, s.show_id);
+    const auto rows = tx.exec(select_show_status, show.show_id);
     const auto row = rows.at(0);
     show_status out{db::get<std::int64_t>(row, "sold"), db::get<std::int64_t>(row, "held"),
         db::get<std::int64_t>(row, "waiting")};

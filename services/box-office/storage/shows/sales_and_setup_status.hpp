@@ -32,7 +32,7 @@ struct show_status
 };
 BOOST_DESCRIBE_STRUCT(show_status, (), (sold, held, waiting, income, missing))
 
-show_status load_show_status(db::transaction& tx, const show& s);
+show_status load_show_status(db::transaction& tx, const show& show);
 
 // Counts orders that have cost money.
 struct refund_progress

@@ -77,38 +77,39 @@ constexpr db::statement delete_draft_rows{"tickets.delete_draft_rows", R"(
     delete from tickets.shows where show_id = $1)"};
 
 // What the audit log keeps. The link lets people in, so the log only says whether there is one.
-nlohmann::json show_audit_json(const show& s, const std::vector<ticket_type>& ticket_types)
+nlohmann::json show_audit_json(const show& show, const std::vector<ticket_type>& ticket_types)
 {
-    auto out = site::json_of(s);
+    auto out = site::json_of(show);
     for (const auto* name : {"number", "version", "updated_at", "join_url"})
         out.erase(name);
-    out["has_link"] = !s.join_url.empty();
+    out["has_link"] = !show.join_url.empty();
     out["ticket_types"] = site::json_of(ticket_types);
     return out;
 }
 
-std::string show_audit_target(const show& s)
+std::string show_audit_target(const show& show)
 {
-    return "course/" + std::to_string(s.course_id) + "/show/" + base::to_string(s.show_id);
+    return "course/" + std::to_string(show.course_id) + "/show/" + base::to_string(show.show_id);
 }
 
-void validate_new_show(db::transaction& tx, const show& s)
+void validate_new_show(db::transaction& tx, const show& show)
 {
-    const auto quota = tx.exec(select_show_quota, s.course_id);
+    const auto quota = tx.exec(select_show_quota, show.course_id);
     if (!db::get<bool>(quota[0], "has_course"))
         throw site::not_found("Course not found.", "course_id");
-    site::claim_item_id(tx, s.show_id, "show_id");
+    site::claim_item_id(tx, show.show_id, "show_id");
     if (db::get<std::int64_t>(quota[0], "shows") >= max_shows_per_course)
         throw show_limit_error();
 }
 
 // Writes the show's row, and notifies the people affected. `before` of a new show is an empty draft.
-show store_show(db::transaction& tx, const show& before, const show& s)
+show store_show(db::transaction& tx, const show& before, const show& desired)
 {
-    const auto after = db::read<show>(tx.exec(upsert_show, s.show_id, s.course_id, s.title, s.description,
-        s.starts_at, s.ends_at, s.time_zone, s.is_online, s.venue, s.join_url, s.capacity, s.audience,
-        s.state, before.sequence + (requires_notification(before, s) ? 1 : 0), s.poster_id, s.is_live,
-        s.recording_days, s.host)[0]);
+    const auto after = db::read<show>(tx.exec(upsert_show, desired.show_id, desired.course_id, desired.title,
+        desired.description, desired.starts_at, desired.ends_at, desired.time_zone, desired.is_online,
+        desired.venue, desired.join_url, desired.capacity, desired.audience, desired.state,
+        before.sequence + (requires_notification(before, desired) ? 1 : 0), desired.poster_id,
+        desired.is_live, desired.recording_days, desired.host)[0]);
     publish_show_change(tx, before, after);
     return after;
 }
@@ -128,70 +129,70 @@ constexpr db::statement select_sold_before_transfer{"tickets.select_sold_before_
 
 } // namespace
 
-void require_own_sales(db::transaction& tx, const site::visitor& who, const show& s)
+void require_own_sales(db::transaction& tx, const site::visitor& who, const show& show)
 {
-    if (!site::rights_of(who).changes_all && !tx.exec(select_sold_before_transfer, s.show_id).empty())
+    if (!site::rights_of(who).changes_all && !tx.exec(select_sold_before_transfer, show.show_id).empty())
         throw sold_by_former_author_error();
 }
 
 show save_show(db::transaction& tx, const site::visitor& who, const site::actor& by, show_input desired)
 {
-    auto& s = desired.details;
-    site::require_can_edit(site::rights_of(who), s.course_id, "course_id");
-    tx.exec(lock_shows_of_course, s.course_id);
-    const bool is_new = !find_show(tx, s.show_id);
-    const auto before = is_new ? show() : lock_editable_show(tx, who, s.show_id);
+    auto& details = desired.details;
+    site::require_can_edit(site::rights_of(who), details.course_id, "course_id");
+    tx.exec(lock_shows_of_course, details.course_id);
+    const bool is_new = !find_show(tx, details.show_id);
+    const auto before = is_new ? show() : lock_editable_show(tx, who, details.show_id);
     require_own_sales(tx, who, before);
-    normalize_show(s, slices::is_enabled("stage"), base::now());
+    normalize_show(details, slices::is_enabled("stage"), base::now());
     normalize_ticket_types(desired);
     if (is_new)
-        validate_new_show(tx, s);
+        validate_new_show(tx, details);
     const seat_counter taken_seats = [&](const std::optional<base::uuid>& ticket_type_id) {
-        return db::get<std::int64_t>(tx.exec(select_taken_seats, s.show_id, ticket_type_id)[0], "n");
+        return db::get<std::int64_t>(tx.exec(select_taken_seats, details.show_id, ticket_type_id)[0], "n");
     };
-    const auto kinds_before = list_ticket_types(tx, s.show_id);
+    const auto kinds_before = list_ticket_types(tx, details.show_id);
     const auto ticket_types = merge_ticket_types(taken_seats, desired, kinds_before);
-    s.sequence = before.sequence;
-    s.poster_id = apply_poster_change(tx, before, desired.poster);
+    details.sequence = before.sequence;
+    details.poster_id = apply_poster_change(tx, before, desired.poster);
     const auto was = is_new ? nlohmann::json() : show_audit_json(before, kinds_before);
-    if (was == show_audit_json(s, ticket_types) && s.join_url == before.join_url)
+    if (was == show_audit_json(details, ticket_types) && details.join_url == before.join_url)
         return before;
     if (desired.version && *desired.version != before.version)
         throw show_outdated_error();
     if (!is_new)
-        validate_show_update(before, s);
-    if (!before.is_draft() && !site::rights_of(who, site::right::free_access).can_edit(s.course_id))
+        validate_show_update(before, details);
+    if (!before.is_draft() && !site::rights_of(who, site::right::free_access).can_edit(details.course_id))
         reject_giveaway_prices(desired, kinds_before, ticket_types);
-    if (s.is_over(base::now()) && (requires_notification(before, s) || before.is_draft()))
+    if (details.is_over(base::now()) && (requires_notification(before, details) || before.is_draft()))
         throw show_in_past_error();
     reject_sold_ticket_downgrade(taken_seats, before, desired, kinds_before, ticket_types);
 
-    const auto after = store_show(tx, before, s);
+    const auto after = store_show(tx, before, details);
     // This follows the write, because a past show gives its channel again once it is moved to the future.
     if (!before.is_draft()) {
-        const bool has_channel = !tx.exec(select_included_channel, s.show_id).empty();
+        const bool has_channel = !tx.exec(select_included_channel, details.show_id).empty();
         if (const auto field =
-                field_extending_free_admission(before, s, kinds_before, ticket_types, has_channel))
-            site::require_free_access(who, s.course_id, *field);
+                field_extending_free_admission(before, details, kinds_before, ticket_types, has_channel))
+            site::require_free_access(who, details.course_id, *field);
     }
     if (after.starts_at > before.starts_at)
-        tx.exec(delete_scans_before_opening, s.show_id);
+        tx.exec(delete_scans_before_opening, details.show_id);
     for (const auto& k : ticket_types)
-        tx.exec(upsert_ticket_type, k.ticket_type_id, s.show_id, s.course_id, k.number, k.title, k.currency,
-            k.amount, k.capacity, k.is_enabled, k.admits_to, k.recording_days);
+        tx.exec(upsert_ticket_type, k.ticket_type_id, details.show_id, details.course_id, k.number, k.title,
+            k.currency, k.amount, k.capacity, k.is_enabled, k.admits_to, k.recording_days);
     // The ticket types say which tickets take the show's seats, so this check comes after them.
     validate_capacity(taken_seats, std::nullopt,
-        s.is_online == before.is_online ? before.capacity : std::nullopt, s.capacity, "capacity");
+        details.is_online == before.is_online ? before.capacity : std::nullopt, details.capacity, "capacity");
     if (before.is_draft()) {
         ensure_pass_ticket_type(tx, after, who.language);
-        tx.exec(delete_unsold_ticket_types, s.show_id); // billing has never seen these ticket types
+        tx.exec(delete_unsold_ticket_types, details.show_id); // billing has never seen these ticket types
     }
-    if (!s.poster_id)
-        tx.exec(delete_poster, s.show_id);
-    else if (s.poster_id != before.poster_id)
-        tx.exec(upsert_poster, s.show_id, db::bytea_param(*desired.poster));
-    site::write_audit(tx, "box-office", by, is_new ? "show.create" : "show.change", show_audit_target(s), was,
-        show_audit_json(after, ticket_types));
+    if (!details.poster_id)
+        tx.exec(delete_poster, details.show_id);
+    else if (details.poster_id != before.poster_id)
+        tx.exec(upsert_poster, details.show_id, db::bytea_param(*desired.poster));
+    site::write_audit(tx, "box-office", by, is_new ? "show.create" : "show.change",
+        show_audit_target(details), was, show_audit_json(after, ticket_types));
     return after;
 }
 
@@ -205,11 +206,11 @@ show publish_show(
         throw show_in_past_error();
     // stage may have been disabled since the draft was saved.
     require_stage_if_live(before, slices::is_enabled("stage"));
-    auto s = before;
-    s.state = show_state::announced;
-    site::write_audit(tx, "box-office", by, "show.change", show_audit_target(s),
-        {{"state", base::name_of(before.state)}}, {{"state", base::name_of(s.state)}});
-    return store_show(tx, before, s);
+    auto published = before;
+    published.state = show_state::announced;
+    site::write_audit(tx, "box-office", by, "show.change", show_audit_target(published),
+        {{"state", base::name_of(before.state)}}, {{"state", base::name_of(published.state)}});
+    return store_show(tx, before, published);
 }
 
 show cancel_show(
@@ -221,35 +222,36 @@ show cancel_show(
         return before;
     if (before.is_draft())
         throw draft_not_cancellable_error();
-    auto s = before;
-    s.state = show_state::cancelled;
-    site::write_audit(tx, "box-office", by, "show.cancel", show_audit_target(s),
-        {{"state", base::name_of(before.state)}}, {{"state", base::name_of(s.state)}, {"title", s.title}});
-    return store_show(tx, before, s);
+    auto cancelled = before;
+    cancelled.state = show_state::cancelled;
+    site::write_audit(tx, "box-office", by, "show.cancel", show_audit_target(cancelled),
+        {{"state", base::name_of(before.state)}},
+        {{"state", base::name_of(cancelled.state)}, {"title", cancelled.title}});
+    return store_show(tx, before, cancelled);
 }
 
-bool may_refund(const site::visitor& who, const show& s)
+bool may_refund(const site::visitor& who, const show& show)
 {
-    return site::rights_of(who, site::right::sales).can_edit(s.course_id) &&
-           site::rights_of(who, site::right::refunds).can_edit(s.course_id);
+    return site::rights_of(who, site::right::sales).can_edit(show.course_id) &&
+           site::rights_of(who, site::right::refunds).can_edit(show.course_id);
 }
 
-void refund_show(db::transaction& tx, const site::visitor& who, const site::actor& by, const show& s)
+void refund_show(db::transaction& tx, const site::visitor& who, const site::actor& by, const show& show)
 {
-    if (!may_refund(who, s))
+    if (!may_refund(who, show))
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "The sales and refunds permissions are required.");
-    return_all_tickets(tx, by, s.show_id);
+    return_all_tickets(tx, by, show.show_id);
 }
 
 void delete_draft(
     db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& show_id)
 {
-    const auto s = lock_editable_show(tx, who, show_id);
-    if (!s.is_draft())
+    const auto show = lock_editable_show(tx, who, show_id);
+    if (!show.is_draft())
         throw published_show_not_deletable_error();
-    site::write_audit(tx, "box-office", by, "show.delete", show_audit_target(s),
-        show_audit_json(s, list_ticket_types(tx, show_id)), nullptr);
+    site::write_audit(tx, "box-office", by, "show.delete", show_audit_target(show),
+        show_audit_json(show, list_ticket_types(tx, show_id)), nullptr);
     tx.exec(delete_draft_rows, show_id);
 }
 

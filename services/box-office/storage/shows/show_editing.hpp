@@ -22,15 +22,15 @@ show cancel_show(
     db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& show_id);
 
 // Whether the visitor has the refunds permission in the show's course.
-bool may_refund(const site::visitor& who, const show& s);
+bool may_refund(const site::visitor& who, const show& show);
 // Has billing refund all tickets of the show that cancel_show() has returned.
-void refund_show(db::transaction& tx, const site::visitor& who, const site::actor& by, const show& s);
+void refund_show(db::transaction& tx, const site::visitor& who, const site::actor& by, const show& show);
 
 void delete_draft(
     db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& show_id);
 
 // Throws `request_error` if a former author has sold the show's tickets, unless `who` is an admin. Moving or cancelling
 // a show needs this check as a refund does, because it lets the holders return their tickets.
-void require_own_sales(db::transaction& tx, const site::visitor& who, const show& s);
+void require_own_sales(db::transaction& tx, const site::visitor& who, const show& show);
 
 } // namespace coursegate::box_office

@@ -27,11 +27,11 @@ std::optional<show> find_show(db::transaction& tx, const base::uuid& show_id)
     return db::read_first<show>(tx.exec(select_show_by_id, show_id));
 }
 
-show redact_for_staff(show s, const site::visitor& who)
+show redact_for_staff(show show, const site::visitor& who)
 {
-    if (!site::rights_of(who).can_edit(s.course_id))
-        s.join_url.clear();
-    return s;
+    if (!site::rights_of(who).can_edit(show.course_id))
+        show.join_url.clear();
+    return show;
 }
 
 show load_viewable_show(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)

@@ -25,7 +25,7 @@ BOOST_DESCRIBE_STRUCT(ticket_type, (),
 // In any state, without a permission check.
 std::optional<show> find_show(db::transaction& tx, const base::uuid& show_id);
 // The join link is as good as a ticket, so staff who may only read the show, such as support, do not get it.
-show redact_for_staff(show s, const site::visitor& who);
+show redact_for_staff(show show, const site::visitor& who);
 
 // The show for a staff page, checked against the permission that the route needs. Throws request_error (not_found) if
 // there is no such show or `who` may not see its course.

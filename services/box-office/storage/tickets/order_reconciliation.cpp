@@ -36,15 +36,15 @@ void reconcile_order(db::transaction& tx, const base::keyring& keys, const base:
     std::map<std::tuple<base::uuid, base::uuid, std::string>, std::vector<ticket>> changes;
     bool is_refund_due = false;
     for (const auto& row : tx.exec(call_reconcile_order, order_id)) {
-        auto t = find_ticket(tx, db::get<base::uuid>(row, "changed")).value();
+        auto ticket = find_ticket(tx, db::get<base::uuid>(row, "changed")).value();
         const auto what = db::get<std::string>(row, "what");
-        if (what == "returned" && t.is_cancelled)
+        if (what == "returned" && ticket.is_cancelled)
         { // attendees know of the cancellation, and billing notifies them of the refund
             if (!std::exchange(is_refund_due, true))
-                publish_goods_returned(tx, t.course_id);
+                publish_goods_returned(tx, ticket.course_id);
         }
-        else if (t.holder_id)
-            changes[{*t.holder_id, t.show_id, what}].push_back(std::move(t));
+        else if (ticket.holder_id)
+            changes[{*ticket.holder_id, ticket.show_id, what}].push_back(std::move(ticket));
     }
     for (const auto& [key, changed] : changes) {
         const auto& [holder_id, show_id, what] = key;

@@ -81,13 +81,13 @@ std::optional<refund_policy> find_refund_policy(db::transaction& tx, const base:
     return refund_policy{true, unit_price(rows[0]), db::get_optional<int>(rows[0], "percent").value_or(0)};
 }
 
-void request_refund_approval(db::transaction& tx, const ticket& t)
+void request_refund_approval(db::transaction& tx, const ticket& ticket)
 {
-    tx.exec(update_request, t.ticket_id, "requested");
+    tx.exec(update_request, ticket.ticket_id, "requested");
     for (const auto& user_id :
-        db::column<base::uuid>(tx.exec(select_refund_approvers, t.course_id, t.show_id), "user_id"))
+        db::column<base::uuid>(tx.exec(select_refund_approvers, ticket.course_id, ticket.show_id), "user_id"))
     {
-        outbox::add(tx, "box-office", refund_requested_notification(t, user_id));
+        outbox::add(tx, "box-office", refund_requested_notification(ticket, user_id));
     }
 }
 
@@ -104,10 +104,10 @@ void notify_tickets_returned(db::transaction& tx, const std::vector<ticket>& ret
     outbox::add(tx, "box-office", tickets_returned_notification(returned, base::new_uuid(), has_asked));
 }
 
-refund_terms load_refund_terms(db::transaction& tx, const ticket& t)
+refund_terms load_refund_terms(db::transaction& tx, const ticket& ticket)
 {
     return calculate_refund_terms(
-        t, t.can_return ? find_refund_policy(tx, t.order_id) : std::nullopt, base::now());
+        ticket, ticket.can_return ? find_refund_policy(tx, ticket.order_id) : std::nullopt, base::now());
 }
 
 ticket return_ticket(db::transaction& tx, const base::keyring& keys, const site::actor& by,
@@ -115,17 +115,17 @@ ticket return_ticket(db::transaction& tx, const base::keyring& keys, const site:
 {
     // Reconcile first: a unit that the seller has just refunded must not be counted as this one.
     reconcile_order(tx, keys, load_own_ticket(tx, ticket_id, holder_id).order_id);
-    auto t = lock_own_ticket(tx, ticket_id, holder_id);
-    if (t.state == ticket_state::returned || (is_request && t.request == "requested"))
-        return t;
-    const auto terms = load_refund_terms(tx, t);
+    auto ticket = lock_own_ticket(tx, ticket_id, holder_id);
+    if (ticket.state == ticket_state::returned || (is_request && ticket.request == "requested"))
+        return ticket;
+    const auto terms = load_refund_terms(tx, ticket);
     validate_return(terms, amount, is_request);
     if (terms.needs_approval)
-        request_refund_approval(tx, t);
+        request_refund_approval(tx, ticket);
     else {
         tx.exec(update_returned, ticket_id, "holder", by.name(), terms.percent);
-        publish_goods_returned(tx, t.course_id);
-        audit_ticket(tx, by, "ticket.return", t);
+        publish_goods_returned(tx, ticket.course_id);
+        audit_ticket(tx, by, "ticket.return", ticket);
     }
     return find_ticket(tx, ticket_id).value();
 }
@@ -149,18 +149,18 @@ void decide_refund_request(db::transaction& tx, const base::keyring& keys, const
         return std::move(*found);
     };
     reconcile_order(tx, keys, waiting().order_id); // also locks the ticket
-    const auto t = waiting();
-    audit_ticket(tx, by, is_granted ? "ticket.approve_refund" : "ticket.decline_refund", t);
+    const auto ticket = waiting();
+    audit_ticket(tx, by, is_granted ? "ticket.approve_refund" : "ticket.decline_refund", ticket);
     if (is_granted) {
         tx.exec(update_returned, ticket_id, "staff", by.name(), 100);
-        publish_goods_returned(tx, t.course_id);
-        if (t.holder_id)
-            notify_tickets_returned(tx, {t});
+        publish_goods_returned(tx, ticket.course_id);
+        if (ticket.holder_id)
+            notify_tickets_returned(tx, {ticket});
         return;
     }
     tx.exec(update_request, ticket_id, "declined");
-    if (t.holder_id)
-        outbox::add(tx, "box-office", refund_declined_notification(t));
+    if (ticket.holder_id)
+        outbox::add(tx, "box-office", refund_declined_notification(ticket));
 }
 
 return_totals count_returns(db::transaction& tx, const base::uuid& show_id)

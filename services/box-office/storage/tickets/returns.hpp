@@ -14,7 +14,7 @@
 
 namespace coursegate::box_office {
 
-refund_terms load_refund_terms(db::transaction& tx, const ticket& t);
+refund_terms load_refund_terms(db::transaction& tx, const ticket& ticket);
 
 // Returns the ticket, or asks the seller. `amount` is what the holder has read, in minor currency units, and
 // `is_request` whether the holder has read that the seller decides. Changes nothing the second time. Throws

@@ -77,26 +77,27 @@ std::vector<public_key> list_public_keys(db::transaction& tx)
     return out;
 }
 
-std::string current_ticket_code(db::transaction& tx, const base::keyring& keys, const ticket& t)
+std::string current_ticket_code(db::transaction& tx, const base::keyring& keys, const ticket& ticket)
 {
-    const auto rows = tx.exec(select_key_at_issue_time, t.created_at);
+    const auto rows = tx.exec(select_key_at_issue_time, ticket.created_at);
     if (rows.empty())
         throw std::runtime_error("no ticket signing key found");
     const int number = db::get<int>(rows[0], "number");
-    return signed_ticket_code(keys, number, db::get_bytes(rows[0], "private_key_ciphertext"), t);
+    return signed_ticket_code(keys, number, db::get_bytes(rows[0], "private_key_ciphertext"), ticket);
 }
 
 std::map<std::string, std::string> ticket_qr_codes(
     db::transaction& tx, const base::keyring& keys, const std::vector<ticket>& all)
 {
     std::map<std::string, std::string> out;
-    for (const auto& t : all) {
-        if (out.size() == 10 || t.state != ticket_state::valid || t.scanned_at || t.is_cancelled ||
-            !t.has_entrance)
+    for (const auto& ticket : all) {
+        if (out.size() == 10 || ticket.state != ticket_state::valid || ticket.scanned_at ||
+            ticket.is_cancelled || !ticket.has_entrance)
             continue;
-        const auto caption = "#" + std::to_string(t.number) + " · " + t.show_title + " · " +
-                             t.ticket_type_title + (t.holder_name.empty() ? "" : " · " + t.holder_name);
-        out[caption] = events::encrypt_attachment(keys, "/T/" + current_ticket_code(tx, keys, t));
+        const auto caption = "#" + std::to_string(ticket.number) + " · " + ticket.show_title + " · " +
+                             ticket.ticket_type_title +
+                             (ticket.holder_name.empty() ? "" : " · " + ticket.holder_name);
+        out[caption] = events::encrypt_attachment(keys, "/T/" + current_ticket_code(tx, keys, ticket));
     }
     return out;
 }

@@ -6,10 +6,11 @@
 
 namespace coursegate::box_office {
 
-void audit_ticket(db::transaction& tx, const site::actor& by, std::string_view what, const ticket& t)
+void audit_ticket(db::transaction& tx, const site::actor& by, std::string_view what, const ticket& ticket)
 {
     site::write_audit(tx, "box-office", by, what,
-        "course/" + std::to_string(t.course_id) + "/ticket/" + std::to_string(t.number), nullptr, nullptr);
+        "course/" + std::to_string(ticket.course_id) + "/ticket/" + std::to_string(ticket.number), nullptr,
+        nullptr);
 }
 
 } // namespace coursegate::box_office

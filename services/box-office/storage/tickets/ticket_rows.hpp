@@ -17,6 +17,6 @@ BOOST_DESCRIBE_STRUCT(ticket, (),
         has_entrance, recording_days, watched_at, time_zone, may_watch))
 
 // Writes the audit log. `what` is "ticket.transfer".
-void audit_ticket(db::transaction& tx, const site::actor& by, std::string_view what, const ticket& t);
+void audit_ticket(db::transaction& tx, const site::actor& by, std::string_view what, const ticket& ticket);
 
 } // namespace coursegate::box_office

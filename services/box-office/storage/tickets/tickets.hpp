@@ -48,7 +48,7 @@ void reconcile_order(db::transaction& tx, const base::keyring& keys, const base:
 
 // The code of the current issue. It stays the same until the ticket is transferred or its key is stolen. Throws
 // std::runtime_error if SECRET_KEY cannot decrypt the key.
-std::string current_ticket_code(db::transaction& tx, const base::keyring& keys, const ticket& t);
+std::string current_ticket_code(db::transaction& tx, const base::keyring& keys, const ticket& ticket);
 
 // For notification_requested::qr_codes: the first ten of these tickets that are valid for check-in.
 std::map<std::string, std::string> ticket_qr_codes(

@@ -36,12 +36,12 @@ constexpr db::statement update_holder_name{
 
 } // namespace
 
-std::string create_transfer_link(db::transaction& tx, const ticket& t)
+std::string create_transfer_link(db::transaction& tx, const ticket& ticket)
 {
-    require_transferable(t, base::now());
-    require_transfers_left(t);
+    require_transferable(ticket, base::now());
+    require_transfers_left(ticket);
     auto secret = generate_link_secret();
-    tx.exec(update_transfer_link, t.ticket_id, db::bytea_param(link_lookup_key(secret)));
+    tx.exec(update_transfer_link, ticket.ticket_id, db::bytea_param(link_lookup_key(secret)));
     return secret;
 }
 
@@ -50,9 +50,9 @@ void store_claim_link(db::transaction& tx, const base::uuid& ticket_id, std::str
     tx.exec(update_claim_link, ticket_id, db::bytea_param(link_lookup_key(secret)));
 }
 
-void cancel_transfer(db::transaction& tx, const ticket& t)
+void cancel_transfer(db::transaction& tx, const ticket& ticket)
 {
-    tx.exec(update_transfer_link, t.ticket_id, nullptr);
+    tx.exec(update_transfer_link, ticket.ticket_id, nullptr);
 }
 
 std::optional<ticket> find_pending_transfer(db::transaction& tx, std::string_view secret)
@@ -64,24 +64,24 @@ std::optional<ticket> accept_transfer(
     db::transaction& tx, const site::actor& by, std::string_view secret, const base::uuid& user_id)
 {
     tx.exec(lock_offered_ticket, db::bytea_param(link_lookup_key(secret)));
-    const auto t = find_pending_transfer(tx, secret);
-    if (!t)
+    const auto ticket = find_pending_transfer(tx, secret);
+    if (!ticket)
         return std::nullopt;
-    if (t->holder_id == user_id)
+    if (ticket->holder_id == user_id)
         throw transfer_to_self_error();
-    tx.exec(update_holder, t->ticket_id, user_id);
-    auto accepted = find_ticket(tx, t->ticket_id);
-    const auto completed = transfer_completed_notification(*t);
+    tx.exec(update_holder, ticket->ticket_id, user_id);
+    auto accepted = find_ticket(tx, ticket->ticket_id);
+    const auto completed = transfer_completed_notification(*ticket);
     outbox::add(tx, "box-office", completed);
-    queue_delivery(tx, completed.deduplication_key, "transferred", {*t});
-    audit_ticket(tx, by, "ticket.transfer", *t);
+    queue_delivery(tx, completed.deduplication_key, "transferred", {*ticket});
+    audit_ticket(tx, by, "ticket.transfer", *ticket);
     return accepted;
 }
 
-void set_attendee_name(db::transaction& tx, const ticket& t, std::string_view name)
+void set_attendee_name(db::transaction& tx, const ticket& ticket, std::string_view name)
 {
-    require_transferable(t, base::now());
-    tx.exec(update_holder_name, t.ticket_id, site::validate_line(name, "name", 100));
+    require_transferable(ticket, base::now());
+    tx.exec(update_holder_name, ticket.ticket_id, site::validate_line(name, "name", 100));
 }
 
 } // namespace coursegate::box_office

@@ -13,8 +13,8 @@
 namespace coursegate::box_office {
 
 // Returns the secret of a new link, which is stored only as a hash. An older link stops working.
-std::string create_transfer_link(db::transaction& tx, const ticket& t);
-void cancel_transfer(db::transaction& tx, const ticket& t);
+std::string create_transfer_link(db::transaction& tx, const ticket& ticket);
+void cancel_transfer(db::transaction& tx, const ticket& ticket);
 // A transfer link that only the guest's mailbox learns of (ticket_delivery::needs_claim_link).
 void store_claim_link(db::transaction& tx, const base::uuid& ticket_id, std::string_view secret);
 
@@ -27,6 +27,6 @@ std::optional<ticket> accept_transfer(
     db::transaction& tx, const site::actor& by, std::string_view secret, const base::uuid& user_id);
 
 // An empty name removes the companion's. The code stays the same. Throws request_error naming "name".
-void set_attendee_name(db::transaction& tx, const ticket& t, std::string_view name);
+void set_attendee_name(db::transaction& tx, const ticket& ticket, std::string_view name);
 
 } // namespace coursegate::box_office

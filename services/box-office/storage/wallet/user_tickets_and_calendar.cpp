@@ -53,15 +53,15 @@ constexpr db::statement select_calendar_shows{"tickets.select_calendar_shows", R
         where b.user_id = $1 and $1 in (select user_id from tickets.season_holders(c)))
     order by s.starts_at desc limit 500)"};
 
-own_ticket_status ticket_status_for_user(const ticket& t, const base::uuid& user_id)
+own_ticket_status ticket_status_for_user(const ticket& ticket, const base::uuid& user_id)
 {
-    if (t.holder_id != user_id)
+    if (ticket.holder_id != user_id)
         return own_ticket_status::transferred;
-    if (t.state != ticket_state::valid)
+    if (ticket.state != ticket_state::valid)
         return own_ticket_status::returned;
-    if (t.is_cancelled)
+    if (ticket.is_cancelled)
         return own_ticket_status::cancelled;
-    return t.ends_at <= base::now() ? own_ticket_status::over : own_ticket_status::valid;
+    return ticket.ends_at <= base::now() ? own_ticket_status::over : own_ticket_status::valid;
 }
 
 } // namespace
@@ -69,14 +69,16 @@ own_ticket_status ticket_status_for_user(const ticket& t, const base::uuid& user
 wallet load_wallet(db::transaction& tx, const base::keyring& keys, const base::uuid& user_id)
 {
     wallet out;
-    for (auto& t : list_user_tickets(tx, user_id)) {
+    for (auto& ticket : list_user_tickets(tx, user_id)) {
         auto of =
-            std::ranges::find(out.shows, t.show_id, [](const own_show& s) { return s.details.show_id; });
+            std::ranges::find(out.shows, ticket.show_id, [](const own_show& s) { return s.details.show_id; });
         if (of == out.shows.end())
-            of = out.shows.insert(of, {find_show(tx, t.show_id).value(), load_channel_titles(tx, t.show_id)});
-        const auto status = ticket_status_for_user(t, user_id);
-        auto code = status == own_ticket_status::valid ? current_ticket_code(tx, keys, t) : std::string();
-        of->tickets.push_back({std::move(t), status, std::move(code)});
+            of = out.shows.insert(
+                of, {find_show(tx, ticket.show_id).value(), load_channel_titles(tx, ticket.show_id)});
+        const auto status = ticket_status_for_user(ticket, user_id);
+        auto code =
+            status == own_ticket_status::valid ? current_ticket_code(tx, keys, ticket) : std::string();
+        of->tickets.push_back({std::move(ticket), status, std::move(code)});
     }
     out.awaited = db::column<std::string>(tx.exec(select_awaited_tickets, user_id), "title");
     out.has_calendar_link = !tx.exec(select_calendar_link, user_id).empty();

@@ -43,10 +43,10 @@ std::string format_totals(const std::vector<base::money>& sums, const site::page
     return out;
 }
 
-nlohmann::json revenue_data(const stream_revenue& t, const site::page_translator& tr)
+nlohmann::json revenue_data(const stream_revenue& revenue, const site::page_translator& tr)
 {
-    return {{"orders", t.orders > 0 ? tr.number(t.orders) : ""}, {"sales", format_totals(t.sales, tr)},
-        {"tip", format_totals(t.tip, tr)}};
+    return {{"orders", revenue.orders > 0 ? tr.number(revenue.orders) : ""},
+        {"sales", format_totals(revenue.sales, tr)}, {"tip", format_totals(revenue.tip, tr)}};
 }
 
 std::int64_t amount_in_currency(const std::vector<base::money>& sums, base::currency currency)
@@ -55,10 +55,10 @@ std::int64_t amount_in_currency(const std::vector<base::money>& sums, base::curr
     return found == sums.end() ? 0 : found->parts;
 }
 
-std::vector<base::currency> revenue_currencies(const stream_revenue& t)
+std::vector<base::currency> revenue_currencies(const stream_revenue& revenue)
 {
     std::vector<base::currency> out;
-    for (const auto& sums : {t.sales, t.tip})
+    for (const auto& sums : {revenue.sales, revenue.tip})
         for (const auto& m : sums)
             if (std::ranges::count(out, m.currency) == 0)
                 out.push_back(m.currency);
@@ -84,21 +84,21 @@ std::vector<stream_minute> group_minutes_into_bars(
 }
 
 // The viewers, and then the revenue in each currency.
-nlohmann::json stream_charts_data(const stream& s, const stream_analytics& n, const previous_stream& previous,
-    const site::page_translator& tr)
+nlohmann::json stream_charts_data(const stream& stream, const stream_analytics& analytics,
+    const previous_stream& previous, const site::page_translator& tr)
 {
-    const auto step = (n.minutes.size() + max_chart_bars - 1) / max_chart_bars;
-    const auto bars = group_minutes_into_bars(n.minutes, step);
+    const auto step = (analytics.minutes.size() + max_chart_bars - 1) / max_chart_bars;
+    const auto bars = group_minutes_into_bars(analytics.minutes, step);
     site::chart chart{"viewers", tr.text(say("Viewers by minute")),
-        tr.text(say("Time")) + " (" + site::format_time_zone(tr, s.time_zone, bars.front().minute) + ")",
+        tr.text(say("Time")) + " (" + site::format_time_zone(tr, stream.time_zone, bars.front().minute) + ")",
         site::count_scale(tr)};
     site::chart_series viewers{tr.text(say("Viewers"))};
     site::chart_series offers{tr.text(say("Offer below the video")), site::chart_style::band};
-    for (const auto& m : bars) {
-        chart.points.push_back({m.clock, m.clock});
-        viewers.values.emplace_back(m.viewers);
-        offers.values.emplace_back(m.offer.empty() ? 0 : 1);
-        offers.texts.push_back(m.offer);
+    for (const auto& bar : bars) {
+        chart.points.push_back({bar.clock, bar.clock});
+        viewers.values.emplace_back(bar.viewers);
+        offers.values.emplace_back(bar.offer.empty() ? 0 : 1);
+        offers.texts.push_back(bar.offer);
     }
     site::chart_series compared{
         tr.text(say("Previous event: {title}"), {{"title", previous.title}}), site::chart_style::comparison};
@@ -109,7 +109,7 @@ nlohmann::json stream_charts_data(const stream& s, const stream_analytics& n, co
     chart.series = {viewers, compared, offers};
     auto out = nlohmann::json::array({site::chart_json(chart)});
 
-    for (const auto currency : revenue_currencies(n.revenue_totals)) {
+    for (const auto currency : revenue_currencies(analytics.revenue_totals)) {
         site::chart_series revenue{tr.text(say("Sales and tips"))};
         for (const auto& m : bars)
             revenue.values.emplace_back(amount_in_currency(m.revenue_totals.sales, currency) +
@@ -124,13 +124,13 @@ nlohmann::json stream_charts_data(const stream& s, const stream_analytics& n, co
 }
 
 // null: nobody has rated.
-nlohmann::json rating_summary_data(const stream_analytics& n, const site::page_translator& tr)
+nlohmann::json rating_summary_data(const stream_analytics& analytics, const site::page_translator& tr)
 {
     std::int64_t count = 0, sum = 0;
-    nlohmann::json out{{"comments", site::json_of(n.comments)}};
+    nlohmann::json out{{"comments", site::json_of(analytics.comments)}};
     site::row_chart chart{tr.text(say("Stream rating")), {}};
     for (std::int64_t stars = 5; stars >= 1; --stars) {
-        const auto ratings = n.stars.at(static_cast<std::size_t>(stars - 1));
+        const auto ratings = analytics.stars.at(static_cast<std::size_t>(stars - 1));
         count += ratings;
         sum += ratings * stars;
         chart.rows.push_back({std::to_string(stars) + " ★", ratings});
@@ -149,34 +149,35 @@ async::task<http::response> stream_analytics_page(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto found = co_await load_requested_analytics(ctx, request, who, "id");
-    const auto& [s, n] = found;
-    const auto& a = n.audience;
+    const auto& [stream, analytics] = found;
+    const auto& audience = analytics.audience;
     const site::page_translator tr(ctx.pages, who);
     const auto minutes = [&](std::int64_t seconds) { return tr.number((seconds + 30) / 60); };
-    nlohmann::json data{{"show_id", base::to_string(s.show_id)}, {"title", s.title},
-        {"header", event_header_data(ctx, who, s, "analytics")}, {"studio", s.studio_path()},
-        {"is_enabled", s.has_begun() && !s.is_over()},
-        {"has_people", site::rights_of(who, site::right::students).can_view(s.course_id)},
-        {"admitted", tr.number(a.eligible_viewer_count)}, {"watched", tr.number(a.total_viewer_count)},
-        {"peak", tr.number(n.peak_viewer_count)}, {"viewers_now", tr.number(a.viewers_now)},
-        {"live_minutes", minutes(a.live_seconds)},
-        {"each", minutes(a.live_seconds / std::max<std::int64_t>(a.live_viewer_count, 1))},
-        {"replayers", a.recording_viewer_count > 0 ? tr.number(a.recording_viewer_count) : ""},
-        {"recording_minutes", minutes(a.recording_seconds)},
-        {"offer_viewer_count", tr.number(a.offer_viewer_count)}, {"bought", tr.number(a.buyer_count)},
-        {"has_offers", !n.offers.empty()}, {"revenue_totals", revenue_data(n.revenue_totals, tr)},
-        {"rated", rating_summary_data(n, tr)}};
-    data["has_begun"] = !n.minutes.empty();
-    if (!n.minutes.empty()) {
+    nlohmann::json data{{"show_id", base::to_string(stream.show_id)}, {"title", stream.title},
+        {"header", event_header_data(ctx, who, stream, "analytics")}, {"studio", stream.studio_path()},
+        {"is_enabled", stream.has_begun() && !stream.is_over()},
+        {"has_people", site::rights_of(who, site::right::students).can_view(stream.course_id)},
+        {"admitted", tr.number(audience.eligible_viewer_count)},
+        {"watched", tr.number(audience.total_viewer_count)}, {"peak", tr.number(analytics.peak_viewer_count)},
+        {"viewers_now", tr.number(audience.viewers_now)}, {"live_minutes", minutes(audience.live_seconds)},
+        {"each", minutes(audience.live_seconds / std::max<std::int64_t>(audience.live_viewer_count, 1))},
+        {"replayers", audience.recording_viewer_count > 0 ? tr.number(audience.recording_viewer_count) : ""},
+        {"recording_minutes", minutes(audience.recording_seconds)},
+        {"offer_viewer_count", tr.number(audience.offer_viewer_count)},
+        {"bought", tr.number(audience.buyer_count)}, {"has_offers", !analytics.offers.empty()},
+        {"revenue_totals", revenue_data(analytics.revenue_totals, tr)},
+        {"rated", rating_summary_data(analytics, tr)}};
+    data["has_begun"] = !analytics.minutes.empty();
+    if (!analytics.minutes.empty()) {
         const auto previous = co_await ctx.db.snapshot(
             [&](db::transaction& tx) { return load_previous_stream(tx, found.first); });
-        data["charts"] = stream_charts_data(s, n, previous, tr);
-        data["is_grouped"] = n.minutes.size() > max_chart_bars;
+        data["charts"] = stream_charts_data(stream, analytics, previous, tr);
+        data["is_grouped"] = analytics.minutes.size() > max_chart_bars;
     }
-    for (const auto& o : n.offers) {
-        data["offers"].push_back(revenue_data(o.revenue_totals, tr));
+    for (const auto& offer : analytics.offers) {
+        data["offers"].push_back(revenue_data(offer.revenue_totals, tr));
         data["offers"].back().update(
-            {{"offer", o.title}, {"clock", o.clock}, {"viewers", tr.number(o.viewers)}});
+            {{"offer", offer.title}, {"clock", offer.clock}, {"viewers", tr.number(offer.viewers)}});
     }
     auto part = ctx.pages.render_content("live_analytics", data, reader_of(who));
     part.is_wide = true;
@@ -186,25 +187,25 @@ async::task<http::response> stream_analytics_page(
 async::task<http::response> export_minutes_csv(const context& ctx, http::request& request, const visitor& who)
 {
     const auto found = co_await load_requested_analytics(ctx, request, who, "id");
-    const auto& [s, n] = found;
+    const auto& [stream, analytics] = found;
     const site::page_translator tr(ctx.pages, who);
     const site::csv_writer csv(who.language);
-    const auto currencies = revenue_currencies(n.revenue_totals);
-    std::vector cells{std::string("UTC"), s.time_zone, tr.text(say("Viewers")),
+    const auto currencies = revenue_currencies(analytics.revenue_totals);
+    std::vector cells{std::string("UTC"), stream.time_zone, tr.text(say("Viewers")),
         tr.text(say("Offer below the video")), tr.text(say("Orders"))};
     for (const auto currency : currencies)
         for (const auto what : {say("Sales"), say("Tips")})
             cells.push_back(tr.text(what) + ", " + std::string(base::to_string(currency)));
     auto out = csv.format_row(cells);
-    for (const auto& m : n.minutes) {
-        cells = {base::to_iso8601(m.minute), m.clock, std::to_string(m.viewers), m.offer,
-            std::to_string(m.revenue_totals.orders)};
+    for (const auto& minute : analytics.minutes) {
+        cells = {base::to_iso8601(minute.minute), minute.clock, std::to_string(minute.viewers), minute.offer,
+            std::to_string(minute.revenue_totals.orders)};
         for (const auto currency : currencies)
-            for (const auto& sums : {m.revenue_totals.sales, m.revenue_totals.tip})
+            for (const auto& sums : {minute.revenue_totals.sales, minute.revenue_totals.tip})
                 cells.push_back(base::to_decimal_string({amount_in_currency(sums, currency), currency}));
         out += csv.format_row(cells);
     }
-    co_return site::csv_response("stream-" + std::to_string(s.number) + "-minutes.csv", std::move(out));
+    co_return site::csv_response("stream-" + std::to_string(stream.number) + "-minutes.csv", std::move(out));
 }
 
 async::task<http::response> stream_analytics_route(
@@ -216,16 +217,16 @@ async::task<http::response> stream_analytics_route(
 
 } // namespace
 
-void wire_analytics(wiring& w)
+void wire_analytics(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
-    w.add({{"GET", "/admin/events/{id}/live/analytics", by(stream_analytics_page)},
+    const auto by = site::with_context(wiring.ctx);
+    wiring.add({{"GET", "/admin/events/{id}/live/analytics", by(stream_analytics_page)},
         {"GET", "/admin/events/{id}/live/analytics/csv", by(export_minutes_csv)},
         {"GET", "/v1/streams/{show_id}/analytics", by(stream_analytics_route)}});
-    w.add(viewer_list_routes(w.ctx));
-    w.add(rating_routes(w.ctx));
-    w.daemon.run_periodically(std::chrono::hours(1), "purge-analytics",
-        [&db = w.ctx.db]() -> async::task<void> { co_await db.transact(purge_analytics); });
+    wiring.add(viewer_list_routes(wiring.ctx));
+    wiring.add(rating_routes(wiring.ctx));
+    wiring.daemon.run_periodically(std::chrono::hours(1), "purge-analytics",
+        [&db = wiring.ctx.db]() -> async::task<void> { co_await db.transact(purge_analytics); });
 }
 
 } // namespace coursegate::stage

@@ -30,10 +30,10 @@ async::task<http::response> handle_rating_form(const context& ctx, http::request
     const auto id = site::path_uuid(request, "id");
     const auto error =
         co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            auto f = site::submitted_form(request);
-            const auto stars = f.text_or("stars", "");
-            const auto text = f.text_or("comment", "");
-            f.reject_unread_fields();
+            auto form = site::submitted_form(request);
+            const auto stars = form.text_or("stars", "");
+            const auto text = form.text_or("comment", "");
+            form.reject_unread_fields();
             if (stars.size() != 1 || stars < "1" || stars > "5")
                 throw site::validation_error("stars", texts::say("Select one to five stars."));
             save_rating(tx, id, who.user_id, {std::stoi(stars), text});
@@ -61,10 +61,10 @@ async::task<http::response> put_rating_route(const context& ctx, http::request& 
 
 } // namespace
 
-void add_rating_data(db::transaction& tx, const stream& s, const visitor& who, nlohmann::json& data)
+void add_rating_data(db::transaction& tx, const stream& stream, const visitor& who, nlohmann::json& data)
 {
-    if (may_rate(tx, s, who.user_id))
-        data["rating"] = rating_form_data(s.show_id, find_rating(tx, s.show_id, who.user_id));
+    if (may_rate(tx, stream, who.user_id))
+        data["rating"] = rating_form_data(stream.show_id, find_rating(tx, stream.show_id, who.user_id));
 }
 
 std::vector<site::inner_route> rating_routes(const context& ctx)

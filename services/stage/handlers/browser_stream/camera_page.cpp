@@ -28,14 +28,14 @@ async::task<http::response> browser_stream_page(
 {
     const auto show_id = site::path_uuid(request, "id");
     co_return co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto s = stream_for_staff_action(tx, who, show_id);
-        nlohmann::json data{{"show_id", base::to_string(show_id)}, {"title", s.title},
-            {"may_stream_from_browser", may_encoder_publish(s, base::now())}};
+        const auto stream = stream_for_staff_action(tx, who, show_id);
+        nlohmann::json data{{"show_id", base::to_string(show_id)}, {"title", stream.title},
+            {"may_stream_from_browser", may_encoder_publish(stream, base::now())}};
         std::vector<std::string> scripts{ctx.pages.asset_path("live_camera.js")};
-        add_chat_data(tx, ctx, s, who, data, scripts);
+        add_chat_data(tx, ctx, stream, who, data, scripts);
         if (may_encoder_publish(
-                s, base::now())) // this page must stay in the foreground, so it has the offer, too
-            add_sales_data(tx, ctx, s, who, data, scripts);
+                stream, base::now())) // this page must stay in the foreground, so it has the offer, too
+            add_sales_data(tx, ctx, stream, who, data, scripts);
         auto part = ctx.pages.render_content("live_camera", data, reader_of(who));
         part.is_wide = true;
         part.scripts = std::move(scripts);
@@ -68,28 +68,29 @@ async::task<http::response> receive_video_chunk(
     const auto chunk = parse_video_chunk(
         site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body));
     co_return co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto s = stream_for_staff_action(tx, who, show_id);
+        const auto stream = stream_for_staff_action(tx, who, show_id);
         if (chunk.number == 0)
             ensure_stream_row(tx, show_id);
-        const auto outcome = may_encoder_publish(s, base::now()) ? accept_chunk(tx, show_id, chunk) : "ended";
+        const auto outcome =
+            may_encoder_publish(stream, base::now()) ? accept_chunk(tx, show_id, chunk) : "ended";
         if (outcome == "begun")
-            audit_stream_action(tx, who.as_actor(request), s, "stream.start_in_browser");
-        return http::response::json(200,
-            {{"answer", outcome}, {"state", site::json_of(s.state)}, {"is_late", s.is_late(base::now())}});
+            audit_stream_action(tx, who.as_actor(request), stream, "stream.start_in_browser");
+        return http::response::json(200, {{"answer", outcome}, {"state", site::json_of(stream.state)},
+                                             {"is_late", stream.is_late(base::now())}});
     });
 }
 
 } // namespace
 
-void wire_browser_stream(wiring& w)
+void wire_browser_stream(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
-    w.add({{"GET", "/admin/events/{id}/live/browser-stream", by(browser_stream_page)},
+    const auto by = site::with_context(wiring.ctx);
+    wiring.add({{"GET", "/admin/events/{id}/live/browser-stream", by(browser_stream_page)},
         {"POST", "/admin/events/{id}/live/browser-stream", by(receive_video_chunk)}});
-    w.daemon.run_periodically(std::chrono::hours(1), "purge-ingest-sessions",
-        [&db = w.ctx.db] { return db.transact(purge_ingest_sessions); });
-    if (!w.ctx.settings.media_dir.empty())
-        w.workers.push_back(make_relay_worker(w.daemon.executor(), w.ctx));
+    wiring.daemon.run_periodically(std::chrono::hours(1), "purge-ingest-sessions",
+        [&db = wiring.ctx.db] { return db.transact(purge_ingest_sessions); });
+    if (!wiring.ctx.settings.media_dir.empty())
+        wiring.workers.push_back(make_relay_worker(wiring.daemon.executor(), wiring.ctx));
 }
 
 } // namespace coursegate::stage

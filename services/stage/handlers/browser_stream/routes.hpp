@@ -6,6 +6,6 @@
 
 namespace coursegate::stage {
 
-void wire_browser_stream(wiring& w);
+void wire_browser_stream(wiring& wiring);
 
 } // namespace coursegate::stage

@@ -101,12 +101,12 @@ async::task<http::response> list_chat_messages_for_staff(
     const auto after = query.number("cursor").value_or(0);
     query.reject_unread_fields();
     const auto chat = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto s = stream_for_staff_view(tx, who, site::path_uuid(request, "id"));
-        auto out = site::list_response("messages", list_messages_after(tx, s.show_id, after, limit + 1),
+        const auto stream = stream_for_staff_view(tx, who, site::path_uuid(request, "id"));
+        auto out = site::list_response("messages", list_messages_after(tx, stream.show_id, after, limit + 1),
             limit, std::identity(), [](const nlohmann::json& m) { return m.at("number").dump(); });
-        const auto stored = load_chat_snapshot(tx, {s.show_id, who.user_id, true});
+        const auto stored = load_chat_snapshot(tx, {stream.show_id, who.user_id, true});
         out.update({{"rules", stored.at("rules")}, {"reactions", stored.at("reactions")},
-            {"pinned", stored.at("pinned")}, {"bans", site::json_of(list_chat_bans(tx, s.course_id))}});
+            {"pinned", stored.at("pinned")}, {"bans", site::json_of(list_chat_bans(tx, stream.course_id))}});
         return out;
     });
     co_return http::response::json(200, chat);

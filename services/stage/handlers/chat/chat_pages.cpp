@@ -37,9 +37,10 @@ std::string format_sender_name(const context& ctx, const nlohmann::json& row, st
     return ctx.pages.text(language, texts::say("Viewer {speaker}"), {{"speaker", row.at("speaker").dump()}});
 }
 
-nlohmann::json chat_bans_view(db::transaction& tx, const context& ctx, const stream& s, const visitor& who)
+nlohmann::json chat_bans_view(
+    db::transaction& tx, const context& ctx, const stream& stream, const visitor& who)
 {
-    auto bans = site::json_of(list_chat_bans(tx, s.course_id));
+    auto bans = site::json_of(list_chat_bans(tx, stream.course_id));
     for (auto& ban : bans)
         ban["writer"] = format_sender_name(ctx, ban, who.language);
     return {{"any_bans", !bans.empty()}, {"bans", bans}};
@@ -49,10 +50,10 @@ async::task<http::response> render_chat_page(
     const context& ctx, http::request& request, const visitor& who, std::string error)
 {
     const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto s = require_stream(tx, require_participant(tx, request, who).show_id);
-        nlohmann::json out{{"title", s.title}, {"path", s.viewer_page_path()}};
+        const auto stream = require_stream(tx, require_participant(tx, request, who).show_id);
+        nlohmann::json out{{"title", stream.title}, {"path", stream.viewer_page_path()}};
         std::vector<std::string> unused;
-        add_chat_data(tx, ctx, s, who, out, unused);
+        add_chat_data(tx, ctx, stream, who, out, unused);
         out["chat"].update({{"is_alone", true}, {"error", error}});
         return out;
     });
@@ -65,10 +66,10 @@ async::task<http::response> redirect_to_sender(const context& ctx, http::request
 {
     const auto number = site::query_reader(request).required_id("sender");
     const auto user_id = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto s = require_stream(tx, site::path_uuid(request, "id"));
-        if (!site::rights_of(who, site::right::students).can_view(s.course_id))
+        const auto stream = require_stream(tx, site::path_uuid(request, "id"));
+        if (!site::rights_of(who, site::right::students).can_view(stream.course_id))
             throw site::not_found("Event not found.");
-        return message_sender(tx, s, number);
+        return message_sender(tx, stream, number);
     });
     co_return http::response::redirect("/admin/students/" + base::to_string(user_id));
 }
@@ -87,13 +88,13 @@ using chat_action = nlohmann::json (*)(
 async::task<http::response> handle_chat_form(
     chat_action action, const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const bool is_script = f.text_if_sent("script").has_value();
+    auto form = site::submitted_form(request);
+    const bool is_script = form.text_if_sent("script").has_value();
     nlohmann::json done;
     const auto error =
         co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            done = action(tx, ctx, request, who, f);
-            f.reject_unread_fields();
+            done = action(tx, ctx, request, who, form);
+            form.reject_unread_fields();
         }));
     if (is_script)
         co_return http::response::json(200, error.empty() ? done : nlohmann::json{{"error", error}});
@@ -103,46 +104,47 @@ async::task<http::response> handle_chat_form(
 }
 
 nlohmann::json submit_message_form(
-    db::transaction& tx, const context&, const http::request& request, const visitor& who, site::form& f)
+    db::transaction& tx, const context&, const http::request& request, const visitor& who, site::form& form)
 {
     const auto by = require_participant(tx, request, who);
-    return {{"message", add_chat_message(tx, by, f.text("text"),
-                            site::validate_uuid(f.text("idempotency_key"), "idempotency_key"))}};
+    return {{"message", add_chat_message(tx, by, form.text("text"),
+                            site::validate_uuid(form.text("idempotency_key"), "idempotency_key"))}};
 }
 
 nlohmann::json submit_reaction_form(
-    db::transaction& tx, const context&, const http::request& request, const visitor& who, site::form& f)
+    db::transaction& tx, const context&, const http::request& request, const visitor& who, site::form& form)
 {
     std::vector<std::int64_t> counts;
     for (const auto* kind : reaction_kinds)
-        counts.push_back(site::validate_number(f.text_or(kind, "0"), kind, 0, max_reactions));
+        counts.push_back(site::validate_number(form.text_or(kind, "0"), kind, 0, max_reactions));
     add_reactions(tx, require_participant(tx, request, who), counts,
-        site::validate_uuid(f.text("idempotency_key"), "idempotency_key"));
+        site::validate_uuid(form.text("idempotency_key"), "idempotency_key"));
     return nlohmann::json::object();
 }
 
 // The pressed button names the action. The script gets the course's bans as HTML.
-nlohmann::json submit_moderation_form(
-    db::transaction& tx, const context& ctx, const http::request& request, const visitor& who, site::form& f)
+nlohmann::json submit_moderation_form(db::transaction& tx, const context& ctx, const http::request& request,
+    const visitor& who, site::form& form)
 {
-    const auto s = stream_for_moderation(tx, request, who);
+    const auto stream = stream_for_moderation(tx, request, who);
     const auto by = who.as_actor(request);
-    if (f.text_if_sent("hide"))
-        hide_message(tx, by, s, f.id("hide"));
-    else if (f.text_if_sent("pin"))
-        pin_message(tx, by, s, f.id("pin"));
-    else if (f.text_if_sent("unpin"))
-        pin_message(tx, by, s, std::nullopt);
-    else if (f.text_if_sent("ban"))
-        ban_sender(tx, by, s, f.id("ban"));
-    else if (const auto ban_id = f.text_if_sent("lift"))
-        lift_ban(tx, by, s, site::validate_uuid(*ban_id, "lift"));
+    if (form.text_if_sent("hide"))
+        hide_message(tx, by, stream, form.id("hide"));
+    else if (form.text_if_sent("pin"))
+        pin_message(tx, by, stream, form.id("pin"));
+    else if (form.text_if_sent("unpin"))
+        pin_message(tx, by, stream, std::nullopt);
+    else if (form.text_if_sent("ban"))
+        ban_sender(tx, by, stream, form.id("ban"));
+    else if (const auto ban_id = form.text_if_sent("lift"))
+        lift_ban(tx, by, stream, site::validate_uuid(*ban_id, "lift"));
     else
-        set_chat_rules(tx, by, s,
-            site::validate_number(f.text("slow_mode_seconds"), "slow_mode_seconds", 0, max_slow_mode_seconds),
-            f.text_if_sent("is_questions_only").has_value());
+        set_chat_rules(tx, by, stream,
+            site::validate_number(
+                form.text("slow_mode_seconds"), "slow_mode_seconds", 0, max_slow_mode_seconds),
+            form.text_if_sent("is_questions_only").has_value());
     return {{"bans",
-        ctx.pages.render_partial("live_chat_bans", chat_bans_view(tx, ctx, s, who), reader_of(who))}};
+        ctx.pages.render_partial("live_chat_bans", chat_bans_view(tx, ctx, stream, who), reader_of(who))}};
 }
 
 // The rows after message `*after`, which is advanced.
@@ -153,18 +155,18 @@ async::task<site::csv_chunk> next_chat_export_chunk(
         [&](db::transaction& tx) { return list_messages_after(tx, show_id, *after, export_chunk_messages); });
     const site::csv_writer csv(language);
     site::csv_chunk out{"", found.size() < export_chunk_messages};
-    for (const auto& m : found) {
-        *after = m.at("number").get<std::int64_t>();
-        out.rows += csv.format_row({std::to_string(*after), m.value("sent_at", ""),
-            format_sender_name(ctx, m, language), m.at("is_staff").dump(), m.value("text", ""),
-            format_tip(m, language), m.at("is_hidden").dump()});
+    for (const auto& message : found) {
+        *after = message.at("number").get<std::int64_t>();
+        out.rows += csv.format_row({std::to_string(*after), message.value("sent_at", ""),
+            format_sender_name(ctx, message, language), message.at("is_staff").dump(),
+            message.value("text", ""), format_tip(message, language), message.at("is_hidden").dump()});
     }
     co_return out;
 }
 
 async::task<http::response> download_chat(const context& ctx, http::request& request, const visitor& who)
 {
-    const auto s = co_await ctx.db.transact([&](db::transaction& tx) {
+    const auto stream = co_await ctx.db.transact([&](db::transaction& tx) {
         auto out = stream_for_staff_view(tx, who, site::path_uuid(request, "id"));
         site::require_can_view(site::rights_of(who, site::right::students), out.course_id, "id");
         site::write_audit(tx, "stage", who.as_actor(request), "stream.chat_download", out.audit_target(),
@@ -175,36 +177,39 @@ async::task<http::response> download_chat(const context& ctx, http::request& req
     for (const auto heading : {texts::say("Message number"), texts::say("Time"), texts::say("Name"),
              texts::say("Course team"), texts::say("Chat message"), texts::say("Tips"), texts::say("Hidden")})
         headings.push_back(ctx.pages.text(who.language, heading));
-    co_return site::csv_stream("chat-" + std::to_string(s.number) + ".csv",
+    co_return site::csv_stream("chat-" + std::to_string(stream.number) + ".csv",
         site::csv_writer(who.language).format_row(headings),
-        std::bind_front(next_chat_export_chunk, std::cref(ctx), s.show_id, who.language,
+        std::bind_front(next_chat_export_chunk, std::cref(ctx), stream.show_id, who.language,
             std::make_shared<std::int64_t>(0)));
 }
 
 } // namespace
 
-void add_chat_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
+void add_chat_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
     nlohmann::json& data, std::vector<std::string>& scripts)
 {
-    const auto reader = find_participant(tx, s, who);
+    const auto reader = find_participant(tx, stream, who);
     if (!reader)
         return;
     auto chat = load_chat_snapshot(tx, *reader);
-    for (auto& m : chat["messages"])
-        m.update({{"writer", format_sender_name(ctx, m, who.language)}, {"sum", format_tip(m, who.language)},
-            {"has_contact",
-                m.at("is_staff") == false && (m.at("tip").is_null() || m.at("name").is_string())}});
+    for (auto& message : chat["messages"])
+        message.update({{"writer", format_sender_name(ctx, message, who.language)},
+            {"sum", format_tip(message, who.language)},
+            {"has_contact", message.at("is_staff") == false &&
+                                (message.at("tip").is_null() || message.at("name").is_string())}});
     const auto rights = site::rights_of(who, site::right::students);
     const int slow = chat["rules"].value("slow_mode_seconds", 0);
-    chat.update({{"show", base::to_string(s.show_id)}, {"idempotency_key", base::to_string(base::new_uuid())},
-        {"is_host", reader->is_staff}, {"is_slow", slow > 0}, {"moderates", rights.can_edit(s.course_id)},
+    chat.update({{"show", base::to_string(stream.show_id)},
+        {"idempotency_key", base::to_string(base::new_uuid())}, {"is_host", reader->is_staff},
+        {"is_slow", slow > 0}, {"moderates", rights.can_edit(stream.course_id)},
         {"blank", {{"writer", ""}, {"text", ""}, {"sum", ""}, {"number", 0}, {"is_staff", false},
                       {"speaker", "#"}}},
-        {"error", ""}, {"links_senders", rights.can_view(s.course_id) && who.auth.signed_in_by != "mini_app"},
-        {"downloads", rights.can_view(s.course_id) &&
-                          site::rights_of(who, site::right::exports).can_view(s.course_id)}});
-    if (rights.can_edit(s.course_id)) {
-        chat.update(chat_bans_view(tx, ctx, s, who));
+        {"error", ""},
+        {"links_senders", rights.can_view(stream.course_id) && who.auth.signed_in_by != "mini_app"},
+        {"downloads", rights.can_view(stream.course_id) &&
+                          site::rights_of(who, site::right::exports).can_view(stream.course_id)}});
+    if (rights.can_edit(stream.course_id)) {
+        chat.update(chat_bans_view(tx, ctx, stream, who));
         for (const int pause : std::set{0, 10, 30, 60, 300, slow})
             chat["pauses"].push_back(
                 {{"seconds", pause}, {"is_off", pause == 0}, {"is_chosen", pause == slow}});

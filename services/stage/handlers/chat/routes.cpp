@@ -57,14 +57,14 @@ stream stream_for_moderation(db::transaction& tx, const http::request& request, 
     return stream_for_staff_action(tx, who, site::path_uuid(request, "id"));
 }
 
-void wire_chat(wiring& w)
+void wire_chat(wiring& wiring)
 {
-    w.add(chat_page_routes(w.ctx));
-    w.add(chat_api_routes(w.ctx));
-    w.media_routes.push_back(
-        {"GET", "/batches/{id}/{n}", std::bind_front(handle_batch_request, std::cref(w.ctx))});
-    w.daemon.run_periodically(std::chrono::hours(1), "purge-chats",
-        [&db = w.ctx.db]() -> async::task<void> { co_await db.transact(purge_chats); });
+    wiring.add(chat_page_routes(wiring.ctx));
+    wiring.add(chat_api_routes(wiring.ctx));
+    wiring.media_routes.push_back(
+        {"GET", "/batches/{id}/{n}", std::bind_front(handle_batch_request, std::cref(wiring.ctx))});
+    wiring.daemon.run_periodically(std::chrono::hours(1), "purge-chats",
+        [&db = wiring.ctx.db]() -> async::task<void> { co_await db.transact(purge_chats); });
 }
 
 } // namespace coursegate::stage

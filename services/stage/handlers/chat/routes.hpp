@@ -12,10 +12,10 @@
 
 namespace coursegate::stage {
 
-void wire_chat(wiring& w);
+void wire_chat(wiring& wiring);
 
 // Sets data["chat"] for live_chat.part.html, if `who` may watch the show.
-void add_chat_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
+void add_chat_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
     nlohmann::json& data, std::vector<std::string>& scripts);
 
 // Internal to this folder.

@@ -45,21 +45,22 @@ std::optional<edge_auth_request> parse_edge_auth_request(const http::headers& al
 }
 
 // nginx keeps a response until the end of the last second, so max-age=3 lasts up to 4 s.
-http::response edge_auth_response(const pending_auth& q)
+http::response edge_auth_response(const pending_auth& pending)
 {
     http::response out;
-    out.status = static_cast<int>(q.decision.status);
-    if (q.decision.status == edge_auth_status::allowed) {
-        out.headers.set("X-Device-Slot", q.decision.device_slot);
-        out.headers.set("X-First-Segment", std::to_string(q.decision.first_segment));
+    out.status = static_cast<int>(pending.decision.status);
+    if (pending.decision.status == edge_auth_status::allowed) {
+        out.headers.set("X-Device-Slot", pending.decision.device_slot);
+        out.headers.set("X-First-Segment", std::to_string(pending.decision.first_segment));
     }
     metrics::get_counter("coursegate_playback_authorizations_total",
         "Playback token authorization requests from edge servers.", {{"status", std::to_string(out.status)}})
         .increment();
-    const std::string kept = q.query.purpose == "chat" ? "max-age=7" : "max-age=3";
-    if (q.decision.status != edge_auth_status::unavailable)
-        out.headers.set("Cache-Control",
-            (q.decision.status == edge_auth_status::allowed ? kept : "max-age=1") + ", stale-if-error=45");
+    const std::string kept = pending.query.purpose == "chat" ? "max-age=7" : "max-age=3";
+    if (pending.decision.status != edge_auth_status::unavailable)
+        out.headers.set(
+            "Cache-Control", (pending.decision.status == edge_auth_status::allowed ? kept : "max-age=1") +
+                                 ", stale-if-error=45");
     return out;
 }
 
@@ -78,26 +79,26 @@ public:
         auto asked = parse_edge_auth_request(request.headers);
         if (!asked)
             co_return http::response::error(400, "invalid_value", "X-Show or X-Address is invalid.");
-        const std::shared_ptr<pending_auth> q{
+        const std::shared_ptr<pending_auth> pending{
             new pending_auth{std::move(*asked), async::signal(daemon_.executor())}};
         // A player has a two-second buffer and waits for this response. So an edge with a cached result waits only
         // briefly for PostgreSQL, and the request continues in the background.
         const bool has_older = request.headers.get("X-Cached") == "EXPIRED";
         const auto timeout = !has_older ? 8000ms : is_late_ ? 0ms : 500ms;
-        auto ask = [this, q] { return add_to_batch(q); };
+        auto ask = [this, pending] { return add_to_batch(pending); };
         if (pending_ < max_pending_auth_requests && daemon_.background().spawn("gate", ask)) {
-            const bool is_in_time = co_await q->completed.wait_for(timeout);
+            const bool is_in_time = co_await pending->completed.wait_for(timeout);
             is_late_ = is_late_ || (!is_in_time && timeout > 0ms);
         }
-        co_return edge_auth_response(*q);
+        co_return edge_auth_response(*pending);
     }
 
 private:
-    async::task<void> add_to_batch(std::shared_ptr<pending_auth> q)
+    async::task<void> add_to_batch(std::shared_ptr<pending_auth> pending)
     {
         ++pending_;
         try {
-            co_await batches_.add(q);
+            co_await batches_.add(pending);
         }
         catch (const std::exception& error) {
             if (!is_failing_ && !daemon_.background().is_closing())
@@ -106,7 +107,7 @@ private:
             is_failing_ = is_late_ = true;
         }
         --pending_;
-        q->completed.set();
+        pending->completed.set();
     }
 
     // Decisions use tickets and sessions read at most a second ago, even for a token that was idle.
@@ -117,14 +118,14 @@ private:
             checked_since_ = now;
         }
         std::vector<edge_auth_request> requests;
-        for (const auto& q : batch) {
-            requests.push_back(q->query);
-            if (checked_.contains(q->query.show_id))
+        for (const auto& pending : batch) {
+            requests.push_back(pending->query);
+            if (checked_.contains(pending->query.show_id))
                 continue;
             co_await ctx_.db.autocommit([&](db::transaction& tx) {
-                end_invalid_viewings(tx, q->query.show_id, ctx_.settings.devices_per_ticket);
+                end_invalid_viewings(tx, pending->query.show_id, ctx_.settings.devices_per_ticket);
             });
-            checked_.insert(q->query.show_id);
+            checked_.insert(pending->query.show_id);
         }
         const auto decisions = co_await ctx_.db.autocommit(
             [&](db::transaction& tx) { return authorize_edge_requests(tx, requests); });
@@ -145,10 +146,10 @@ private:
 
 } // namespace
 
-void wire_edge_auth(wiring& w)
+void wire_edge_auth(wiring& wiring)
 {
-    const auto gatherer = std::make_shared<edge_auth_batcher>(w.daemon, w.ctx);
-    w.media_routes.push_back({"GET", "/may-watch",
+    const auto gatherer = std::make_shared<edge_auth_batcher>(wiring.daemon, wiring.ctx);
+    wiring.media_routes.push_back({"GET", "/may-watch",
         [gatherer](http::request& request) { return gatherer->handle_request(request); }});
 }
 

@@ -9,6 +9,6 @@
 
 namespace coursegate::stage {
 
-void wire_edge_auth(wiring& w);
+void wire_edge_auth(wiring& wiring);
 
 } // namespace coursegate::stage

@@ -29,14 +29,14 @@
 
 namespace coursegate::stage {
 
-void wire_playback_auth(wiring& w);
+void wire_playback_auth(wiring& wiring);
 
 // A token that the edges accept for this show, once issue_playback_token() has stored it.
 std::string new_viewer_token(const context& ctx, const base::uuid& show_id);
 
 // For the page without JavaScript. Sets data["gate"]: `playlist`, the path for <video>; or, while another device
 // watches, `question` for the partial live_takeover. Changes nothing.
-void add_playback_auth_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
+void add_playback_auth_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
     nlohmann::json& data, std::vector<std::string>& scripts);
 
 } // namespace coursegate::stage

@@ -24,10 +24,10 @@ namespace {
 
 using texts::say;
 
-std::string token_denial_message(const site::page_translator& tr, const token_decision& v)
+std::string token_denial_message(const site::page_translator& tr, const token_decision& decision)
 {
-    const auto device = v.other_device.value_or("");
-    switch (v.verdict) {
+    const auto device = decision.other_device.value_or("");
+    switch (decision.verdict) {
     case token_verdict::elsewhere:
         return device == "phone"      ? tr.text(say("You are watching on a phone. Continue here?"))
                : device == "tablet"   ? tr.text(say("You are watching on a tablet. Continue here?"))
@@ -54,11 +54,12 @@ std::string token_denial_message(const site::page_translator& tr, const token_de
     return tr.text(say("You need a ticket to watch."));
 }
 
-nlohmann::json token_denial_json(const context& ctx, const visitor& who, const token_decision& v)
+nlohmann::json token_denial_json(const context& ctx, const visitor& who, const token_decision& decision)
 {
     const site::page_translator tr(ctx.pages, who);
-    nlohmann::json out{{"verdict", site::json_of(v.verdict)}, {"sentence", token_denial_message(tr, v)}};
-    if (v.verdict == token_verdict::elsewhere || v.verdict == token_verdict::moved)
+    nlohmann::json out{
+        {"verdict", site::json_of(decision.verdict)}, {"sentence", token_denial_message(tr, decision)}};
+    if (decision.verdict == token_verdict::elsewhere || decision.verdict == token_verdict::moved)
         out["button"] = tr.text(say("Watch here"));
     return out;
 }
@@ -74,14 +75,16 @@ async::task<token_response> request_viewer_token(
 {
     const auto token = new_viewer_token(ctx, id);
     co_return co_await ctx.db.transact([&](db::transaction& tx) -> token_response {
-        const auto s = find_stream(tx, id);
+        const auto stream = find_stream(tx, id);
         // A wrong id gets the same response as a show that is hidden from the user.
-        const auto v = s ? issue_playback_token(tx, *s, who, params, token, ctx.settings.devices_per_ticket)
-                         : token_decision{token_verdict::no_ticket};
-        if (v.verdict != token_verdict::watch)
-            return {token_denial_json(ctx, who, v)};
+        const auto decision =
+            stream ? issue_playback_token(tx, *stream, who, params, token, ctx.settings.devices_per_ticket)
+                   : token_decision{token_verdict::no_ticket};
+        if (decision.verdict != token_verdict::watch)
+            return {token_denial_json(ctx, who, decision)};
         const auto address = ctx.settings.media_url + "/media/" + token + "/" + base::to_string(id) + "/";
-        return {{{"verdict", site::json_of(v.verdict)}, {"token", token}, {"base", address}}, s->is_over()};
+        return {{{"verdict", site::json_of(decision.verdict)}, {"token", token}, {"base", address}},
+            stream->is_over()};
     });
 }
 
@@ -148,27 +151,27 @@ std::string new_viewer_token(const context& ctx, const base::uuid& show_id)
     return random + base::to_base64url(std::string(sum.begin(), sum.end()));
 }
 
-void add_playback_auth_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
+void add_playback_auth_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
     nlohmann::json& data, std::vector<std::string>&)
 {
-    if (const auto other = find_other_device(tx, s.show_id, who, ctx.settings.devices_per_ticket)) {
+    if (const auto other = find_other_device(tx, stream.show_id, who, ctx.settings.devices_per_ticket)) {
         data["gate"]["question"] = token_denial_json(ctx, who, *other);
-        data["gate"]["question"]["action"] = s.viewer_page_path() + "/take-over";
+        data["gate"]["question"]["action"] = stream.viewer_page_path() + "/take-over";
     }
     else
-        data["gate"]["playlist"] = s.viewer_page_path() + "/picture.m3u8";
+        data["gate"]["playlist"] = stream.viewer_page_path() + "/picture.m3u8";
 }
 
-void wire_playback_auth(wiring& w)
+void wire_playback_auth(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
-    w.add({{"POST", "/live/{id}/token", by(handle_page_token)},
+    const auto by = site::with_context(wiring.ctx);
+    wiring.add({{"POST", "/live/{id}/token", by(handle_page_token)},
         {"GET", "/live/{id}/picture.m3u8", by(serve_noscript_playlist)},
         {"POST", "/live/{id}/take-over", by(handle_device_takeover)},
         {"POST", "/v1/me/streams/{show_id}/token", by(handle_api_token)}});
-    wire_edge_auth(w);
-    w.daemon.run_periodically(
-        std::chrono::hours(1), "old-viewings", [&db = w.ctx.db] { return db.transact(purge_viewings); });
+    wire_edge_auth(wiring);
+    wiring.daemon.run_periodically(
+        std::chrono::hours(1), "old-viewings", [&db = wiring.ctx.db] { return db.transact(purge_viewings); });
 }
 
 } // namespace coursegate::stage

@@ -11,11 +11,11 @@
 
 namespace coursegate::stage {
 
-void wire_player(wiring& w);
+void wire_player(wiring& wiring);
 
 // Sets data["player"] for live_player.part.html and adds its script. The partial goes inside an element with
 // data-live="<show_id>", on a route that `uses` video. Only for someone who may watch.
-void add_player_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
+void add_player_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
     nlohmann::json& data, std::vector<std::string>& scripts);
 
 } // namespace coursegate::stage

@@ -23,51 +23,52 @@
 namespace coursegate::stage {
 namespace {
 
-std::int64_t epoch_milliseconds(base::time_point t)
+std::int64_t epoch_milliseconds(base::time_point instant)
 {
-    return t.time_since_epoch() / std::chrono::milliseconds(1);
+    return instant.time_since_epoch() / std::chrono::milliseconds(1);
 }
 
-nlohmann::json stream_header_view(const context& ctx, const stream& s, const visitor& who)
+nlohmann::json stream_header_view(const context& ctx, const stream& stream, const visitor& who)
 {
-    const bool is_enabled = s.state == stream_state::live || s.state == stream_state::interrupted;
-    return {{"show_id", base::to_string(s.show_id)}, {"title", s.title}, {"path", s.viewer_page_path()},
-        {"show_path", s.show_page_path()},
-        {"when", site::page_translator(ctx.pages, who).format_event_time(s.starts_at, {s.time_zone})},
-        {"poster", s.poster_path.value_or("")}, {"is_waiting", !is_enabled && !s.is_over()},
-        {"is_enabled", is_enabled}, {"is_over", s.is_over()}, {"is_cancelled", s.is_cancelled}};
+    const bool is_enabled = stream.state == stream_state::live || stream.state == stream_state::interrupted;
+    return {{"show_id", base::to_string(stream.show_id)}, {"title", stream.title},
+        {"path", stream.viewer_page_path()}, {"show_path", stream.show_page_path()},
+        {"when",
+            site::page_translator(ctx.pages, who).format_event_time(stream.starts_at, {stream.time_zone})},
+        {"poster", stream.poster_path.value_or("")}, {"is_waiting", !is_enabled && !stream.is_over()},
+        {"is_enabled", is_enabled}, {"is_over", stream.is_over()}, {"is_cancelled", stream.is_cancelled}};
 }
 
 // The parts that only an admitted viewer gets.
-void add_viewer_sections(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
+void add_viewer_sections(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
     nlohmann::json& data, std::vector<std::string>& scripts)
 {
-    add_player_data(tx, ctx, s, who, data, scripts);
-    add_offer_data(tx, ctx, s, who, data, scripts);
-    add_recording_data(tx, ctx, s, who, data);
-    add_rating_data(tx, s, who, data);
-    add_chat_data(tx, ctx, s, who, data, scripts);
+    add_player_data(tx, ctx, stream, who, data, scripts);
+    add_offer_data(tx, ctx, stream, who, data, scripts);
+    add_recording_data(tx, ctx, stream, who, data);
+    add_rating_data(tx, stream, who, data);
+    add_chat_data(tx, ctx, stream, who, data, scripts);
 }
 
 http::response render_viewer_page(db::transaction& tx, const context& ctx, const visitor& who,
     const base::uuid& show_id, const std::string& source)
 {
-    const auto s = find_stream(tx, show_id);
-    const bool is_admitted = s && find_viewer_access(tx, show_id, who.user_id);
+    const auto stream = find_stream(tx, show_id);
+    const bool is_admitted = stream && find_viewer_access(tx, show_id, who.user_id);
     // A show for a course's students and a wrong id get the same response.
-    if (!s || (!is_admitted && is_show_hidden_from(tx, show_id, who.user_id))) {
+    if (!stream || (!is_admitted && is_show_hidden_from(tx, show_id, who.user_id))) {
         if (who.is_authenticated())
             throw site::not_found("Event not found.");
         const nlohmann::json data{{"path", "/live/" + base::to_string(show_id)}};
         return to_response(ctx.pages.render_content("live_hidden", data, reader_of(who)), 404);
     }
-    auto data = stream_header_view(ctx, *s, who);
+    auto data = stream_header_view(ctx, *stream, who);
     data["source"] = base::percent_encode(source);
     std::vector<std::string> scripts;
-    const bool is_missed = !s->is_over() && !may_encoder_publish(*s, base::now());
+    const bool is_missed = !stream->is_over() && !may_encoder_publish(*stream, base::now());
     data["is_missed"] = is_missed;
-    if (is_admitted && !s->is_cancelled && !is_missed)
-        add_viewer_sections(tx, ctx, *s, who, data, scripts);
+    if (is_admitted && !stream->is_cancelled && !is_missed)
+        add_viewer_sections(tx, ctx, *stream, who, data, scripts);
     auto part = ctx.pages.render_content("live", data, reader_of(who));
     part.scripts = std::move(scripts);
     part.is_unlisted = true; // search engines have the show's own page
@@ -104,23 +105,23 @@ async::task<http::response> live_now_page(const context& ctx, http::request&, co
 
 } // namespace
 
-void add_player_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
+void add_player_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
     nlohmann::json& data, std::vector<std::string>& scripts)
 {
-    const auto admitted = find_viewer_access(tx, s.show_id, who.user_id);
-    data["player"] = stream_header_view(ctx, s, who);
-    data["player"].update({{"state", site::json_of(s.state)}, {"now", epoch_milliseconds(base::now())},
-        {"starts", epoch_milliseconds(s.starts_at)}, {"is_staff", admitted && admitted->is_staff}});
-    add_playback_auth_data(tx, ctx, s, who, data, scripts);
+    const auto admitted = find_viewer_access(tx, stream.show_id, who.user_id);
+    data["player"] = stream_header_view(ctx, stream, who);
+    data["player"].update({{"state", site::json_of(stream.state)}, {"now", epoch_milliseconds(base::now())},
+        {"starts", epoch_milliseconds(stream.starts_at)}, {"is_staff", admitted && admitted->is_staff}});
+    add_playback_auth_data(tx, ctx, stream, who, data, scripts);
     scripts.push_back(ctx.pages.asset_path("live.js"));
 }
 
-void wire_player(wiring& w)
+void wire_player(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
-    w.add({{"GET", "/live", by(live_now_page)}, {"GET", "/live/{id}", by(viewer_page)}});
-    w.daemon.run_periodically(
-        std::chrono::seconds(5), "live-guests", [&db = w.ctx.db] { return notify_live_audience(db); });
+    const auto by = site::with_context(wiring.ctx);
+    wiring.add({{"GET", "/live", by(live_now_page)}, {"GET", "/live/{id}", by(viewer_page)}});
+    wiring.daemon.run_periodically(
+        std::chrono::seconds(5), "live-guests", [&db = wiring.ctx.db] { return notify_live_audience(db); });
 }
 
 } // namespace coursegate::stage

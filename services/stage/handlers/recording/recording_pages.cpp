@@ -30,76 +30,81 @@ std::string format_recording_length(int seconds)
     return fmt::format("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);
 }
 
-nlohmann::json disk_space_view(const site::page_translator& tr, const recording& r)
+nlohmann::json disk_space_view(const site::page_translator& tr, const recording& recording)
 {
-    nlohmann::json out{{"is_paused", r.is_paused}, {"is_unwatched", !r.hours_left}, {"room", ""}};
-    if (r.hours_left && !r.is_paused) {
-        out["is_low"] = *r.hours_left < 3;
-        out["room"] = *r.hours_left == 0 ? tr.text(say("The disk has space for less than an hour."))
-                                         : tr.plural(say("The disk has space for about {n} hour."),
-                                               say("The disk has space for about {n} hours."), *r.hours_left);
+    nlohmann::json out{
+        {"is_paused", recording.is_paused}, {"is_unwatched", !recording.hours_left}, {"room", ""}};
+    if (recording.hours_left && !recording.is_paused) {
+        out["is_low"] = *recording.hours_left < 3;
+        out["room"] = *recording.hours_left == 0
+                          ? tr.text(say("The disk has space for less than an hour."))
+                          : tr.plural(say("The disk has space for about {n} hour."),
+                                say("The disk has space for about {n} hours."), *recording.hours_left);
     }
     return out;
 }
 
-nlohmann::json recording_warnings(const site::page_translator& tr, const recording& r)
+nlohmann::json recording_warnings(const site::page_translator& tr, const recording& recording)
 {
     auto out = nlohmann::json::array();
-    const auto add = [&](std::string_view one, std::string_view many, int n) {
-        if (n > 0)
-            out.push_back({{"remark", tr.plural(one, many, n)}});
+    const auto add = [&](std::string_view one, std::string_view many, int count) {
+        if (count > 0)
+            out.push_back({{"remark", tr.plural(one, many, count)}});
     };
     add(say("{n} empty or damaged stream segment was skipped."),
-        say("{n} empty or damaged stream segments were skipped."), r.skipped_segment_count);
+        say("{n} empty or damaged stream segments were skipped."), recording.skipped_segment_count);
     add(say("{n} segment had a different video format and was converted."),
-        say("{n} segments had a different video format and were converted."), r.reencoded_segment_count);
+        say("{n} segments had a different video format and were converted."),
+        recording.reencoded_segment_count);
     add(say("{n} minute of the stream is missing because the disk was full."),
         say("{n} minutes of the stream are missing because the disk was full."),
-        (r.paused_seconds + 59) / 60);
+        (recording.paused_seconds + 59) / 60);
     return out;
 }
 
-void add_lesson_options(db::transaction& tx, const stream& s, const recording& r, nlohmann::json& data)
+void add_lesson_options(
+    db::transaction& tx, const stream& stream, const recording& recording, nlohmann::json& data)
 {
-    const auto lessons = list_lesson_options(tx, s.course_id);
-    const auto step = r.upload.value_or("none");
+    const auto lessons = list_lesson_options(tx, stream.course_id);
+    const auto step = recording.upload.value_or("none");
     data.update({{"chooses", true}, {"lessons", site::json_of(lessons)}, {"has_lessons", !lessons.empty()},
-        {"course_path", "/admin/courses/" + std::to_string(s.course_id)}, {"lesson", ""},
-        {"may_upload", step == "none" || step.starts_with("not_")}, {"lesson_id", r.lesson_id.value_or(0)},
-        {"boom_media", r.boom_media.value_or("")}});
+        {"course_path", "/admin/courses/" + std::to_string(stream.course_id)}, {"lesson", ""},
+        {"may_upload", step == "none" || step.starts_with("not_")},
+        {"lesson_id", recording.lesson_id.value_or(0)}, {"boom_media", recording.boom_media.value_or("")}});
     data["step"][step] = true;
     for (const auto& lesson : lessons)
-        if (lesson.lesson_id == r.lesson_id)
+        if (lesson.lesson_id == recording.lesson_id)
             data["lesson"] = lesson.title;
 }
 
 nlohmann::json recording_page_data(
-    db::transaction& tx, const context& ctx, const visitor& who, const stream& s)
+    db::transaction& tx, const context& ctx, const visitor& who, const stream& stream)
 {
     const site::page_translator tr(ctx.pages, who);
-    const auto r = load_recording(tx, s.show_id, ctx.settings.recording_keep_days);
-    nlohmann::json data{{"show_id", base::to_string(s.show_id)}, {"title", s.title},
-        {"own_path", s.studio_path() + "/recording"},
-        {"viewer_path", s.is_cancelled ? "" : s.viewer_page_path()}, {"is_coming", r.is_processing()},
-        {"edits", rights_of(who).can_edit(s.course_id)}, {"disk", disk_space_view(tr, r)},
-        {"length", format_recording_length(r.seconds)},
-        {"megabytes", tr.number((r.bytes + 999'999) / 1'000'000)}, {"remarks", recording_warnings(tr, r)}};
-    data["header"] = event_header_data(ctx, who, s, "recording");
-    data["is"][std::string(base::name_of(r.state))] = true;
-    data["why"][r.problem.value_or("none")] = true;
-    if (r.watched_until && *r.watched_until > tr.now())
-        data["watched_until"] = tr.format_event_time(*r.watched_until);
-    if (r.delete_at) {
-        data["delete_at"] = tr.format_day(*r.delete_at);
-        if (const auto people = count_recording_audience(tx, s.show_id); people > 0)
+    const auto recording = load_recording(tx, stream.show_id, ctx.settings.recording_keep_days);
+    nlohmann::json data{{"show_id", base::to_string(stream.show_id)}, {"title", stream.title},
+        {"own_path", stream.studio_path() + "/recording"},
+        {"viewer_path", stream.is_cancelled ? "" : stream.viewer_page_path()},
+        {"is_coming", recording.is_processing()}, {"edits", rights_of(who).can_edit(stream.course_id)},
+        {"disk", disk_space_view(tr, recording)}, {"length", format_recording_length(recording.seconds)},
+        {"megabytes", tr.number((recording.bytes + 999'999) / 1'000'000)},
+        {"remarks", recording_warnings(tr, recording)}};
+    data["header"] = event_header_data(ctx, who, stream, "recording");
+    data["is"][std::string(base::name_of(recording.state))] = true;
+    data["why"][recording.problem.value_or("none")] = true;
+    if (recording.watched_until && *recording.watched_until > tr.now())
+        data["watched_until"] = tr.format_event_time(*recording.watched_until);
+    if (recording.delete_at) {
+        data["delete_at"] = tr.format_day(*recording.delete_at);
+        if (const auto people = count_recording_audience(tx, stream.show_id); people > 0)
             data["loss"] = tr.plural(say("{n} viewer will lose access to it."),
                 say("{n} viewers will lose access to it."), people);
         const auto longer = tr.now() + std::chrono::days(retention_extension_days);
-        if (*r.delete_at < longer - std::chrono::days(1))
+        if (*recording.delete_at < longer - std::chrono::days(1))
             data["kept_until"] = tr.format_day(longer);
     }
-    if (r.is_ready() && rights_of(who, site::right::course).can_edit(s.course_id))
-        add_lesson_options(tx, s, r, data);
+    if (recording.is_ready() && rights_of(who, site::right::course).can_edit(stream.course_id))
+        add_lesson_options(tx, stream, recording, data);
     return data;
 }
 
@@ -118,21 +123,21 @@ async::task<http::response> recording_page(const context& ctx, http::request& re
 std::string issue_download_url(db::transaction& tx, const context& ctx, const visitor& who,
     const site::actor& by, const base::uuid& show_id)
 {
-    const auto s = stream_for_staff_view(tx, who, show_id);
-    const auto r = load_recording(tx, show_id, 0);
-    if (!r.version)
+    const auto stream = stream_for_staff_view(tx, who, show_id);
+    const auto recording = load_recording(tx, show_id, 0);
+    if (!recording.version)
         throw site::not_found("The recording is not ready.");
     if (who.user_id.is_nil())
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "Downloads require a user. Use the API key of a staff member.");
     const auto token = new_viewer_token(ctx, show_id);
-    if (issue_playback_token(tx, s, who, {.takes_over = true, .is_download = true}, token, 1).verdict !=
+    if (issue_playback_token(tx, stream, who, {.takes_over = true, .is_download = true}, token, 1).verdict !=
         token_verdict::watch)
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "Too many playback attempts. Try again in ten minutes.");
-    audit_recording(tx, by, s, "stream.recording_download");
+    audit_recording(tx, by, stream, "stream.recording_download");
     return fmt::format("{}/media/{}/{}/recording/{}.mp4?download=1", ctx.settings.media_url, token,
-        base::to_string(show_id), base::to_string(*r.version));
+        base::to_string(show_id), base::to_string(*recording.version));
 }
 
 // A page links to the file, because web-gateway does not forward redirects to another host.
@@ -197,20 +202,22 @@ struct recording_access
 BOOST_DESCRIBE_STRUCT(recording_access, (), (state, until))
 
 // Someone without a ticket gets `none`, as for a show that does not exist.
-recording_access load_recording_access(db::transaction& tx, const stream& s, const visitor& who)
+recording_access load_recording_access(db::transaction& tx, const stream& stream, const visitor& who)
 {
     using enum recording_access_state;
-    const auto admitted =
-        s.is_over() && s.has_begun() ? find_viewer_access(tx, s.show_id, who.user_id) : std::nullopt;
+    const auto admitted = stream.is_over() && stream.has_begun()
+                              ? find_viewer_access(tx, stream.show_id, who.user_id)
+                              : std::nullopt;
     if (!admitted)
         return {none};
     const auto until = admitted->is_staff ? std::nullopt : admitted->recording_until;
     if (!admitted->is_staff && (!until || *until <= base::now()))
         return {until ? expired : not_included, until};
-    const auto r = load_recording(tx, s.show_id, 0);
-    if (r.is_ready())
+    const auto recording = load_recording(tx, stream.show_id, 0);
+    if (recording.is_ready())
         return {ready, until};
-    return {r.is_processing() || r.problem.value_or("nothing") != "nothing" ? processing : none};
+    return {
+        recording.is_processing() || recording.problem.value_or("nothing") != "nothing" ? processing : none};
 }
 
 async::task<http::response> viewer_recording_route(
@@ -227,37 +234,38 @@ async::task<http::response> viewer_recording_route(
 } // namespace
 
 void add_recording_data(
-    db::transaction& tx, const context& ctx, const stream& s, const visitor& who, nlohmann::json& data)
+    db::transaction& tx, const context& ctx, const stream& stream, const visitor& who, nlohmann::json& data)
 {
-    const auto own = load_recording_access(tx, s, who);
+    const auto own = load_recording_access(tx, stream, who);
     const bool is_ready = own.state == recording_access_state::ready;
     data["recording"] = {{"file", is_ready ? "recording/index.m3u8" : ""},
         {"is_coming", own.state == recording_access_state::processing},
         {"has_ended", own.state == recording_access_state::expired},
         {"is_not_included", own.state == recording_access_state::not_included},
-        {"is_missing", own.state == recording_access_state::none && s.is_over()},
-        {"until", is_ready && own.until
-                      ? site::page_translator(ctx.pages, who).format_event_time(*own.until, {s.time_zone})
-                      : std::string()}};
+        {"is_missing", own.state == recording_access_state::none && stream.is_over()},
+        {"until",
+            is_ready && own.until
+                ? site::page_translator(ctx.pages, who).format_event_time(*own.until, {stream.time_zone})
+                : std::string()}};
 }
 
 void add_disk_space_data(
-    db::transaction& tx, const context& ctx, const stream& s, const visitor& who, nlohmann::json& data)
+    db::transaction& tx, const context& ctx, const stream& stream, const visitor& who, nlohmann::json& data)
 {
-    if (!s.is_over())
+    if (!stream.is_over())
         data["disk"] =
-            disk_space_view(site::page_translator(ctx.pages, who), load_recording(tx, s.show_id, 0));
+            disk_space_view(site::page_translator(ctx.pages, who), load_recording(tx, stream.show_id, 0));
 }
 
-void wire_recording(wiring& w)
+void wire_recording(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
-    const auto doing = [&w](auto use, recording_action action) {
-        return std::bind_front(use, action, std::cref(w.ctx));
+    const auto by = site::with_context(wiring.ctx);
+    const auto doing = [&wiring](auto use, recording_action action) {
+        return std::bind_front(use, action, std::cref(wiring.ctx));
     };
     const std::string page = "/admin/events/{id}/live/recording";
     const std::string api = "/v1/streams/{show_id}/recording";
-    w.add({{"GET", page, by(recording_page)}, {"GET", page + "/download", by(recording_download_page)},
+    wiring.add({{"GET", page, by(recording_page)}, {"GET", page + "/download", by(recording_download_page)},
         {"POST", page + "/retry", doing(handle_recording_form, retry_recording_assembly)},
         {"POST", page + "/keep", doing(handle_recording_form, extend_recording_retention)},
         {"POST", page + "/delete", doing(handle_recording_form, delete_recording)},
@@ -267,7 +275,7 @@ void wire_recording(wiring& w)
         {"POST", api + "/keep", doing(recording_route, extend_recording_retention)},
         {"POST", api + "/download", by(recording_download_route)},
         {"GET", "/v1/me/streams/{show_id}/recording", by(viewer_recording_route)}});
-    start_recorder(w);
+    start_recorder(wiring);
 }
 
 } // namespace coursegate::stage

@@ -143,13 +143,14 @@ async::task<void> recorder::sweep_segments(std::vector<recorded_segment> segment
 async::task<void> recorder::delete_stale_files()
 {
     const auto untidy = co_await ctx_.db.read_once(recordings_to_clean_up);
-    for (const auto& r : untidy) {
-        const auto remove = [folder = recording_folder(dir_, r.show_id), version = r.version] {
+    for (const auto& recording : untidy) {
+        const auto remove = [folder = recording_folder(dir_, recording.show_id),
+                                version = recording.version] {
             delete_other_versions(folder, version);
             return true;
         };
         co_await files_->run(remove);
-        co_await ctx_.db.transact([&](db::transaction& tx) { mark_recording_cleaned_up(tx, r); });
+        co_await ctx_.db.transact([&](db::transaction& tx) { mark_recording_cleaned_up(tx, recording); });
     }
 }
 
@@ -243,17 +244,17 @@ async::task<void> recorder::upload_to_boomstream()
 
 } // namespace
 
-void start_recorder(wiring& w)
+void start_recorder(wiring& wiring)
 {
-    if (w.ctx.settings.media_dir.empty())
+    if (wiring.ctx.settings.media_dir.empty())
         return;
     const auto files = std::make_shared<async::thread_pool>(async::thread_pool_settings{"recording files"});
-    w.workers.push_back(files);
-    const auto one = std::make_shared<recorder>(w.daemon, w.ctx, files);
-    w.daemon.run_periodically(
+    wiring.workers.push_back(files);
+    const auto one = std::make_shared<recorder>(wiring.daemon, wiring.ctx, files);
+    wiring.daemon.run_periodically(
         std::chrono::seconds(1), "recorder", [one] { return one->poll_media_folder(); });
-    w.daemon.run_periodically(std::chrono::hours(1), "purge recordings",
-        [&db = w.ctx.db]() -> async::task<void> { co_await db.transact(purge_recording_rows); });
+    wiring.daemon.run_periodically(std::chrono::hours(1), "purge recordings",
+        [&db = wiring.ctx.db]() -> async::task<void> { co_await db.transact(purge_recording_rows); });
 }
 
 } // namespace coursegate::stage

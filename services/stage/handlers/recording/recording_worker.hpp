@@ -7,6 +7,6 @@
 namespace coursegate::stage {
 
 // Does nothing without MEDIA_DIR.
-void start_recorder(wiring& w);
+void start_recorder(wiring& wiring);
 
 } // namespace coursegate::stage

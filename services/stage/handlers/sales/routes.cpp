@@ -16,9 +16,9 @@ struct on_tip_paid
     db::pool& db;
 
     async::task<events::verdict> operator()(
-        const events::entitlement_changed& e, events::message_context&) const
+        const events::entitlement_changed& event, events::message_context&) const
     {
-        co_await db.transact([&](db::transaction& tx) { post_paid_tips_to_chat(tx, e.user_id); });
+        co_await db.transact([&](db::transaction& tx) { post_paid_tips_to_chat(tx, event.user_id); });
         co_return events::verdict::ack();
     }
 };
@@ -33,16 +33,16 @@ async::task<void> reconcile_and_post_tips(const context& ctx)
 
 } // namespace
 
-void wire_sales(wiring& w)
+void wire_sales(wiring& wiring)
 {
-    const auto& ctx = w.ctx;
-    w.add(viewer_sales_routes(ctx));
-    w.add(staff_sales_routes(ctx));
-    w.daemon.subscriptions().on<events::entitlement_changed>(
+    const auto& ctx = wiring.ctx;
+    wiring.add(viewer_sales_routes(ctx));
+    wiring.add(staff_sales_routes(ctx));
+    wiring.daemon.subscriptions().on<events::entitlement_changed>(
         "stage.tips", "stage.tips.on_entitlement_changed", on_tip_paid{ctx.db});
-    w.daemon.run_periodically(
+    wiring.daemon.run_periodically(
         std::chrono::seconds(5), "tip", [&ctx] { return reconcile_and_post_tips(ctx); });
-    w.daemon.run_periodically(std::chrono::hours(1), "purge-tips",
+    wiring.daemon.run_periodically(std::chrono::hours(1), "purge-tips",
         [&ctx]() -> async::task<void> { co_await ctx.db.transact(purge_tips); });
 }
 

@@ -30,10 +30,11 @@ nlohmann::json order_totals_view(
 {
     std::map<std::string, base::money> sums;
     int count = 0;
-    for (const auto& o : orders)
-        if (o.is_tip == is_tip && (o.amount == 0 || o.refunded < o.amount)) {
+    for (const auto& order : orders)
+        if (order.is_tip == is_tip && (order.amount == 0 || order.refunded < order.amount)) {
             count += 1;
-            sums.try_emplace(o.currency, o.to_money(0)).first->second.parts += o.amount - o.refunded;
+            sums.try_emplace(order.currency, order.to_money(0)).first->second.parts +=
+                order.amount - order.refunded;
         }
     std::string value;
     for (const auto& [currency, sum] : sums)
@@ -47,11 +48,11 @@ async::task<http::response> render_sales_page(
 {
     std::vector<std::string> scripts;
     const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto s = stream_for_staff_view(tx, who, show_id);
+        const auto stream = stream_for_staff_view(tx, who, show_id);
         nlohmann::json out{
-            {"show_id", base::to_string(show_id)}, {"header", event_header_data(ctx, who, s, "studio")}};
+            {"show_id", base::to_string(show_id)}, {"header", event_header_data(ctx, who, stream, "studio")}};
         scripts = {};
-        add_sales_data(tx, ctx, s, who, out, scripts);
+        add_sales_data(tx, ctx, stream, who, out, scripts);
         out["sales"]["error"] = error;
         return out;
     });
@@ -68,10 +69,10 @@ async::task<http::response> sales_page(const context& ctx, http::request& reques
 
 // The item is listed first, because the sweep may not have seen a new show.
 void update_tip_setting(
-    db::transaction& tx, const context& ctx, const site::actor& by, const stream& s, bool is_enabled)
+    db::transaction& tx, const context& ctx, const site::actor& by, const stream& stream, bool is_enabled)
 {
     reconcile_tip_products(tx, ctx.pages.translations());
-    set_tips_enabled(tx, by, s, is_enabled);
+    set_tips_enabled(tx, by, stream, is_enabled);
 }
 
 // The form always sends `minutes`, which counts only with a percentage.
@@ -92,25 +93,26 @@ offer_discount parse_discount_fields(
 async::task<http::response> handle_sales_form(const context& ctx, http::request& request, const visitor& who)
 {
     const auto show_id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto tip = f.text_if_sent("tip");
-    const auto product = tip ? std::string() : f.text("product_id");
-    const auto code_id = f.text_or("code_id", "");
-    const auto percent = f.text_or("percent", "");
-    const auto minutes = f.text_or("minutes", "");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto tip = form.text_if_sent("tip");
+    const auto product = tip ? std::string() : form.text("product_id");
+    const auto code_id = form.text_or("code_id", "");
+    const auto percent = form.text_or("percent", "");
+    const auto minutes = form.text_or("minutes", "");
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string studio_path;
     const auto error =
         co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto s = lock_stream_for_staff(tx, who, show_id);
-            studio_path = s.studio_path();
+            const auto stream = lock_stream_for_staff(tx, who, show_id);
+            studio_path = stream.studio_path();
             if (tip)
-                update_tip_setting(tx, ctx, by, s, site::validate_one_of(*tip, "tip", {"on", "off"}) == "on");
+                update_tip_setting(
+                    tx, ctx, by, stream, site::validate_one_of(*tip, "tip", {"on", "off"}) == "on");
             else if (product.empty())
-                hide_offer(tx, by, s);
+                hide_offer(tx, by, stream);
             else
-                show_offer(tx, who, by, s, site::validate_uuid(product, "product_id"),
+                show_offer(tx, who, by, stream, site::validate_uuid(product, "product_id"),
                     parse_discount_fields(code_id, percent, minutes));
         }));
     if (!error.empty())
@@ -118,16 +120,16 @@ async::task<http::response> handle_sales_form(const context& ctx, http::request&
     co_return http::response::redirect(studio_path + "#sales");
 }
 
-nlohmann::json sales_json(db::transaction& tx, const stream& s)
+nlohmann::json sales_json(db::transaction& tx, const stream& stream)
 {
-    nlohmann::json out{{"offer", offer_json(tx, s.show_id)},
-        {"products", site::json_of(offerable_products(tx, s))},
-        {"accepts_tips", find_tip_product(tx, s.show_id).value_or(tip_product{}).is_enabled},
+    nlohmann::json out{{"offer", offer_json(tx, stream.show_id)},
+        {"products", site::json_of(offerable_products(tx, stream))},
+        {"accepts_tips", find_tip_product(tx, stream.show_id).value_or(tip_product{}).is_enabled},
         {"orders", nlohmann::json::array()}};
-    for (const auto& o : list_stream_orders(tx, s.show_id)) {
-        out["orders"].push_back(site::json_of(o));
-        out["orders"].back().update({{"amount", base::to_decimal_string(o.to_money(o.amount))},
-            {"refunded", base::to_decimal_string(o.to_money(o.refunded))}});
+    for (const auto& order : list_stream_orders(tx, stream.show_id)) {
+        out["orders"].push_back(site::json_of(order));
+        out["orders"].back().update({{"amount", base::to_decimal_string(order.to_money(order.amount))},
+            {"refunded", base::to_decimal_string(order.to_money(order.refunded))}});
     }
     return out;
 }
@@ -154,43 +156,43 @@ async::task<http::response> update_sales_route(const context& ctx, http::request
         throw site::invalid("product_id", "A discount needs a product.");
     const auto by = who.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto s = lock_stream_for_staff(tx, who, show_id);
+        const auto stream = lock_stream_for_staff(tx, who, show_id);
         if (product && *product)
-            show_offer(tx, who, by, s, site::validate_uuid(**product, "product_id"), discount);
+            show_offer(tx, who, by, stream, site::validate_uuid(**product, "product_id"), discount);
         else if (product)
-            hide_offer(tx, by, s);
+            hide_offer(tx, by, stream);
         if (accepts_tips)
-            update_tip_setting(tx, ctx, by, s, *accepts_tips);
-        return site::json_response(200, sales_json(tx, s));
+            update_tip_setting(tx, ctx, by, stream, *accepts_tips);
+        return site::json_response(200, sales_json(tx, stream));
     });
 }
 
-nlohmann::json offer_form_data(db::transaction& tx, const site::page_translator& tr, const stream& s,
+nlohmann::json offer_form_data(db::transaction& tx, const site::page_translator& tr, const stream& stream,
     const visitor& who, const std::vector<offerable_product>& products)
 {
     using texts::say;
     nlohmann::json form{
-        {"products", site::json_of(products)}, {"may_discount", may_give_discounts(tx, who, s)}};
+        {"products", site::json_of(products)}, {"may_discount", may_give_discounts(tx, who, stream)}};
     for (const int minutes : {15, 30, 60, 3 * 60, 24 * 60, 48 * 60, 72 * 60})
         form["durations"].push_back({{"minutes", minutes}, {"is_chosen", minutes == 30},
             {"label", minutes < 60 ? tr.plural(say("{n} minute"), say("{n} minutes"), minutes)
                                    : tr.plural(say("{n} hour"), say("{n} hours"), minutes / 60)}});
-    for (const auto& c : offerable_codes(tx, who, s))
-        form["codes"].push_back({{"code_id", base::to_string(c.code_id)}, {"code", c.code},
-            {"label", c.amount_off
+    for (const auto& code : offerable_codes(tx, who, stream))
+        form["codes"].push_back({{"code_id", base::to_string(code.code_id)}, {"code", code.code},
+            {"label", code.amount_off
                           ? tr.text(say("{amount} off"),
-                                {{"amount", base::format_money(*c.amount_off, who.language)}})
-                          : tr.text(say("{percent}% off"), {{"percent", std::to_string(c.percent)}})}});
+                                {{"amount", base::format_money(*code.amount_off, who.language)}})
+                          : tr.text(say("{percent}% off"), {{"percent", std::to_string(code.percent)}})}});
     form["has_codes"] = form.contains("codes");
     return form;
 }
 
-nlohmann::json shown_offer_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
-    const offerable_product& shown)
+nlohmann::json shown_offer_data(db::transaction& tx, const context& ctx, const stream& stream,
+    const visitor& who, const offerable_product& shown)
 {
-    const auto offer = load_current_offer(tx, s.show_id);
-    const auto code_state = offer_code_state(tx, s.show_id);
-    auto out = offer_card_data(ctx, s, offer, who);
+    const auto offer = load_current_offer(tx, stream.show_id);
+    const auto code_state = offer_code_state(tx, stream.show_id);
+    auto out = offer_card_data(ctx, stream, offer, who);
     out.update({{"product", shown.title}, {"is_on_sale", shown.is_on_sale},
         {"is_code_pending", code_state == promo_code_state::pending},
         {"is_discount_over",
@@ -200,24 +202,24 @@ nlohmann::json shown_offer_data(db::transaction& tx, const context& ctx, const s
 
 } // namespace
 
-void add_sales_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
+void add_sales_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
     nlohmann::json& data, std::vector<std::string>& scripts)
 {
     const site::page_translator tr(ctx.pages, who);
-    const auto products = offerable_products(tx, s);
-    const auto orders = list_stream_orders(tx, s.show_id);
-    const auto tip = find_tip_product(tx, s.show_id).value_or(tip_product{});
-    nlohmann::json sales{{"action", s.studio_path() + "/sales"},
-        {"may_change", rights_of(who).can_edit(s.course_id)}, {"has_products", !products.empty()},
+    const auto products = offerable_products(tx, stream);
+    const auto orders = list_stream_orders(tx, stream.show_id);
+    const auto tip = find_tip_product(tx, stream.show_id).value_or(tip_product{});
+    nlohmann::json sales{{"action", stream.studio_path() + "/sales"},
+        {"may_change", rights_of(who).can_edit(stream.course_id)}, {"has_products", !products.empty()},
         {"accepts_tips", tip.is_enabled}, {"can_be_thanked", !tip.currencies.empty()},
         {"bought", order_totals_view(orders, false, who.language)},
         {"thanked", order_totals_view(orders, true, who.language)}, {"has_orders", !orders.empty()},
         {"error", ""}};
     if (const auto shown = std::ranges::find_if(products, &offerable_product::is_shown);
         shown != products.end())
-        sales["shown"] = shown_offer_data(tx, ctx, s, who, *shown);
-    else if (!products.empty() && rights_of(who).can_edit(s.course_id))
-        sales["form"] = offer_form_data(tx, tr, s, who, products);
+        sales["shown"] = shown_offer_data(tx, ctx, stream, who, *shown);
+    else if (!products.empty() && rights_of(who).can_edit(stream.course_id))
+        sales["form"] = offer_form_data(tx, tr, stream, who, products);
     for (std::size_t i = 0; i < std::min(orders.size(), max_listed_orders); ++i)
         sales["orders"].push_back({{"what", orders[i].title}, {"is_tip", orders[i].is_tip},
             {"at", tr.format_time(orders[i].paid_at)}, {"is_refunded", orders[i].refunded > 0},

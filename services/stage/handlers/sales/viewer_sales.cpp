@@ -52,18 +52,18 @@ nlohmann::json offer_unless_redundant(const nlohmann::json& offer, const std::ve
 }
 
 // Null if the viewer can't send tips. The form of a closed chat is hidden until a batch opens the chat.
-nlohmann::json tip_form_data(db::transaction& tx, const stream& s, const visitor& who)
+nlohmann::json tip_form_data(db::transaction& tx, const stream& stream, const visitor& who)
 {
-    const auto taken = find_tip_product(tx, s.show_id).value_or(tip_product{}).currencies;
+    const auto taken = find_tip_product(tx, stream.show_id).value_or(tip_product{}).currencies;
     auto choices = nlohmann::json::array();
     for (const auto& currency : preferred_currencies(who))
         if (std::ranges::count(taken, currency) > 0 && (currency == "XTR" || !pays_in_stars(who)))
             choices.push_back({{"code", currency}, {"is_stars", currency == "XTR"}});
-    const auto obstacles = load_tip_restrictions(tx, s.show_id, who.user_id);
+    const auto obstacles = load_tip_restrictions(tx, stream.show_id, who.user_id);
     if (choices.empty() || obstacles.is_banned)
         return nullptr;
-    return {
-        {"action", s.viewer_page_path() + "/tips"}, {"choices", choices}, {"is_closed", obstacles.is_closed}};
+    return {{"action", stream.viewer_page_path() + "/tips"}, {"choices", choices},
+        {"is_closed", obstacles.is_closed}};
 }
 
 stream require_viewable_stream(db::transaction& tx, const visitor& who, const base::uuid& show_id)
@@ -77,18 +77,19 @@ stream require_viewable_stream(db::transaction& tx, const visitor& who, const ba
 async::task<http::response> handle_tip_form(const context& ctx, http::request& request, const visitor& who)
 {
     const auto show_id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto amount = f.text("amount");
-    const auto currency = f.text("currency");
-    const auto text = f.text_or("comment", "");
-    const bool is_anonymous = f.text_or("is_anonymous", "") == "on";
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto amount = form.text("amount");
+    const auto currency = form.text("currency");
+    const auto text = form.text_or("comment", "");
+    const bool is_anonymous = form.text_or("is_anonymous", "") == "on";
+    form.reject_unread_fields();
     std::string next_url;
     nlohmann::json data;
     const auto error =
         co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto s = require_viewable_stream(tx, who, show_id);
-            data = {{"title", s.title}, {"path", s.viewer_page_path()}, {"tip", tip_form_data(tx, s, who)}};
+            const auto stream = require_viewable_stream(tx, who, show_id);
+            data = {{"title", stream.title}, {"path", stream.viewer_page_path()},
+                {"tip", tip_form_data(tx, stream, who)}};
             const auto item = save_tip_message(tx, show_id, who.user_id, text, is_anonymous);
             if (std::ranges::count(item.currencies, currency) == 0)
                 throw site::validation_error(
@@ -96,7 +97,7 @@ async::task<http::response> handle_tip_form(const context& ctx, http::request& r
             site::parse_money_input(
                 amount, base::parse_currency(currency).value(), "amount"); // billing knows the limits
             next_url = "/shop/" + base::to_string(item.product_id) + "?from=live-" +
-                       std::to_string(s.number) + "&amount=" + base::percent_encode(amount) +
+                       std::to_string(stream.number) + "&amount=" + base::percent_encode(amount) +
                        "&currency=" + currency;
         }));
     if (error.empty())
@@ -144,7 +145,7 @@ nlohmann::json decimal_prices(const nlohmann::json& offer)
 
 // live_offer.js builds the same card from a batch.
 nlohmann::json offer_card_data(
-    const context& ctx, const stream& s, const nlohmann::json& offer, const visitor& who)
+    const context& ctx, const stream& stream, const nlohmann::json& offer, const visitor& who)
 {
     const auto currencies = preferred_currencies(who);
     nlohmann::json card{{"is_shown", !offer.is_null()}, {"offer", offer.dump()}, {"currencies", currencies},
@@ -172,7 +173,7 @@ nlohmann::json offer_card_data(
         {"product_path", offer.at("path").get<std::string>() + "&code=" + base::percent_encode(code)}});
     if (const auto& until = discount.at("until"); !until.is_null())
         card["deadline"] =
-            tr.format_event_time(site::validate_time(until.get<std::string>(), "until"), {s.time_zone});
+            tr.format_event_time(site::validate_time(until.get<std::string>(), "until"), {stream.time_zone});
     return card;
 }
 
@@ -187,16 +188,16 @@ nlohmann::json offer_json(db::transaction& tx, const base::uuid& show_id)
     return offer;
 }
 
-void add_offer_data(db::transaction& tx, const context& ctx, const stream& s, const visitor& who,
+void add_offer_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
     nlohmann::json& data, std::vector<std::string>& scripts)
 {
     // All viewers share the batches, so the page itself must know which later offers to skip.
     const auto redundant = redundant_product_paths(tx, who.user_id);
-    data["money"] =
-        offer_card_data(ctx, s, offer_unless_redundant(load_current_offer(tx, s.show_id), redundant), who);
+    data["money"] = offer_card_data(
+        ctx, stream, offer_unless_redundant(load_current_offer(tx, stream.show_id), redundant), who);
     data["money"]["redundant"] = redundant;
     data["money"]["pays_in_stars"] = pays_in_stars(who);
-    data["money"]["tip"] = tip_form_data(tx, s, who);
+    data["money"]["tip"] = tip_form_data(tx, stream, who);
     scripts.push_back(ctx.pages.asset_path("live_offer.js"));
 }
 

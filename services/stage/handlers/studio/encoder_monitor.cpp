@@ -35,12 +35,12 @@ struct rtmp_callback
 // attack; form::parse rejects it. The name becomes a folder, so it has one spelling.
 std::optional<rtmp_callback> parse_rtmp_callback(const http::request& request)
 try {
-    auto f = site::form::parse(request.body);
-    const auto& name = f.text("name");
+    auto form = site::form::parse(request.body);
+    const auto& name = form.text("name");
     const auto show_id = base::parse_uuid(name);
     if (!show_id || base::to_string(*show_id) != name)
         return std::nullopt;
-    return rtmp_callback{*show_id, f.id("clientid"), f.text("key")};
+    return rtmp_callback{*show_id, form.id("clientid"), form.text("key")};
 }
 catch (const site::request_error&) {
     return std::nullopt;
@@ -171,21 +171,22 @@ async::task<std::chrono::microseconds> poll_streams(const context& ctx, std::sha
 
 } // namespace
 
-void start_encoder_monitor(wiring& w)
+void start_encoder_monitor(wiring& wiring)
 {
-    const auto& ctx = w.ctx;
+    const auto& ctx = wiring.ctx;
     const auto origin = std::make_shared<origin_client>(
-        w.daemon.executor(), ctx.settings.origin_url, ctx.settings.media_token);
-    w.media_routes.push_back({"POST", "/hooks/check-key", std::bind_front(handle_key_check, std::cref(ctx))});
-    w.media_routes.push_back(
+        wiring.daemon.executor(), ctx.settings.origin_url, ctx.settings.media_token);
+    wiring.media_routes.push_back(
+        {"POST", "/hooks/check-key", std::bind_front(handle_key_check, std::cref(ctx))});
+    wiring.media_routes.push_back(
         {"POST", "/hooks/publish", std::bind_front(handle_publish_start, std::cref(ctx), origin)});
-    w.media_routes.push_back(
+    wiring.media_routes.push_back(
         {"POST", "/hooks/published", std::bind_front(handle_publish_done, std::cref(ctx))});
     const auto watch = std::make_shared<async::loop>(
-        w.daemon.executor(), "encoder-watch", std::bind_front(poll_streams, std::cref(ctx), origin));
+        wiring.daemon.executor(), "encoder-watch", std::bind_front(poll_streams, std::cref(ctx), origin));
     ctx.db.on_commit(encoders_changed, watch->waker());
-    w.workers.push_back(watch);
-    w.daemon.run_periodically(std::chrono::hours(24), "purge-stream-states",
+    wiring.workers.push_back(watch);
+    wiring.daemon.run_periodically(std::chrono::hours(24), "purge-stream-states",
         [&ctx] { return ctx.db.transact(purge_stream_states); });
 }
 

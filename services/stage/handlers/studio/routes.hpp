@@ -5,9 +5,9 @@
 
 namespace coursegate::stage {
 
-void wire_studio(wiring& w); // calls the two below
+void wire_studio(wiring& wiring); // calls the two below
 
-void add_stream_api(wiring& w);
-void start_encoder_monitor(wiring& w);
+void add_stream_api(wiring& wiring);
+void start_encoder_monitor(wiring& wiring);
 
 } // namespace coursegate::stage

@@ -53,13 +53,13 @@ async::task<http::response> stream_action_route(
 
 } // namespace
 
-void add_stream_api(wiring& w)
+void add_stream_api(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
+    const auto by = site::with_context(wiring.ctx);
     const auto route = [&](stream_action* action) {
-        return std::bind_front(stream_action_route, std::cref(w.ctx), action);
+        return std::bind_front(stream_action_route, std::cref(wiring.ctx), action);
     };
-    w.add({
+    wiring.add({
         {"GET", "/v1/streams/{show_id}", by(get_stream_status_route)},
         {"GET", "/v1/streams/{show_id}/key", by(stream_key_route)},
         {"POST", "/v1/streams/{show_id}/start", route(start_stream)},

@@ -26,17 +26,18 @@ namespace {
 
 // For live_state.part.html and live_health.part.html.
 nlohmann::json studio_status_data(
-    db::transaction& tx, const context& ctx, const visitor& who, const stream& s)
+    db::transaction& tx, const context& ctx, const visitor& who, const stream& stream)
 {
     const auto now = base::now();
-    auto out = stream_status_json(tx, s);
-    out.update({{"is_" + std::string(base::name_of(s.state)), true}, {"is_cancelled", s.is_cancelled},
-        {"edits", rights_of(who).can_edit(s.course_id)}, {"may_end", may_end_stream(s, now)},
-        {"may_reopen", may_reopen_stream(s, now)}, {"takes_encoder", may_encoder_publish(s, now)},
-        {"is_late", s.is_late(now) && may_encoder_publish(s, now)}});
-    if (const int waiting = s.is_late(now) ? count_viewers(tx, s.show_id) : 0; waiting > 0)
+    auto out = stream_status_json(tx, stream);
+    out.update({{"is_" + std::string(base::name_of(stream.state)), true},
+        {"is_cancelled", stream.is_cancelled}, {"edits", rights_of(who).can_edit(stream.course_id)},
+        {"may_end", may_end_stream(stream, now)}, {"may_reopen", may_reopen_stream(stream, now)},
+        {"takes_encoder", may_encoder_publish(stream, now)},
+        {"is_late", stream.is_late(now) && may_encoder_publish(stream, now)}});
+    if (const int waiting = stream.is_late(now) ? count_viewers(tx, stream.show_id) : 0; waiting > 0)
         out["waiting_viewers"] = waiting;
-    add_disk_space_data(tx, ctx, s, who, out);
+    add_disk_space_data(tx, ctx, stream, who, out);
     if (auto& arrival = out["encoder_statistics"]; !arrival.is_null()) {
         for (const auto& name : nlohmann::json(arrival["findings"]))
             arrival["has_" + name.get<std::string>()] = true;
@@ -55,22 +56,22 @@ async::task<http::response> render_studio_page(
     const auto show_id = site::path_uuid(request, "id");
     std::vector<std::string> scripts;
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto s = stream_for_staff_view(tx, who, show_id);
+        const auto stream = stream_for_staff_view(tx, who, show_id);
         scripts = {ctx.pages.asset_path("live_studio.js")};
-        const bool edits = rights_of(who).can_edit(s.course_id);
-        nlohmann::json out{{"show_id", base::to_string(show_id)}, {"title", s.title},
-            {"header", event_header_data(ctx, who, s, "studio")}, {"edits", edits},
-            {"studio", studio_status_data(tx, ctx, who, s)}};
+        const bool edits = rights_of(who).can_edit(stream.course_id);
+        nlohmann::json out{{"show_id", base::to_string(show_id)}, {"title", stream.title},
+            {"header", event_header_data(ctx, who, stream, "studio")}, {"edits", edits},
+            {"studio", studio_status_data(tx, ctx, who, stream)}};
         out["studio"]["error"] = error;
-        if (edits && may_encoder_publish(s, base::now())) {
+        if (edits && may_encoder_publish(stream, base::now())) {
             out["studio"]["obs"] = {
                 {"server", ctx.settings.rtmp_url}, {"key", stream_key(tx, ctx.keys, show_id).expose()}};
             record_key_reader(tx, show_id, who.user_id);
         }
         // The other features' parts.
-        add_player_data(tx, ctx, s, who, out, scripts);
-        add_chat_data(tx, ctx, s, who, out, scripts);
-        add_sales_data(tx, ctx, s, who, out, scripts);
+        add_player_data(tx, ctx, stream, who, out, scripts);
+        add_chat_data(tx, ctx, stream, who, out, scripts);
+        add_sales_data(tx, ctx, stream, who, out, scripts);
         return out;
     });
     auto part = ctx.pages.render_content("live_studio", data, reader_of(who));
@@ -115,13 +116,13 @@ async::task<http::response> handle_studio_form(
 
 } // namespace
 
-void wire_studio(wiring& w)
+void wire_studio(wiring& wiring)
 {
-    const auto by = site::with_context(w.ctx);
+    const auto by = site::with_context(wiring.ctx);
     const auto form = [&](stream_action* action) {
-        return std::bind_front(handle_studio_form, std::cref(w.ctx), action);
+        return std::bind_front(handle_studio_form, std::cref(wiring.ctx), action);
     };
-    w.add({
+    wiring.add({
         {"GET", "/admin/events/{id}/live", by(studio_page)},
         {"GET", "/admin/events/{id}/live/status", by(studio_status_route)},
         {"POST", "/admin/events/{id}/live/start", form(start_stream)},
@@ -129,10 +130,10 @@ void wire_studio(wiring& w)
         {"POST", "/admin/events/{id}/live/reopen", form(reopen_stream)},
         {"POST", "/admin/events/{id}/live/new-key", form(reset_stream_key)},
     });
-    add_stream_api(w);
-    start_encoder_monitor(w);
-    w.daemon.run_when(stream_key_has_readers, "stream-keys",
-        [&db = w.ctx.db] { return db.transact(reset_keys_of_former_staff); });
+    add_stream_api(wiring);
+    start_encoder_monitor(wiring);
+    wiring.daemon.run_when(stream_key_has_readers, "stream-keys",
+        [&db = wiring.ctx.db] { return db.transact(reset_keys_of_former_staff); });
 }
 
 } // namespace coursegate::stage

@@ -63,11 +63,12 @@ constexpr db::statement select_listed_viewers{"numbers.select_listed_viewers", R
 
 void add_to_sums(std::vector<base::money>& sums, const std::vector<base::money>& more)
 {
-    for (const auto& m : more)
-        if (const auto sum = std::ranges::find(sums, m.currency, &base::money::currency); sum != sums.end())
-            sum->parts += m.parts;
+    for (const auto& amount : more)
+        if (const auto sum = std::ranges::find(sums, amount.currency, &base::money::currency);
+            sum != sums.end())
+            sum->parts += amount.parts;
         else
-            sums.push_back(m);
+            sums.push_back(amount);
 }
 
 void add_stream_orders(db::transaction& tx, const base::uuid& show_id, stream_analytics& out)
@@ -99,41 +100,43 @@ void stream_revenue::add(const stream_revenue& more)
     add_to_sums(tip, more.tip);
 }
 
-previous_stream load_previous_stream(db::transaction& tx, const stream& s)
+previous_stream load_previous_stream(db::transaction& tx, const stream& stream)
 {
-    const auto found = tx.exec(select_previous_stream, s.course_id, s.started_at);
+    const auto found = tx.exec(select_previous_stream, stream.course_id, stream.started_at);
     if (found.empty())
         return {};
-    const auto minutes = tx.exec(select_stream_minutes, db::get<base::uuid>(found[0], "show_id"), s.time_zone,
-        db::get<base::time_point>(found[0], "started_at"),
+    const auto minutes = tx.exec(select_stream_minutes, db::get<base::uuid>(found[0], "show_id"),
+        stream.time_zone, db::get<base::time_point>(found[0], "started_at"),
         db::get_optional<base::time_point>(found[0], "ended_at"));
     return {db::get<std::string>(found[0], "title"), db::column<std::int64_t>(minutes, "viewers")};
 }
 
-stream_analytics load_stream_analytics(db::transaction& tx, const stream& s)
+stream_analytics load_stream_analytics(db::transaction& tx, const stream& stream)
 {
     stream_analytics out;
-    out.audience = db::read<audience_totals>(tx.exec(select_audience_totals, s.show_id)[0]);
-    for (const auto& row : tx.exec(select_stream_minutes, s.show_id, s.time_zone, s.started_at, s.ended_at)) {
+    out.audience = db::read<audience_totals>(tx.exec(select_audience_totals, stream.show_id)[0]);
+    for (const auto& row :
+        tx.exec(select_stream_minutes, stream.show_id, stream.time_zone, stream.started_at, stream.ended_at))
+    {
         out.minutes.push_back({db::get<base::time_point>(row, "minute"), db::get<std::string>(row, "clock"),
             db::get<std::int64_t>(row, "viewers"), db::get<std::string>(row, "offer")});
         out.peak_viewer_count = std::max(out.peak_viewer_count, out.minutes.back().viewers);
     }
-    for (const auto& row : tx.exec(select_offer_analytics, s.show_id, s.time_zone))
+    for (const auto& row : tx.exec(select_offer_analytics, stream.show_id, stream.time_zone))
         out.offers.push_back({db::get<std::int64_t>(row, "offer_id"), db::get<std::string>(row, "title"),
             db::get<base::time_point>(row, "shown_at"), db::get_optional<base::time_point>(row, "hidden_at"),
             db::get<std::string>(row, "clock"), db::get<std::int64_t>(row, "viewers")});
-    add_stream_orders(tx, s.show_id, out);
-    out.stars = db::column<std::int64_t>(tx.exec(count_ratings_by_stars, s.show_id), "ratings");
-    out.comments = db::read_all<rating>(tx.exec(select_last_comments, s.show_id));
+    add_stream_orders(tx, stream.show_id, out);
+    out.stars = db::column<std::int64_t>(tx.exec(count_ratings_by_stars, stream.show_id), "ratings");
+    out.comments = db::read_all<rating>(tx.exec(select_last_comments, stream.show_id));
     return out;
 }
 
 std::vector<listed_viewer> list_viewers(
-    db::transaction& tx, const base::uuid& show_id, const viewer_search& s)
+    db::transaction& tx, const base::uuid& show_id, const viewer_search& search)
 {
     auto out = db::read_all<listed_viewer>(
-        tx.exec(select_listed_viewers, show_id, s.only, s.with_sales, s.offset, s.limit));
+        tx.exec(select_listed_viewers, show_id, search.only, search.with_sales, search.offset, search.limit));
     for (auto& one : out)
         one.email = site::display_email(one.email);
     return out;

@@ -81,7 +81,7 @@ BOOST_DESCRIBE_STRUCT(
     stream_analytics, (), (audience, peak_viewer_count, revenue_totals, minutes, offers, stars, comments))
 
 // Computed on each call from the recorded watch time and billing's orders.
-stream_analytics load_stream_analytics(db::transaction& tx, const stream& s);
+stream_analytics load_stream_analytics(db::transaction& tx, const stream& stream);
 
 // The course's last stream that began before this one.
 struct previous_stream
@@ -89,7 +89,7 @@ struct previous_stream
     std::string title;
     std::vector<std::int64_t> viewers; // by minute; empty: there is no such stream
 };
-previous_stream load_previous_stream(db::transaction& tx, const stream& s);
+previous_stream load_previous_stream(db::transaction& tx, const stream& stream);
 
 struct listed_viewer
 {
@@ -115,6 +115,6 @@ struct viewer_search
 };
 // Sorted by watch time, longest first. Excludes deleted accounts.
 std::vector<listed_viewer> list_viewers(
-    db::transaction& tx, const base::uuid& show_id, const viewer_search& s);
+    db::transaction& tx, const base::uuid& show_id, const viewer_search& search);
 
 } // namespace coursegate::stage

@@ -44,9 +44,9 @@ constexpr db::statement delete_old_replays{
 
 } // namespace
 
-bool may_rate(db::transaction& tx, const stream& s, const base::uuid& user_id)
+bool may_rate(db::transaction& tx, const stream& stream, const base::uuid& user_id)
 {
-    return s.is_over() && !tx.exec(select_has_watched, s.show_id, user_id).empty();
+    return stream.is_over() && !tx.exec(select_has_watched, stream.show_id, user_id).empty();
 }
 
 std::optional<rating> find_rating(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id)

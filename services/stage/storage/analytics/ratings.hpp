@@ -20,7 +20,7 @@ struct rating
 BOOST_DESCRIBE_STRUCT(rating, (), (stars, comment))
 
 // The stream is over, and the user has watched the stream or its recording.
-bool may_rate(db::transaction& tx, const stream& s, const base::uuid& user_id);
+bool may_rate(db::transaction& tx, const stream& stream, const base::uuid& user_id);
 
 std::optional<rating> find_rating(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id);
 

@@ -34,10 +34,10 @@ constexpr db::statement select_bans{
     "stage.select_bans", "select * from stage.bans where course_id = $1 order by banned_at desc limit 1000"};
 
 // Takes the chat's lock, so that the sender adds nothing meanwhile.
-pqxx::row lock_and_find_sender(db::transaction& tx, const stream& s, std::int64_t number)
+pqxx::row lock_and_find_sender(db::transaction& tx, const stream& stream, std::int64_t number)
 {
-    tx.exec(call_lock_chat, s.show_id);
-    const auto found = tx.exec(select_sender, s.show_id, number);
+    tx.exec(call_lock_chat, stream.show_id);
+    const auto found = tx.exec(select_sender, stream.show_id, number);
     if (found.empty())
         throw site::not_found("Chat message not found.", "number");
     return found[0];
@@ -46,75 +46,77 @@ pqxx::row lock_and_find_sender(db::transaction& tx, const stream& s, std::int64_
 } // namespace
 
 std::optional<chat_participant> find_participant(
-    db::transaction& tx, const stream& s, const site::visitor& who)
+    db::transaction& tx, const stream& stream, const site::visitor& who)
 {
-    const auto admitted = find_viewer_access(tx, s.show_id, who.user_id);
+    const auto admitted = find_viewer_access(tx, stream.show_id, who.user_id);
     if (!admitted)
         return std::nullopt;
-    return chat_participant{s.show_id, who.user_id, admitted->is_staff};
+    return chat_participant{stream.show_id, who.user_id, admitted->is_staff};
 }
 
-void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& s,
+void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& stream,
     std::int64_t slow_mode_seconds, bool is_questions_only)
 {
     site::validate_range(slow_mode_seconds, "slow_mode_seconds", 0, max_slow_mode_seconds);
-    const auto old = tx.exec(call_lock_chat, s.show_id)[0];
+    const auto old = tx.exec(call_lock_chat, stream.show_id)[0];
     const nlohmann::json before{{"slow_mode_seconds", db::get<int>(old, "slow_mode_seconds")},
         {"is_questions_only", db::get<bool>(old, "is_questions_only")}};
     const nlohmann::json after{
         {"slow_mode_seconds", slow_mode_seconds}, {"is_questions_only", is_questions_only}};
     if (before == after)
         return;
-    tx.exec(update_chat_rules, s.show_id, slow_mode_seconds, is_questions_only);
-    site::write_audit(tx, "stage", by, "stream.chat_rules", s.audit_target(), before, after);
+    tx.exec(update_chat_rules, stream.show_id, slow_mode_seconds, is_questions_only);
+    site::write_audit(tx, "stage", by, "stream.chat_rules", stream.audit_target(), before, after);
 }
 
-void hide_message(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t number)
+void hide_message(db::transaction& tx, const site::actor& by, const stream& stream, std::int64_t number)
 {
-    lock_and_find_sender(tx, s, number);
-    if (db::get<std::int64_t>(tx.exec(call_hide_messages, s.show_id, number, std::nullopt)[0], "hidden") > 0)
-        site::write_audit(tx, "stage", by, "stream.hide", s.audit_target(), {{"number", number}}, nullptr);
+    lock_and_find_sender(tx, stream, number);
+    if (db::get<std::int64_t>(
+            tx.exec(call_hide_messages, stream.show_id, number, std::nullopt)[0], "hidden") > 0)
+        site::write_audit(
+            tx, "stage", by, "stream.hide", stream.audit_target(), {{"number", number}}, nullptr);
 }
 
 void pin_message(
-    db::transaction& tx, const site::actor& by, const stream& s, std::optional<std::int64_t> number)
+    db::transaction& tx, const site::actor& by, const stream& stream, std::optional<std::int64_t> number)
 {
     if (number) {
-        const auto message = lock_and_find_sender(tx, s, *number);
+        const auto message = lock_and_find_sender(tx, stream, *number);
         if (!db::get<bool>(message, "is_staff") || !message["hidden_in_batch"].is_null())
             throw site::validation_error(
                 "number", texts::say("Only a visible message from the course team can be pinned."));
     }
-    if (tx.exec(update_pinned_message, s.show_id, number).affected_rows() > 0)
-        site::write_audit(
-            tx, "stage", by, "stream.pin", s.audit_target(), nullptr, {{"number", site::json_of(number)}});
+    if (tx.exec(update_pinned_message, stream.show_id, number).affected_rows() > 0)
+        site::write_audit(tx, "stage", by, "stream.pin", stream.audit_target(), nullptr,
+            {{"number", site::json_of(number)}});
 }
 
-chat_ban ban_sender(db::transaction& tx, const site::actor& by, const stream& s, std::int64_t number)
+chat_ban ban_sender(db::transaction& tx, const site::actor& by, const stream& stream, std::int64_t number)
 {
-    const auto writer = lock_and_find_sender(tx, s, number);
+    const auto writer = lock_and_find_sender(tx, stream, number);
     const auto user_id = db::get_optional<base::uuid>(writer, "user_id");
     if (!user_id || db::get<bool>(writer, "is_staff"))
         throw site::validation_error("number", texts::say("Only viewers can be banned."));
-    tx.exec(call_hide_messages, s.show_id, std::nullopt, user_id);
-    auto ban = db::read<chat_ban>(tx.exec(insert_ban, s.show_id, number, s.course_id)[0]);
-    site::write_audit(tx, "stage", by, "stream.ban", s.audit_target(), nullptr,
+    tx.exec(call_hide_messages, stream.show_id, std::nullopt, user_id);
+    auto ban = db::read<chat_ban>(tx.exec(insert_ban, stream.show_id, number, stream.course_id)[0]);
+    site::write_audit(tx, "stage", by, "stream.ban", stream.audit_target(), nullptr,
         {{"number", number}, {"ban_id", base::to_string(ban.ban_id)}});
     return ban;
 }
 
-base::uuid message_sender(db::transaction& tx, const stream& s, std::int64_t number)
+base::uuid message_sender(db::transaction& tx, const stream& stream, std::int64_t number)
 {
-    const auto found = tx.exec(select_named_sender, s.show_id, number);
+    const auto found = tx.exec(select_named_sender, stream.show_id, number);
     if (found.empty())
         throw site::not_found("Chat message not found.", "sender");
     return db::get<base::uuid>(found[0], "user_id");
 }
 
-void lift_ban(db::transaction& tx, const site::actor& by, const stream& s, const base::uuid& ban_id)
+void lift_ban(db::transaction& tx, const site::actor& by, const stream& stream, const base::uuid& ban_id)
 {
-    if (!tx.exec(delete_ban, s.course_id, ban_id).empty())
-        site::write_audit(tx, "stage", by, "stream.unban", s.audit_target(),
+    if (!tx.exec(delete_ban, stream.course_id, ban_id).empty())
+        site::write_audit(tx, "stage", by, "stream.unban", stream.audit_target(),
             {{"ban_id", base::to_string(ban_id)}}, nullptr);
 }
 

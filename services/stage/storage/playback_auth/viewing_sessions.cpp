@@ -58,13 +58,13 @@ std::optional<viewer_access> find_viewer_access(
     return db::read_first<viewer_access>(tx.exec(select_viewer_access, show_id, user_id));
 }
 
-token_decision issue_playback_token(db::transaction& tx, const stream& s, const site::visitor& who,
+token_decision issue_playback_token(db::transaction& tx, const stream& stream, const site::visitor& who,
     const token_request& params, const std::string& token, int devices_per_ticket)
 {
-    if (s.is_cancelled && !params.is_download)
+    if (stream.is_cancelled && !params.is_download)
         return {token_verdict::cancelled};
-    ensure_stream_row(tx, s.show_id);
-    return db::read<token_decision>(tx.exec(call_issue_playback_token, s.show_id, who.user_id,
+    ensure_stream_row(tx, stream.show_id);
+    return db::read<token_decision>(tx.exec(call_issue_playback_token, stream.show_id, who.user_id,
         session_of_viewer(who), db::bytea_param(base::sha256(params.old_token)),
         db::bytea_param(base::sha256(token)), params.takes_over, devices_per_ticket)[0]);
 }
@@ -86,12 +86,12 @@ std::vector<edge_auth_decision> authorize_edge_requests(
 {
     std::vector<std::string> hashes, purposes, networks, programs;
     std::vector<base::uuid> shows;
-    for (const auto& q : requests) {
-        hashes.push_back(base::sha256(q.token));
-        shows.push_back(q.show_id);
-        purposes.push_back(q.purpose);
-        networks.push_back(q.network);
-        programs.push_back(q.user_agent);
+    for (const auto& request : requests) {
+        hashes.push_back(base::sha256(request.token));
+        shows.push_back(request.show_id);
+        purposes.push_back(request.purpose);
+        networks.push_back(request.network);
+        programs.push_back(request.user_agent);
     }
     std::vector<edge_auth_decision> out(requests.size(), {edge_auth_status::denied});
     for (const auto& row : tx.exec(call_authorize_edge_requests, db::bytea_array_param(hashes), shows,

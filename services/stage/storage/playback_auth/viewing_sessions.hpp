@@ -74,7 +74,7 @@ struct token_request
 
 // Makes `token` the only token of the page's viewing, if the verdict is `watch`. Idle sessions and those of the same
 // browser are ended without a prompt.
-token_decision issue_playback_token(db::transaction& tx, const stream& s, const site::visitor& who,
+token_decision issue_playback_token(db::transaction& tx, const stream& stream, const site::visitor& who,
     const token_request& params, const std::string& token, int devices_per_ticket);
 
 // The verdict `elsewhere` if a new page would get it now. Changes nothing.

@@ -62,16 +62,17 @@ bool notify_audience_batch(db::transaction& tx)
 {
     using texts::say;
     const auto guests = db::read_all<viewer_to_notify>(tx.exec(mark_notified_viewers));
-    for (const auto& g : guests) {
-        if (g.is_there)
+    for (const auto& guest : guests) {
+        if (guest.is_there)
             continue;
-        const auto id = base::to_string(g.show_id);
-        events::notification_requested notification(events::sender::course_update(g.course_id, !g.is_unasked),
-            g.user_id, "stream_began/" + id + "/" + base::to_iso8601(g.started_at),
-            say("We are live: “{title}”"), say("The stream has started. Join now."), {{"title", g.title}});
+        const auto id = base::to_string(guest.show_id);
+        events::notification_requested notification(
+            events::sender::course_update(guest.course_id, !guest.is_unasked), guest.user_id,
+            "stream_began/" + id + "/" + base::to_iso8601(guest.started_at), say("We are live: “{title}”"),
+            say("The stream has started. Join now."), {{"title", guest.title}});
         notification.topic = "streams";
         notification.set_link("/live/" + id, say("Watch"));
-        notification.course_id = g.course_id;
+        notification.course_id = guest.course_id;
         notification.until = base::now() + std::chrono::minutes(30);
         outbox::add(tx, "stage", notification);
     }

@@ -100,17 +100,17 @@ constexpr db::statement delete_old_recording_rows{"stage.delete_old_recording_ro
     delete from stage.uploads u where ended_at is not null
         and not exists (select from catalog.v_uploads c where c.upload_id = u.upload_id))"};
 
-void notify_recording_staff(db::transaction& tx, const stream& s, const std::string& deduplication_key,
+void notify_recording_staff(db::transaction& tx, const stream& stream, const std::string& deduplication_key,
     std::string_view heading, std::string_view text, const std::map<std::string, base::time_point>& times)
 {
     for (const auto& user_id :
-        db::column<base::uuid>(tx.exec(select_recording_staff, s.course_id), "user_id"))
+        db::column<base::uuid>(tx.exec(select_recording_staff, stream.course_id), "user_id"))
     {
         events::notification_requested notification(
-            events::sender::school(), user_id, deduplication_key, heading, text, {{"title", s.title}});
+            events::sender::school(), user_id, deduplication_key, heading, text, {{"title", stream.title}});
         notification.times = times;
-        notification.course_id = s.course_id;
-        notification.set_link(s.studio_path() + "/recording", say("Go to recording"));
+        notification.course_id = stream.course_id;
+        notification.set_link(stream.studio_path() + "/recording", say("Go to recording"));
         outbox::add(tx, "stage", notification);
     }
 }
@@ -169,27 +169,27 @@ bool notify_recording_ready(db::transaction& tx)
         return false;
     const auto show_id = db::get<base::uuid>(untold[0], "show_id");
     const auto deduplication_key = "recording/" + db::get<std::string>(untold[0], "version");
-    const auto s = find_stream(tx, show_id);
+    const auto stream = find_stream(tx, show_id);
     const auto heading = say("The recording is ready: “{title}”");
     std::optional<base::uuid> last;
     for (const auto& row : tx.exec(select_recording_viewers, show_id,
              db::get_optional<base::uuid>(untold[0], "last_notified_user_id")))
     {
-        if (!s)
+        if (!stream)
             break;
         last = db::get<base::uuid>(row, "user_id");
         events::notification_requested notification(
-            events::sender::course_update(s->course_id, !db::get<bool>(row, "is_unasked")), *last,
-            deduplication_key, heading, say("You can watch it until {ends}."), {{"title", s->title}});
+            events::sender::course_update(stream->course_id, !db::get<bool>(row, "is_unasked")), *last,
+            deduplication_key, heading, say("You can watch it until {ends}."), {{"title", stream->title}});
         notification.until = notification.times["ends"] = db::get<base::time_point>(row, "until");
         notification.topic = "streams";
-        notification.time_zone = s->time_zone;
-        notification.course_id = s->course_id;
-        notification.set_link(s->viewer_page_path(), say("Watch recording"));
+        notification.time_zone = stream->time_zone;
+        notification.course_id = stream->course_id;
+        notification.set_link(stream->viewer_page_path(), say("Watch recording"));
         outbox::add(tx, "stage", notification);
     }
-    if (s && s->is_over() && !last)
-        notify_recording_staff(tx, *s, deduplication_key + "/staff", heading,
+    if (stream && stream->is_over() && !last)
+        notify_recording_staff(tx, *stream, deduplication_key + "/staff", heading,
             say("You can download it or add it to a lesson."), {});
     tx.exec(update_recording_announced, show_id, last);
     return true;
@@ -200,15 +200,15 @@ void expire_recordings(db::transaction& tx, int keep_days)
     for (const auto& row : tx.exec(update_recordings_expiring, keep_days)) {
         stream unlisted; // the show is not streamed here any more
         unlisted.show_id = db::get<base::uuid>(row, "show_id");
-        const auto s = find_stream(tx, unlisted.show_id).value_or(unlisted);
+        const auto stream = find_stream(tx, unlisted.show_id).value_or(unlisted);
         const auto delete_at = db::get<base::time_point>(row, "delete_at");
         site::actor by;
         by.who = "stage";
         if (db::get<bool>(row, "is_due"))
-            delete_recording(tx, by, s);
+            delete_recording(tx, by, stream);
         else if (db::get<bool>(row, "is_near"))
-            notify_recording_staff(tx, s,
-                "recording_ends/" + base::to_string(s.show_id) + "/" + base::to_iso8601(delete_at),
+            notify_recording_staff(tx, stream,
+                "recording_ends/" + base::to_string(stream.show_id) + "/" + base::to_iso8601(delete_at),
                 say("A recording will be deleted in a week: “{title}”"),
                 say("It is stored until {ends}. Download it, add it to a lesson, or keep it longer."),
                 {{"ends", delete_at}});

@@ -44,9 +44,9 @@ constexpr db::statement update_recording_deleted{"stage.update_recording_deleted
 
 } // namespace
 
-void audit_recording(db::transaction& tx, const site::actor& by, const stream& s, const char* what)
+void audit_recording(db::transaction& tx, const site::actor& by, const stream& stream, const char* what)
 {
-    site::write_audit(tx, "stage", by, what, s.audit_target(), nullptr, {{"title", s.title}});
+    site::write_audit(tx, "stage", by, what, stream.audit_target(), nullptr, {{"title", stream.title}});
 }
 
 recording load_recording(db::transaction& tx, const base::uuid& show_id, int keep_days)
@@ -64,22 +64,22 @@ std::vector<lesson_option> list_lesson_options(db::transaction& tx, std::int64_t
     return db::read_all<lesson_option>(tx.exec(select_lesson_options, course_id));
 }
 
-void retry_recording_assembly(db::transaction& tx, const site::actor& by, const stream& s)
+void retry_recording_assembly(db::transaction& tx, const site::actor& by, const stream& stream)
 {
-    if (tx.exec(update_recording_wanted, s.show_id).affected_rows() > 0)
-        audit_recording(tx, by, s, "stream.recording_retry");
+    if (tx.exec(update_recording_wanted, stream.show_id).affected_rows() > 0)
+        audit_recording(tx, by, stream, "stream.recording_retry");
 }
 
-void extend_recording_retention(db::transaction& tx, const site::actor& by, const stream& s)
+void extend_recording_retention(db::transaction& tx, const site::actor& by, const stream& stream)
 {
-    if (tx.exec(update_recording_retention, s.show_id, retention_extension_days).affected_rows() > 0)
-        audit_recording(tx, by, s, "stream.recording_keep");
+    if (tx.exec(update_recording_retention, stream.show_id, retention_extension_days).affected_rows() > 0)
+        audit_recording(tx, by, stream, "stream.recording_keep");
 }
 
-void delete_recording(db::transaction& tx, const site::actor& by, const stream& s)
+void delete_recording(db::transaction& tx, const site::actor& by, const stream& stream)
 {
-    if (tx.exec(update_recording_deleted, s.show_id).affected_rows() > 0)
-        audit_recording(tx, by, s, "stream.recording_delete");
+    if (tx.exec(update_recording_deleted, stream.show_id).affected_rows() > 0)
+        audit_recording(tx, by, stream, "stream.recording_delete");
 }
 
 } // namespace coursegate::stage

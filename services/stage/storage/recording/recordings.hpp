@@ -81,13 +81,13 @@ inline constexpr int retention_extension_days = 90;
 
 // Each of these changes nothing where it does not apply, so a form may be sent twice. This one reprocesses a failed
 // recording.
-void retry_recording_assembly(db::transaction& tx, const site::actor& by, const stream& s);
+void retry_recording_assembly(db::transaction& tx, const site::actor& by, const stream& stream);
 // Keeps the recording until at least retention_extension_days from now.
-void extend_recording_retention(db::transaction& tx, const site::actor& by, const stream& s);
+void extend_recording_retention(db::transaction& tx, const site::actor& by, const stream& stream);
 // No more URLs are issued for the recording. The instance with MEDIA_DIR deletes the files within seconds.
-void delete_recording(db::transaction& tx, const site::actor& by, const stream& s);
+void delete_recording(db::transaction& tx, const site::actor& by, const stream& stream);
 
 // Writes the audit row `what` about the show's recording.
-void audit_recording(db::transaction& tx, const site::actor& by, const stream& s, const char* what);
+void audit_recording(db::transaction& tx, const site::actor& by, const stream& stream, const char* what);
 
 } // namespace coursegate::stage

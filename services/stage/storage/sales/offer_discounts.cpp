@@ -47,15 +47,15 @@ struct seller_shop
     }
 };
 
-seller_shop load_shop_courses(db::transaction& tx, const stream& s)
+seller_shop load_shop_courses(db::transaction& tx, const stream& stream)
 {
-    return {db::column<std::int64_t>(tx.exec(select_shop_courses, s.course_id), "course_id")};
+    return {db::column<std::int64_t>(tx.exec(select_shop_courses, stream.course_id), "course_id")};
 }
 
-seller_shop load_shop_with_prices(db::transaction& tx, const stream& s)
+seller_shop load_shop_with_prices(db::transaction& tx, const stream& stream)
 {
-    auto shop = load_shop_courses(tx, s);
-    for (const auto& row : tx.exec(select_shop_prices, s.course_id)) {
+    auto shop = load_shop_courses(tx, stream);
+    for (const auto& row : tx.exec(select_shop_prices, stream.course_id)) {
         const auto price = read_amount(row).value();
         shop.prices[db::get<base::uuid>(row, "product_id")].push_back(price);
         shop.prices[std::nullopt].push_back(price);
@@ -63,46 +63,46 @@ seller_shop load_shop_with_prices(db::transaction& tx, const stream& s)
     return shop;
 }
 
-std::vector<offerable_code> visible_codes(
-    db::transaction& tx, const site::visitor& who, const stream& s, const std::optional<base::uuid>& only)
+std::vector<offerable_code> visible_codes(db::transaction& tx, const site::visitor& who, const stream& stream,
+    const std::optional<base::uuid>& only)
 {
-    auto shop = load_shop_with_prices(tx, s);
+    auto shop = load_shop_with_prices(tx, stream);
     if (!shop.allows(who, site::right::sales))
         return {};
     const bool may_discount = shop.allows(who, site::right::large_codes);
     const bool may_give = shop.allows(who, site::right::free_access);
     std::vector<offerable_code> out;
-    for (const auto& row : tx.exec(select_usable_codes, s.course_id, only)) {
-        offerable_code c{db::get<base::uuid>(row, "code_id"), db::get<std::string>(row, "code"),
+    for (const auto& row : tx.exec(select_usable_codes, stream.course_id, only)) {
+        offerable_code code{db::get<base::uuid>(row, "code_id"), db::get<std::string>(row, "code"),
             db::get<int>(row, "percent"), read_amount(row), db::get_optional<base::uuid>(row, "product_id")};
-        const auto& prices = shop.prices[c.product_id];
-        if ((may_discount || !site::is_large_discount(c.percent, c.amount_off, prices)) &&
-            (may_give || !site::is_free_discount(c.percent, c.amount_off, prices)))
-            out.push_back(std::move(c));
+        const auto& prices = shop.prices[code.product_id];
+        if ((may_discount || !site::is_large_discount(code.percent, code.amount_off, prices)) &&
+            (may_give || !site::is_free_discount(code.percent, code.amount_off, prices)))
+            out.push_back(std::move(code));
     }
     return out;
 }
 
-void authorize_existing_code(db::transaction& tx, const site::visitor& who, const stream& s,
+void authorize_existing_code(db::transaction& tx, const site::visitor& who, const stream& stream,
     const base::uuid& product_id, const base::uuid& code_id)
 {
-    const auto found = visible_codes(tx, who, s, code_id);
+    const auto found = visible_codes(tx, who, stream, code_id);
     if (found.empty())
         throw site::validation_error("code_id", say("This promo code is no longer valid."));
-    const auto& c = found.front();
+    const auto& code = found.front();
     const auto lowers = [&](const base::money& price) {
-        return base::discounted_price(price, c.percent, c.amount_off) != price;
+        return base::discounted_price(price, code.percent, code.amount_off) != price;
     };
-    auto shop = load_shop_with_prices(tx, s);
-    if (c.product_id.value_or(product_id) != product_id ||
+    auto shop = load_shop_with_prices(tx, stream);
+    if (code.product_id.value_or(product_id) != product_id ||
         std::ranges::none_of(shop.prices[product_id], lowers))
         throw site::validation_error("code_id", say("This promo code does not apply to this product."));
 }
 
-void authorize_new_code(
-    db::transaction& tx, const site::visitor& who, const stream& s, const base::uuid& product_id, int percent)
+void authorize_new_code(db::transaction& tx, const site::visitor& who, const stream& stream,
+    const base::uuid& product_id, int percent)
 {
-    auto shop = load_shop_with_prices(tx, s);
+    auto shop = load_shop_with_prices(tx, stream);
     const auto& prices = shop.prices[product_id];
     if (percent < 1 || percent > 100)
         throw site::validation_error("percent", say("Enter a discount percentage from 1 to 100."));
@@ -121,17 +121,18 @@ void authorize_new_code(
 
 } // namespace
 
-bool may_give_discounts(db::transaction& tx, const site::visitor& who, const stream& s)
+bool may_give_discounts(db::transaction& tx, const site::visitor& who, const stream& stream)
 {
-    return load_shop_courses(tx, s).allows(who, site::right::sales);
+    return load_shop_courses(tx, stream).allows(who, site::right::sales);
 }
 
-std::vector<offerable_code> offerable_codes(db::transaction& tx, const site::visitor& who, const stream& s)
+std::vector<offerable_code> offerable_codes(
+    db::transaction& tx, const site::visitor& who, const stream& stream)
 {
-    return visible_codes(tx, who, s, std::nullopt);
+    return visible_codes(tx, who, stream, std::nullopt);
 }
 
-void authorize_discount(db::transaction& tx, const site::visitor& who, const stream& s,
+void authorize_discount(db::transaction& tx, const site::visitor& who, const stream& stream,
     const base::uuid& product_id, const offer_discount& discount)
 {
     if (discount.code_id && discount.percent)
@@ -140,9 +141,9 @@ void authorize_discount(db::transaction& tx, const site::visitor& who, const str
     if (discount.percent.has_value() != discount.minutes.has_value())
         throw site::invalid("minutes", "A new discount needs both `percent` and `minutes`.");
     if (discount.code_id)
-        authorize_existing_code(tx, who, s, product_id, *discount.code_id);
+        authorize_existing_code(tx, who, stream, product_id, *discount.code_id);
     if (discount.percent)
-        authorize_new_code(tx, who, s, product_id, *discount.percent);
+        authorize_new_code(tx, who, stream, product_id, *discount.percent);
 }
 
 } // namespace coursegate::stage

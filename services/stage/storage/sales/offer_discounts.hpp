@@ -33,14 +33,15 @@ struct offerable_code
 };
 
 // Whether `who` manages the sales of all courses of the stream's seller.
-bool may_give_discounts(db::transaction& tx, const site::visitor& who, const stream& s);
+bool may_give_discounts(db::transaction& tx, const site::visitor& who, const stream& stream);
 
 // The usable codes of the stream's seller that `who` may see, among the newest 100.
-std::vector<offerable_code> offerable_codes(db::transaction& tx, const site::visitor& who, const stream& s);
+std::vector<offerable_code> offerable_codes(
+    db::transaction& tx, const site::visitor& who, const stream& stream);
 
 // Throws `request_error` naming "code_id", "percent" or "minutes" unless `who` may offer the product at this discount.
 // A code that `who` may not see is refused like an unknown one.
-void authorize_discount(db::transaction& tx, const site::visitor& who, const stream& s,
+void authorize_discount(db::transaction& tx, const site::visitor& who, const stream& stream,
     const base::uuid& product_id, const offer_discount& discount);
 
 } // namespace coursegate::stage

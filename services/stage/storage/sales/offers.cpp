@@ -66,9 +66,9 @@ std::vector<std::string> redundant_product_paths(db::transaction& tx, const base
     return db::column<std::string>(tx.exec(select_redundant_paths, user_id), "path");
 }
 
-std::vector<offerable_product> offerable_products(db::transaction& tx, const stream& s)
+std::vector<offerable_product> offerable_products(db::transaction& tx, const stream& stream)
 {
-    return db::read_all<offerable_product>(tx.exec(select_offerable, s.show_id, s.course_id));
+    return db::read_all<offerable_product>(tx.exec(select_offerable, stream.show_id, stream.course_id));
 }
 
 promo_code_state offer_code_state(db::transaction& tx, const base::uuid& show_id)
@@ -76,17 +76,17 @@ promo_code_state offer_code_state(db::transaction& tx, const base::uuid& show_id
     return db::get<promo_code_state>(tx.exec(select_code_state, show_id)[0], "state");
 }
 
-void show_offer(db::transaction& tx, const site::visitor& who, const site::actor& by, const stream& s,
+void show_offer(db::transaction& tx, const site::visitor& who, const site::actor& by, const stream& stream,
     const base::uuid& product_id, const offer_discount& discount)
 {
-    const auto all = offerable_products(tx, s);
+    const auto all = offerable_products(tx, stream);
     const auto chosen = std::ranges::find(all, product_id, &offerable_product::product_id);
     if (chosen == all.end() || !chosen->is_on_sale)
         throw site::validation_error(
             "product_id", texts::say("This product is not currently sold by the seller of this course."));
-    authorize_discount(tx, who, s, product_id, discount);
-    if (!tx.exec(
-               select_same_offer, s.show_id, product_id, discount.code_id, discount.percent, discount.minutes)
+    authorize_discount(tx, who, stream, product_id, discount);
+    if (!tx.exec(select_same_offer, stream.show_id, product_id, discount.code_id, discount.percent,
+               discount.minutes)
             .empty())
         return;
     auto code_id = discount.code_id;
@@ -96,20 +96,20 @@ void show_offer(db::transaction& tx, const site::visitor& who, const site::actor
         code =
             "LIVE-" + base::to_string(*code_id).substr(28); // the random end; billing writes it in capitals
         requested_by = by.name();
-        outbox::add(tx, "stage", events::listings_changed{s.course_id});
+        outbox::add(tx, "stage", events::listings_changed{stream.course_id});
     }
-    tx.exec(update_offer_hidden, s.show_id, max_stored_offers);
-    tx.exec(insert_offer, s.show_id, product_id, chosen->title, code_id, code, discount.percent,
+    tx.exec(update_offer_hidden, stream.show_id, max_stored_offers);
+    tx.exec(insert_offer, stream.show_id, product_id, chosen->title, code_id, code, discount.percent,
         discount.minutes, requested_by);
     site::write_audit(
-        tx, "stage", by, "stream.show_offer", s.audit_target(), nullptr, {{"title", chosen->title}});
+        tx, "stage", by, "stream.show_offer", stream.audit_target(), nullptr, {{"title", chosen->title}});
 }
 
-void hide_offer(db::transaction& tx, const site::actor& by, const stream& s)
+void hide_offer(db::transaction& tx, const site::actor& by, const stream& stream)
 {
-    if (tx.exec(update_offer_hidden, s.show_id, max_stored_offers).affected_rows() > 0)
+    if (tx.exec(update_offer_hidden, stream.show_id, max_stored_offers).affected_rows() > 0)
         site::write_audit(
-            tx, "stage", by, "stream.hide_offer", s.audit_target(), nullptr, {{"title", s.title}});
+            tx, "stage", by, "stream.hide_offer", stream.audit_target(), nullptr, {{"title", stream.title}});
 }
 
 std::vector<stream_order> list_stream_orders(db::transaction& tx, const base::uuid& show_id)

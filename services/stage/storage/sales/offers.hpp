@@ -36,7 +36,7 @@ struct offerable_product
 BOOST_DESCRIBE_STRUCT(offerable_product, (), (product_id, title, is_whole_course, is_shown, is_on_sale))
 
 // What the course's seller sells now, and the product that is shown. The stream's whole course comes first.
-std::vector<offerable_product> offerable_products(db::transaction& tx, const stream& s);
+std::vector<offerable_product> offerable_products(db::transaction& tx, const stream& stream);
 
 // Of the promo code of the offer that is shown. `pending`: billing has yet to create it.
 BOOST_DEFINE_ENUM_CLASS(promo_code_state, none, pending, set)
@@ -46,10 +46,10 @@ promo_code_state offer_code_state(db::transaction& tx, const base::uuid& show_id
 // Replaces the card, and does nothing if it is the same. The caller has locked the stream. billing creates a new code
 // after the commit. Throws `request_error` naming "product_id" for a product that the course's seller does not sell
 // now, and as authorize_discount().
-void show_offer(db::transaction& tx, const site::visitor& who, const site::actor& by, const stream& s,
+void show_offer(db::transaction& tx, const site::visitor& who, const site::actor& by, const stream& stream,
     const base::uuid& product_id, const offer_discount& discount);
 // The offer's promo code stays valid until its end.
-void hide_offer(db::transaction& tx, const site::actor& by, const stream& s);
+void hide_offer(db::transaction& tx, const site::actor& by, const stream& stream);
 
 // A row of the function `stream_orders`.
 struct stream_order

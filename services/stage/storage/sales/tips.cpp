@@ -96,13 +96,13 @@ void reconcile_tip_products(db::transaction& tx, const texts::catalogue& catalog
         publish_listings_changed(tx, db::get<std::int64_t>(r, "course_id"));
 }
 
-void set_tips_enabled(db::transaction& tx, const site::actor& by, const stream& s, bool is_enabled)
+void set_tips_enabled(db::transaction& tx, const site::actor& by, const stream& stream, bool is_enabled)
 {
-    if (tx.exec(update_tips_enabled, s.show_id, is_enabled).affected_rows() == 0)
+    if (tx.exec(update_tips_enabled, stream.show_id, is_enabled).affected_rows() == 0)
         return;
-    publish_listings_changed(tx, s.course_id);
-    site::write_audit(tx, "stage", by, "stream.switch_tips", s.audit_target(), {{"is_enabled", !is_enabled}},
-        {{"is_enabled", is_enabled}});
+    publish_listings_changed(tx, stream.course_id);
+    site::write_audit(tx, "stage", by, "stream.switch_tips", stream.audit_target(),
+        {{"is_enabled", !is_enabled}}, {{"is_enabled", is_enabled}});
 }
 
 tip_restrictions load_tip_restrictions(
@@ -127,12 +127,12 @@ tip_product save_tip_message(db::transaction& tx, const base::uuid& show_id, con
 
 void post_paid_tips_to_chat(db::transaction& tx, const std::optional<base::uuid>& buyer)
 {
-    for (const auto& r : tx.exec(claim_unposted_tips, buyer)) {
-        const base::money amount{db::get<std::int64_t>(r, "total"),
-            base::parse_currency(db::get<std::string>(r, "currency")).value()};
-        add_tip_message(tx, db::get<base::uuid>(r, "show_id"), db::get<base::uuid>(r, "user_id"),
-            db::get<base::uuid>(r, "order_id"), amount, db::get<std::string>(r, "comment"),
-            db::get<bool>(r, "is_anonymous"));
+    for (const auto& row : tx.exec(claim_unposted_tips, buyer)) {
+        const base::money amount{db::get<std::int64_t>(row, "total"),
+            base::parse_currency(db::get<std::string>(row, "currency")).value()};
+        add_tip_message(tx, db::get<base::uuid>(row, "show_id"), db::get<base::uuid>(row, "user_id"),
+            db::get<base::uuid>(row, "order_id"), amount, db::get<std::string>(row, "comment"),
+            db::get<bool>(row, "is_anonymous"));
         tx.after_commit([] { tips_posted.increment(); });
     }
 }

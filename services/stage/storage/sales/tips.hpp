@@ -31,7 +31,7 @@ std::optional<tip_product> find_tip_product(db::transaction& tx, const base::uui
 void reconcile_tip_products(db::transaction& tx, const texts::catalogue& catalog);
 
 // Disabling cancels unpaid orders, and billing refunds late payments.
-void set_tips_enabled(db::transaction& tx, const site::actor& by, const stream& s, bool is_enabled);
+void set_tips_enabled(db::transaction& tx, const site::actor& by, const stream& stream, bool is_enabled);
 
 // Why a user cannot tip now.
 struct tip_restrictions

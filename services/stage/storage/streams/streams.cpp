@@ -75,9 +75,10 @@ int count_viewers(db::transaction& tx, const base::uuid& show_id)
     return db::get<int>(tx.exec(select_viewer_count, show_id).at(0), "n");
 }
 
-bool may_encoder_publish(const stream& s, base::time_point now)
+bool may_encoder_publish(const stream& stream, base::time_point now)
 {
-    return !s.is_over() && (s.state != stream_state::waiting || now < s.ends_at + stream::grace_period);
+    return !stream.is_over() &&
+           (stream.state != stream_state::waiting || now < stream.ends_at + stream::grace_period);
 }
 
 base::secret stream_key(db::transaction& tx, const base::keyring& keys, const base::uuid& show_id)

@@ -39,7 +39,7 @@ stream lock_stream(db::transaction& tx, const base::uuid& show_id);
 int count_viewers(db::transaction& tx, const base::uuid& show_id);
 
 // Whether an encoder may send now: the stream is not over, and a show that never began is less than six hours past.
-bool may_encoder_publish(const stream& s, base::time_point now);
+bool may_encoder_publish(const stream& stream, base::time_point now);
 // What an encoder adds to RTMP_URL after a slash: "<show_id>?key=<secret>". Makes the row of `streams` if it is missing.
 base::secret stream_key(db::transaction& tx, const base::keyring& keys, const base::uuid& show_id);
 

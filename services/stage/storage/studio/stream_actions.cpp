@@ -37,68 +37,70 @@ site::request_error stream_state_error(std::string_view text)
 
 } // namespace
 
-void audit_stream_action(db::transaction& tx, const site::actor& by, const stream& s, std::string_view what)
+void audit_stream_action(
+    db::transaction& tx, const site::actor& by, const stream& stream, std::string_view what)
 {
-    site::write_audit(tx, "stage", by, what, s.audit_target(), nullptr, {{"event", s.title}});
+    site::write_audit(tx, "stage", by, what, stream.audit_target(), nullptr, {{"event", stream.title}});
     tx.wake_after_commit(encoders_changed);
 }
 
-bool may_end_stream(const stream& s, base::time_point now)
+bool may_end_stream(const stream& stream, base::time_point now)
 {
-    return !s.is_over() && (s.has_begun() || s.starts_at <= now);
+    return !stream.is_over() && (stream.has_begun() || stream.starts_at <= now);
 }
 
-bool may_reopen_stream(const stream& s, base::time_point now)
+bool may_reopen_stream(const stream& stream, base::time_point now)
 {
-    const auto end = s.has_begun() ? std::max(s.ends_at, s.ended_at.value_or(now)) : s.ends_at;
-    return s.is_over() && !s.is_cancelled && now < end + stream::grace_period;
+    const auto end =
+        stream.has_begun() ? std::max(stream.ends_at, stream.ended_at.value_or(now)) : stream.ends_at;
+    return stream.is_over() && !stream.is_cancelled && now < end + stream::grace_period;
 }
 
-void start_stream(db::transaction& tx, const site::actor& by, const stream& s)
+void start_stream(db::transaction& tx, const site::actor& by, const stream& stream)
 {
-    if (s.state == stream_state::live)
+    if (stream.state == stream_state::live)
         return;
-    if (s.state != stream_state::rehearsal)
+    if (stream.state != stream_state::rehearsal)
         throw stream_state_error(say("No video signal. Start streaming in OBS first."));
-    tx.exec(update_stream_state, s.show_id, stream_state::live);
-    audit_stream_action(tx, by, s, "stream.start");
+    tx.exec(update_stream_state, stream.show_id, stream_state::live);
+    audit_stream_action(tx, by, stream, "stream.start");
 }
 
-void end_stream(db::transaction& tx, const site::actor& by, const stream& s)
+void end_stream(db::transaction& tx, const site::actor& by, const stream& stream)
 {
-    if (s.is_over())
+    if (stream.is_over())
         return;
-    if (!may_end_stream(s, base::now()))
+    if (!may_end_stream(stream, base::now()))
         throw stream_state_error(say("The stream has not started. To call it off, cancel the event."));
-    tx.exec(update_stream_state, s.show_id, stream_state::ended);
-    audit_stream_action(tx, by, s, "stream.end");
+    tx.exec(update_stream_state, stream.show_id, stream_state::ended);
+    audit_stream_action(tx, by, stream, "stream.end");
 }
 
-void reopen_stream(db::transaction& tx, const site::actor& by, const stream& s)
+void reopen_stream(db::transaction& tx, const site::actor& by, const stream& stream)
 {
-    if (!s.is_over())
+    if (!stream.is_over())
         return;
-    if (!may_reopen_stream(s, base::now()))
+    if (!may_reopen_stream(stream, base::now()))
         throw stream_state_error(say("This stream cannot be reopened. Create a new event instead."));
-    tx.exec(
-        update_stream_state, s.show_id, s.has_begun() ? stream_state::interrupted : stream_state::waiting);
-    audit_stream_action(tx, by, s, "stream.reopen");
+    tx.exec(update_stream_state, stream.show_id,
+        stream.has_begun() ? stream_state::interrupted : stream_state::waiting);
+    audit_stream_action(tx, by, stream, "stream.reopen");
 }
 
-void reset_stream_key(db::transaction& tx, const site::actor& by, const stream& s)
+void reset_stream_key(db::transaction& tx, const site::actor& by, const stream& stream)
 {
-    if (s.is_over())
+    if (stream.is_over())
         throw stream_state_error(say("The stream has ended and no longer has a key."));
-    tx.exec(update_stream_key, s.show_id);
-    audit_stream_action(tx, by, s, "stream.reset_key");
+    tx.exec(update_stream_key, stream.show_id);
+    audit_stream_action(tx, by, stream, "stream.reset_key");
 }
 
-nlohmann::json stream_status_json(db::transaction& tx, const stream& s)
+nlohmann::json stream_status_json(db::transaction& tx, const stream& stream)
 {
-    auto out =
-        nlohmann::json::parse(db::get<std::string>(tx.exec(select_stream_status, s.show_id).at(0), "status"));
-    out.update({{"show_id", base::to_string(s.show_id)}, {"state", site::json_of(s.state)},
-        {"started_at", site::json_of(s.started_at)}, {"ended_at", site::json_of(s.ended_at)}});
+    auto out = nlohmann::json::parse(
+        db::get<std::string>(tx.exec(select_stream_status, stream.show_id).at(0), "status"));
+    out.update({{"show_id", base::to_string(stream.show_id)}, {"state", site::json_of(stream.state)},
+        {"started_at", site::json_of(stream.started_at)}, {"ended_at", site::json_of(stream.ended_at)}});
     return out;
 }
 
