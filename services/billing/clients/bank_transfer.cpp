@@ -8,9 +8,10 @@
 
 namespace coursegate::billing {
 
-bool bank_transfer::supports_currency(currency c) const
+bool bank_transfer::supports_currency(currency currency) const
 {
-    return c == currency::rub || c == currency::uah || c == currency::usd || c == currency::eur;
+    return currency == currency::rub || currency == currency::uah || currency == currency::usd ||
+           currency == currency::eur;
 }
 
 async::task<account_mode> bank_transfer::verify_account(const provider_account& account)

@@ -10,7 +10,7 @@ class bank_transfer final : public provider
 {
 public:
     std::string_view name() const override { return "transfer"; }
-    bool supports_currency(currency c) const override;
+    bool supports_currency(currency currency) const override;
     std::chrono::minutes payment_window() const override { return std::chrono::hours(72); }
 
     async::task<account_mode> verify_account(const provider_account& account) override;
@@ -18,9 +18,10 @@ public:
         const provider_account& account, const payment_request& request) override;
     async::task<payment_response> fetch_payment(
         const provider_account& account, const payment_request& request) override;
-    async::task<refund_response> refund(const provider_account& account, const refund_request& r) override;
+    async::task<refund_response> refund(
+        const provider_account& account, const refund_request& request) override;
     std::optional<webhook_event> parse_webhook(
-        const provider_account& account, const webhook_request& n) const override;
+        const provider_account& account, const webhook_request& request) const override;
     async::task<transaction_page> list_transactions(
         const provider_account& account, base::time_point since, const std::string& from) override;
 };

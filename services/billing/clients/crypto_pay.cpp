@@ -27,10 +27,10 @@ base::time_point invoice_created_at(const nlohmann::json& invoice)
     return at.has_value() ? *at : base::time_point{};
 }
 
-payment_response parse_invoice(const nlohmann::json& i)
+payment_response parse_invoice(const nlohmann::json& invoice)
 {
     payment_response out;
-    const auto status = fields::json_text(i, "status");
+    const auto status = fields::json_text(invoice, "status");
     if (status == "paid") // provider's word
         out.transition = payment_trigger::succeeded;
     else if (status == "expired") // provider's word
@@ -41,12 +41,13 @@ payment_response parse_invoice(const nlohmann::json& i)
         out.is_known = false;
         return out;
     }
-    out.provider_object_id = fields::json_text(i, "invoice_id");
-    out.pay_url = fields::json_safe_url(i, "bot_invoice_url");
-    out.amount = fields::parse_amount(fields::json_text(i, "amount"), fields::json_text(i, "asset"));
-    out.reference = fields::json_text(i, "payload");
-    const auto fee =
-        fields::parse_amount(fields::json_text(i, "fee_amount"), fields::json_text(i, "fee_asset"));
+    out.provider_object_id = fields::json_text(invoice, "invoice_id");
+    out.pay_url = fields::json_safe_url(invoice, "bot_invoice_url");
+    out.amount =
+        fields::parse_amount(fields::json_text(invoice, "amount"), fields::json_text(invoice, "asset"));
+    out.reference = fields::json_text(invoice, "payload");
+    const auto fee = fields::parse_amount(
+        fields::json_text(invoice, "fee_amount"), fields::json_text(invoice, "fee_asset"));
     if (out.amount && fee && fee->currency == out.amount->currency && fee->parts > 0)
         out.fee = fee;
     return out;
@@ -64,13 +65,14 @@ nlohmann::json invoice_request_json(const payment_request& request)
 }
 
 // Crypto Pay may leave spend_id out of a transfer, so the recipient and the amount are compared too.
-bool matches_refund(const nlohmann::json& transfer, const refund_request& r)
+bool matches_refund(const nlohmann::json& transfer, const refund_request& request)
 {
     const auto key = fields::json_text(transfer, "spend_id");
-    return (key.empty() || key == base::to_string(r.provider_idempotency_key)) &&
-           fields::json_text(transfer, "user_id") == std::to_string(r.payment.telegram_id.value_or(0)) &&
+    return (key.empty() || key == base::to_string(request.provider_idempotency_key)) &&
+           fields::json_text(transfer, "user_id") ==
+               std::to_string(request.payment.telegram_id.value_or(0)) &&
            fields::parse_amount(
-               fields::json_text(transfer, "amount"), fields::json_text(transfer, "asset")) == r.amount;
+               fields::json_text(transfer, "amount"), fields::json_text(transfer, "asset")) == request.amount;
 }
 
 refund_response completed_refund(const nlohmann::json& transfer)
@@ -165,35 +167,38 @@ async::task<payment_response> crypto_pay::fetch_payment(
     co_return unknown_outcome_response<payment_response>(got);
 }
 
-async::task<refund_response> crypto_pay::find_refund(const provider_account& account, const refund_request& r)
+async::task<refund_response> crypto_pay::find_refund(
+    const provider_account& account, const refund_request& request)
 {
-    nlohmann::json wanted{{"spend_id", base::to_string(r.provider_idempotency_key)}};
+    nlohmann::json wanted{{"spend_id", base::to_string(request.provider_idempotency_key)}};
     const auto got = co_await call_api(account, "getTransfers", std::move(wanted));
     if (!got.is_ok())
         co_return unknown_outcome_response<refund_response>(got);
     for (const auto& one : fields::json_member(got.body, "items"))
-        if (matches_refund(one, r))
+        if (matches_refund(one, request))
             co_return completed_refund(one);
     refund_response out;
     co_return out;
 }
 
-async::task<refund_response> crypto_pay::refund(const provider_account& account, const refund_request& r)
+async::task<refund_response> crypto_pay::refund(
+    const provider_account& account, const refund_request& request)
 {
     refund_response out;
-    if (!r.payment.telegram_id) {
+    if (!request.payment.telegram_id) {
         out.transition = refund_trigger::refused;
         out.detail = "manual";
         co_return out;
     }
-    if (r.is_retry) {
-        out = co_await find_refund(account, r);
+    if (request.is_retry) {
+        out = co_await find_refund(account, request);
         if (!out.is_known || out.transition)
             co_return out;
     }
-    nlohmann::json payload{{"user_id", *r.payment.telegram_id}, {"asset", to_string(r.amount.currency)},
-        {"amount", to_decimal_string(r.amount)}, {"spend_id", base::to_string(r.provider_idempotency_key)},
-        {"comment", "#" + std::to_string(r.payment.order_number)}};
+    nlohmann::json payload{{"user_id", *request.payment.telegram_id},
+        {"asset", to_string(request.amount.currency)}, {"amount", to_decimal_string(request.amount)},
+        {"spend_id", base::to_string(request.provider_idempotency_key)},
+        {"comment", "#" + std::to_string(request.payment.order_number)}};
     const auto got = co_await call_api(account, "transfer", std::move(payload));
     if (got.is_ok())
         co_return completed_refund(got.body);
@@ -201,7 +206,7 @@ async::task<refund_response> crypto_pay::refund(const provider_account& account,
         co_return unknown_outcome_response<refund_response>(got);
     // Crypto Pay accepts a spend_id only once. An earlier call may have arrived after our search, so search
     // again.
-    out = co_await find_refund(account, r);
+    out = co_await find_refund(account, request);
     if (!out.is_known || out.transition)
         co_return out;
     out.transition = refund_trigger::refused;
@@ -210,13 +215,13 @@ async::task<refund_response> crypto_pay::refund(const provider_account& account,
 }
 
 std::optional<webhook_event> crypto_pay::parse_webhook(
-    const provider_account& account, const webhook_request& n) const
+    const provider_account& account, const webhook_request& request) const
 {
-    const auto signature = base::to_lower(n.headers.get("crypto-pay-api-signature").value_or(""));
-    const auto right = base::to_hex(base::hmac_sha256(base::sha256(account.secret.expose()), n.body));
+    const auto signature = base::to_lower(request.headers.get("crypto-pay-api-signature").value_or(""));
+    const auto right = base::to_hex(base::hmac_sha256(base::sha256(account.secret.expose()), request.body));
     if (account.secret.empty() || !base::equal_in_constant_time(signature, right))
         return std::nullopt;
-    const auto body = nlohmann::json::parse(n.body, nullptr, false);
+    const auto body = nlohmann::json::parse(request.body, nullptr, false);
     webhook_event out;
     if (fields::json_text(body, "update_type") == "invoice_paid") {
         const auto& invoice = fields::json_member(body, "payload");

@@ -23,7 +23,10 @@ public:
     crypto_pay(http::client& web, std::string url); // CRYPTO_PAY_URL
 
     std::string_view name() const override { return "crypto_pay"; }
-    bool supports_currency(currency c) const override { return c == currency::usdt || c == currency::ton; }
+    bool supports_currency(currency currency) const override
+    {
+        return currency == currency::usdt || currency == currency::ton;
+    }
     std::chrono::minutes payment_window() const override { return std::chrono::hours(72); }
 
     async::task<account_mode> verify_account(const provider_account& account) override;
@@ -31,9 +34,10 @@ public:
         const provider_account& account, const payment_request& request) override;
     async::task<payment_response> fetch_payment(
         const provider_account& account, const payment_request& request) override;
-    async::task<refund_response> refund(const provider_account& account, const refund_request& r) override;
+    async::task<refund_response> refund(
+        const provider_account& account, const refund_request& request) override;
     std::optional<webhook_event> parse_webhook(
-        const provider_account& account, const webhook_request& n) const override;
+        const provider_account& account, const webhook_request& request) const override;
     async::task<transaction_page> list_transactions(
         const provider_account& account, base::time_point since, const std::string& from) override;
 
@@ -42,7 +46,7 @@ private:
     async::task<provider_reply> call_api(
         const provider_account& account, std::string method, nlohmann::json parameters);
     // Looks for the refund's transfer. A response without `transition` means that there is no such transfer.
-    async::task<refund_response> find_refund(const provider_account& account, const refund_request& r);
+    async::task<refund_response> find_refund(const provider_account& account, const refund_request& request);
 
     http::client& web_;
     const std::string url_;

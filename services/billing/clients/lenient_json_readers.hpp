@@ -15,18 +15,18 @@
 
 namespace coursegate::billing::fields {
 
-inline const nlohmann::json& json_member(const nlohmann::json& j, const char* name)
+inline const nlohmann::json& json_member(const nlohmann::json& object, const char* name)
 {
     static const nlohmann::json nothing;
-    const auto at = j.find(name);
-    return at == j.end() ? nothing : *at;
+    const auto at = object.find(name);
+    return at == object.end() ? nothing : *at;
 }
 
 // Also reads an integer: 42 gives "42". A string with a NUL character reads as empty, because the database
 // can't store it.
-inline std::string json_text(const nlohmann::json& j, const char* name)
+inline std::string json_text(const nlohmann::json& object, const char* name)
 {
-    const auto& found = json_member(j, name);
+    const auto& found = json_member(object, name);
     if (found.is_string()) {
         auto out = found.get<std::string>();
         return out.find('\0') == out.npos ? out : std::string();
@@ -42,9 +42,9 @@ inline std::optional<money> parse_amount(const std::string& number, const std::s
 }
 
 // A URL that a page may link to: an http or https link that is not deceptive. Anything else reads as empty.
-inline std::string json_safe_url(const nlohmann::json& j, const char* name)
+inline std::string json_safe_url(const nlohmann::json& object, const char* name)
 {
-    auto out = json_text(j, name);
+    auto out = json_text(object, name);
     return input::is_safe_link(out) ? out : std::string();
 }
 
@@ -55,9 +55,9 @@ inline std::string truncate_utf8(std::string_view text, std::size_t max_length)
 }
 
 // Serializes JSON. Invalid UTF-8 in a title is replaced, so that the buyer's payment does not fail on it.
-inline std::string serialize_json(const nlohmann::json& j)
+inline std::string serialize_json(const nlohmann::json& document)
 {
-    return j.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    return document.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
 } // namespace coursegate::billing::fields

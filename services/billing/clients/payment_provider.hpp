@@ -216,7 +216,7 @@ public:
     virtual ~provider() = default;
 
     virtual std::string_view name() const = 0; // "yookassa"
-    virtual bool supports_currency(currency c) const = 0;
+    virtual bool supports_currency(currency currency) const = 0;
     virtual std::chrono::minutes payment_window()
         const = 0; // how long an order stays open for the buyer's money
 
@@ -229,7 +229,8 @@ public:
         const provider_account& account, const payment_request& request) = 0;
     virtual async::task<payment_response> fetch_payment(
         const provider_account& account, const payment_request& request) = 0;
-    virtual async::task<refund_response> refund(const provider_account& account, const refund_request& r) = 0;
+    virtual async::task<refund_response> refund(
+        const provider_account& account, const refund_request& request) = 0;
 
     // Looks for an earlier charge of `p.saved_method` with this reference. If there is none, the response is known and
     // has no transition.
@@ -282,7 +283,7 @@ public:
 
     // Nothing if the webhook is not authentic: it is truncated, or its signature is wrong.
     virtual std::optional<webhook_event> parse_webhook(
-        const provider_account& account, const webhook_request& n) const = 0;
+        const provider_account& account, const webhook_request& request) const = 0;
 
     // One page of the provider's own list from `since` on, for the hourly reconciliation. `from` is the previous
     // page's `next`. Throws base::dependency_down.

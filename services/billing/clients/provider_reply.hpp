@@ -30,14 +30,14 @@ provider_reply parse_provider_reply(base::result<http::client_response> sent, co
 
 // The response for a call whose outcome is unknown.
 template <class Answer>
-Answer unknown_outcome_response(const provider_reply& r)
+Answer unknown_outcome_response(const provider_reply& reply)
 {
     Answer out;
     out.is_known = false;
-    out.detail = r.problem;
-    out.next_poll_at = r.retry_at;
-    if (r.is_auth_error())
-        out.last_error = r.problem;
+    out.detail = reply.problem;
+    out.next_poll_at = reply.retry_at;
+    if (reply.is_auth_error())
+        out.last_error = reply.problem;
     return out;
 }
 

@@ -27,14 +27,14 @@ constexpr std::chrono::minutes session_listing_delay{1};
 constexpr std::chrono::days max_dispute_duration{180};
 
 // 409: a call with the same key is still running.
-bool is_final_rejection(const provider_reply& r)
+bool is_final_rejection(const provider_reply& reply)
 {
-    return r.is_rejected() && r.status != 409;
+    return reply.is_rejected() && reply.status != 409;
 }
 
-std::string created_since_param(base::time_point t)
+std::string created_since_param(base::time_point time)
 {
-    return "?created%5Bgte%5D=" + stripe_objects::format_unix_time(t);
+    return "?created%5Bgte%5D=" + stripe_objects::format_unix_time(time);
 }
 
 std::string starting_after_param(const std::string& cursor)
@@ -79,9 +79,9 @@ bool is_signed_by_stripe(
 
 stripe::stripe(http::client& web, std::string url) : web_(web), url_(std::move(url)) {}
 
-bool stripe::supports_currency(currency c) const
+bool stripe::supports_currency(currency currency) const
 {
-    return c == currency::usd || c == currency::eur || c == currency::uah;
+    return currency == currency::usd || currency == currency::eur || currency == currency::uah;
 }
 
 async::task<provider_reply> stripe::send(const provider_account& account, http::client_request request)
@@ -291,25 +291,25 @@ async::task<payment_response> stripe::find_in_stripe_list(
     co_return out;
 }
 
-async::task<refund_response> stripe::refund(const provider_account& account, const refund_request& r)
+async::task<refund_response> stripe::refund(const provider_account& account, const refund_request& request)
 {
-    if (!r.provider_object_id.empty()) {
-        auto path = "/refunds/" + base::percent_encode(r.provider_object_id);
+    if (!request.provider_object_id.empty()) {
+        auto path = "/refunds/" + base::percent_encode(request.provider_object_id);
         const auto got = co_await get(account, std::move(path));
         co_return got.is_ok() ? stripe_objects::parse_stripe_refund(got.body)
                               : unknown_outcome_response<refund_response>(got);
     }
-    if (base::now() - r.first_asked_at > stripe_idempotency_ttl)
-        co_return co_await find_in_stripe_list(account, r, "not_found");
-    auto body = stripe_objects::stripe_refund_body(r);
-    const auto got = co_await post(account, "/refunds", std::move(body), r.provider_idempotency_key);
+    if (base::now() - request.first_asked_at > stripe_idempotency_ttl)
+        co_return co_await find_in_stripe_list(account, request, "not_found");
+    auto body = stripe_objects::stripe_refund_body(request);
+    const auto got = co_await post(account, "/refunds", std::move(body), request.provider_idempotency_key);
     if (got.is_ok())
         co_return stripe_objects::parse_stripe_refund(got.body);
     // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.
     const bool is_refused = is_final_rejection(got) && !got.is_auth_error();
-    if (!is_refused && !(got.status == 500 && r.is_retry))
+    if (!is_refused && !(got.status == 500 && request.is_retry))
         co_return unknown_outcome_response<refund_response>(got);
-    auto found = co_await find_in_stripe_list(account, r, got.problem);
+    auto found = co_await find_in_stripe_list(account, request, got.problem);
     if (!found.is_known || !found.provider_object_id.empty())
         co_return found;
     if (!is_refused) // Stripe may still complete the call that it failed with 500
@@ -320,9 +320,9 @@ async::task<refund_response> stripe::refund(const provider_account& account, con
 }
 
 async::task<refund_response> stripe::find_in_stripe_list(
-    const provider_account& account, const refund_request& r, std::string why)
+    const provider_account& account, const refund_request& request, std::string why)
 {
-    auto path = "/refunds?payment_intent=" + base::percent_encode(r.payment.provider_object_id);
+    auto path = "/refunds?payment_intent=" + base::percent_encode(request.payment.provider_object_id);
     const auto got = co_await get_all_pages(account, std::move(path));
     const bool is_unknown_there =
         is_final_rejection(got) && !got.is_auth_error(); // the key is another account's now
@@ -330,7 +330,8 @@ async::task<refund_response> stripe::find_in_stripe_list(
         co_return unknown_outcome_response<refund_response>(got);
     // A failed refund with our id may be an earlier request's, which staff have asked to repeat.
     for (const auto& one : got.body)
-        if (fields::json_text(fields::json_member(one, "metadata"), "refund") == base::to_string(r.refund_id))
+        if (fields::json_text(fields::json_member(one, "metadata"), "refund") ==
+            base::to_string(request.refund_id))
             if (auto response = stripe_objects::parse_stripe_refund(one);
                 response.transition != refund_trigger::refused)
                 co_return response;
@@ -359,12 +360,12 @@ async::task<transaction_page> stripe::list_reversals(
 }
 
 std::optional<webhook_event> stripe::parse_webhook(
-    const provider_account& account, const webhook_request& n) const
+    const provider_account& account, const webhook_request& request) const
 {
-    if (!is_signed_by_stripe(
-            n.headers.get("Stripe-Signature").value_or(""), n.body, account.webhook_secret, base::now()))
+    if (!is_signed_by_stripe(request.headers.get("Stripe-Signature").value_or(""), request.body,
+            account.webhook_secret, base::now()))
         return std::nullopt;
-    const auto body = nlohmann::json::parse(n.body, nullptr, false);
+    const auto body = nlohmann::json::parse(request.body, nullptr, false);
     const auto event = fields::json_text(body, "type");
     if (event.empty())
         return std::nullopt;

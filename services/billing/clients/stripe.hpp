@@ -27,7 +27,7 @@ public:
     stripe(http::client& web, std::string url); // STRIPE_URL
 
     std::string_view name() const override { return "stripe"; }
-    bool supports_currency(currency c) const override;
+    bool supports_currency(currency currency) const override;
     std::chrono::minutes payment_window() const override { return std::chrono::minutes(60); }
 
     async::task<account_mode> verify_account(const provider_account& account) override;
@@ -35,7 +35,8 @@ public:
         const provider_account& account, const payment_request& request) override;
     async::task<payment_response> fetch_payment(
         const provider_account& account, const payment_request& request) override;
-    async::task<refund_response> refund(const provider_account& account, const refund_request& r) override;
+    async::task<refund_response> refund(
+        const provider_account& account, const refund_request& request) override;
     async::task<payment_response> find_charge(
         const provider_account& account, const payment_request& request) override;
     async::task<bool> knows_saved_method(
@@ -46,7 +47,7 @@ public:
     async::task<transaction_page> list_reversals(
         const provider_account& account, const payment_request& request) override;
     std::optional<webhook_event> parse_webhook(
-        const provider_account& account, const webhook_request& n) const override;
+        const provider_account& account, const webhook_request& request) const override;
     async::task<transaction_page> list_transactions(
         const provider_account& account, base::time_point since, const std::string& from) override;
 
@@ -62,7 +63,7 @@ private:
     async::task<payment_response> find_in_stripe_list(
         const provider_account& account, const payment_request& request, std::string why);
     async::task<refund_response> find_in_stripe_list(
-        const provider_account& account, const refund_request& r, std::string why);
+        const provider_account& account, const refund_request& request, std::string why);
 
     http::client& web_;
     const std::string url_;

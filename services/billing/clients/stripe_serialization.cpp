@@ -29,10 +29,10 @@ std::string url_encode_form(const form_fields& all)
 std::optional<money> parse_cents(const nlohmann::json& object, const char* name)
 {
     const auto& cents = fields::json_member(object, name);
-    for (const auto c : {currency::usd, currency::eur, currency::uah})
+    for (const auto candidate : {currency::usd, currency::eur, currency::uah})
         if (cents.is_number_integer() &&
-            base::to_lower(to_string(c)) == fields::json_text(object, "currency"))
-            return money{cents.get<std::int64_t>(), c};
+            base::to_lower(to_string(candidate)) == fields::json_text(object, "currency"))
+            return money{cents.get<std::int64_t>(), candidate};
     return std::nullopt;
 }
 
@@ -75,9 +75,9 @@ dispute_state parse_dispute_status(const std::string& status)
 
 } // namespace
 
-std::string format_unix_time(base::time_point t)
+std::string format_unix_time(base::time_point time)
 {
-    return std::to_string(std::chrono::floor<std::chrono::seconds>(t.time_since_epoch()).count());
+    return std::to_string(std::chrono::floor<std::chrono::seconds>(time.time_since_epoch()).count());
 }
 
 std::string checkout_session_body(const payment_request& request)
@@ -156,10 +156,11 @@ payment_response parse_renewal_intent(const nlohmann::json& intent)
     return out;
 }
 
-std::string stripe_refund_body(const refund_request& r)
+std::string stripe_refund_body(const refund_request& request)
 {
-    return url_encode_form({{"payment_intent", r.payment.provider_object_id},
-        {"amount", std::to_string(r.amount.parts)}, {"metadata[refund]", base::to_string(r.refund_id)}});
+    return url_encode_form({{"payment_intent", request.payment.provider_object_id},
+        {"amount", std::to_string(request.amount.parts)},
+        {"metadata[refund]", base::to_string(request.refund_id)}});
 }
 
 payment_response parse_checkout_session(const nlohmann::json& session)

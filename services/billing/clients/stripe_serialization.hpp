@@ -12,10 +12,10 @@ namespace coursegate::billing::stripe_objects {
 // Counted from the first call, because a retry must have the same body. Stripe allows 30 minutes to 24 hours.
 inline constexpr std::chrono::hours checkout_session_ttl{1};
 
-std::string format_unix_time(base::time_point t);
+std::string format_unix_time(base::time_point time);
 
 std::string checkout_session_body(const payment_request& request);
-std::string stripe_refund_body(const refund_request& r);
+std::string stripe_refund_body(const refund_request& request);
 
 // Reads a session whose payment_intent is an id, or is expanded down to the balance transaction.
 payment_response parse_checkout_session(const nlohmann::json& session);

@@ -18,14 +18,14 @@ using namespace std::chrono_literals;
 
 constexpr int charges_per_page = 500;
 
-payment_response succeeded_response(const star_charge& c)
+payment_response succeeded_response(const star_charge& charge)
 {
     payment_response out;
     out.transition = payment_trigger::succeeded;
-    out.provider_object_id = c.charge_id;
-    out.amount = money{c.stars, currency::stars};
-    out.reference = c.reference;
-    out.saved_method = c.charge_id; // it counts only if the invoice was for a subscription
+    out.provider_object_id = charge.charge_id;
+    out.amount = money{charge.stars, currency::stars};
+    out.reference = charge.reference;
+    out.saved_method = charge.charge_id; // it counts only if the invoice was for a subscription
     return out;
 }
 
@@ -98,24 +98,24 @@ async::task<payment_response> stars::fetch_payment(
     return create_payment(account, request);
 }
 
-async::task<refund_response> stars::refund(const provider_account&, const refund_request& r)
+async::task<refund_response> stars::refund(const provider_account&, const refund_request& request)
 {
     refund_response out;
     const auto charge = co_await db_.transact([&](db::transaction& tx) {
         // Telegram refunds a payment in full or not at all.
-        auto result =
-            is_owed_in_full(tx, r.payment.payment_id) ? find_star_charge(tx, r.payment) : std::nullopt;
+        auto result = is_owed_in_full(tx, request.payment.payment_id) ? find_star_charge(tx, request.payment)
+                                                                      : std::nullopt;
         const bool is_answered =
-            result && (result->returned_at || result->refused_request == r.provider_idempotency_key);
+            result && (result->returned_at || result->refused_request == request.provider_idempotency_key);
         if (result && !is_answered)
-            request_star_refund(tx, result->charge_id, r.provider_idempotency_key);
+            request_star_refund(tx, result->charge_id, request.provider_idempotency_key);
         return result;
     });
     if (charge && charge->returned_at) {
         out.transition = refund_trigger::returned;
         out.provider_object_id = charge->charge_id;
     }
-    else if (!charge || charge->refused_request == r.provider_idempotency_key) {
+    else if (!charge || charge->refused_request == request.provider_idempotency_key) {
         out.transition = refund_trigger::refused;
         out.detail = charge ? charge->refusal : "manual";
     }
@@ -130,11 +130,12 @@ async::task<bool> stars::release_saved_method(const provider_account&, std::stri
 
 async::task<transaction_page> stars::list_reversals(const provider_account&, const payment_request& request)
 {
-    const auto c = co_await db_.read_once([&](db::transaction& tx) { return find_star_charge(tx, request); });
+    const auto charge =
+        co_await db_.read_once([&](db::transaction& tx) { return find_star_charge(tx, request); });
     transaction_page out;
-    if (c && c->returned_at)
-        out.refunds.push_back(
-            {c->charge_id, c->charge_id, money{c->stars, currency::stars}, *c->returned_at});
+    if (charge && charge->returned_at)
+        out.refunds.push_back({charge->charge_id, charge->charge_id, money{charge->stars, currency::stars},
+            *charge->returned_at});
     co_return out;
 }
 
@@ -152,11 +153,12 @@ async::task<transaction_page> stars::list_transactions(
         return list_star_charges(tx, account.account_id, since, skip, charges_per_page);
     });
     transaction_page out;
-    for (const auto& c : charges) {
-        const money amount{c.stars, currency::stars};
-        out.payments.push_back({c.charge_id, c.reference, payment_state::succeeded, amount, c.paid_at});
-        if (c.returned_at)
-            out.refunds.push_back({c.charge_id, c.charge_id, amount, *c.returned_at});
+    for (const auto& charge : charges) {
+        const money amount{charge.stars, currency::stars};
+        out.payments.push_back(
+            {charge.charge_id, charge.reference, payment_state::succeeded, amount, charge.paid_at});
+        if (charge.returned_at)
+            out.refunds.push_back({charge.charge_id, charge.charge_id, amount, *charge.returned_at});
     }
     if (charges.size() == charges_per_page)
         out.next = std::to_string(skip + charges_per_page);

@@ -16,7 +16,7 @@ public:
     explicit stars(db::pool& db) : db_(db) {}
 
     std::string_view name() const override { return "stars"; }
-    bool supports_currency(currency c) const override { return c == currency::stars; }
+    bool supports_currency(currency currency) const override { return currency == currency::stars; }
     std::chrono::minutes payment_window() const override { return std::chrono::minutes(30); }
 
     async::task<account_mode> verify_account(const provider_account& account) override;
@@ -24,12 +24,13 @@ public:
         const provider_account& account, const payment_request& request) override;
     async::task<payment_response> fetch_payment(
         const provider_account& account, const payment_request& request) override;
-    async::task<refund_response> refund(const provider_account& account, const refund_request& r) override;
+    async::task<refund_response> refund(
+        const provider_account& account, const refund_request& request) override;
     async::task<bool> release_saved_method(const provider_account& account, std::string token) override;
     async::task<transaction_page> list_reversals(
         const provider_account& account, const payment_request& request) override;
     std::optional<webhook_event> parse_webhook(
-        const provider_account& account, const webhook_request& n) const override;
+        const provider_account& account, const webhook_request& request) const override;
     async::task<transaction_page> list_transactions(
         const provider_account& account, base::time_point since, const std::string& from) override;
 

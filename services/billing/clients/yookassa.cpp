@@ -26,15 +26,15 @@ money amount_after_fee(const nlohmann::json& payment, const money& otherwise)
         .value_or(otherwise);
 }
 
-std::optional<money> parse_amount_object(const nlohmann::json& j, const char* name = "amount")
+std::optional<money> parse_amount_object(const nlohmann::json& object, const char* name = "amount")
 {
-    const auto& amount = fields::json_member(j, name);
+    const auto& amount = fields::json_member(object, name);
     return fields::parse_amount(fields::json_text(amount, "value"), fields::json_text(amount, "currency"));
 }
 
-nlohmann::json amount_json(const money& m)
+nlohmann::json amount_json(const money& amount)
 {
-    return {{"value", to_decimal_string(m)}, {"currency", to_string(m.currency)}};
+    return {{"value", to_decimal_string(amount)}, {"currency", to_string(amount.currency)}};
 }
 
 std::string cancellation_reason(const nlohmann::json& cancelled)
@@ -63,10 +63,10 @@ receipt_status receipt_status_of(const provider_account& account, const nlohmann
                                                                  : receipt_status::fine;
 }
 
-payment_response parse_payment(const provider_account& account, const nlohmann::json& p)
+payment_response parse_payment(const provider_account& account, const nlohmann::json& object)
 {
     payment_response out;
-    const auto status = fields::json_text(p, "status");
+    const auto status = fields::json_text(object, "status");
     if (status == "succeeded") // provider's word
         out.transition = payment_trigger::succeeded;
     else if (status == "canceled") // provider's word
@@ -77,14 +77,14 @@ payment_response parse_payment(const provider_account& account, const nlohmann::
         out.is_known = false;
         return out;
     }
-    out.provider_object_id = fields::json_text(p, "id");
-    out.pay_url = fields::json_safe_url(fields::json_member(p, "confirmation"), "confirmation_url");
-    out.amount = parse_amount_object(p);
-    out.reference = fields::json_text(fields::json_member(p, "metadata"), "reference");
-    out.detail = cancellation_reason(p);
-    out.is_test = fields::json_member(p, "test") == true;
-    out.receipt = receipt_status_of(account, p);
-    if (const auto& method = fields::json_member(p, "payment_method");
+    out.provider_object_id = fields::json_text(object, "id");
+    out.pay_url = fields::json_safe_url(fields::json_member(object, "confirmation"), "confirmation_url");
+    out.amount = parse_amount_object(object);
+    out.reference = fields::json_text(fields::json_member(object, "metadata"), "reference");
+    out.detail = cancellation_reason(object);
+    out.is_test = fields::json_member(object, "test") == true;
+    out.receipt = receipt_status_of(account, object);
+    if (const auto& method = fields::json_member(object, "payment_method");
         fields::json_member(method, "saved") == true)
     {
         const auto& card = fields::json_member(method, "card");
@@ -95,20 +95,20 @@ payment_response parse_payment(const provider_account& account, const nlohmann::
                 : fields::truncate_utf8(fields::json_text(method, "title"), max_title_length);
     }
     if (out.amount && out.transition == payment_trigger::succeeded) {
-        const auto income = amount_after_fee(p, *out.amount);
+        const auto income = amount_after_fee(object, *out.amount);
         if (income.currency == out.amount->currency && income.parts < out.amount->parts)
             out.fee = money{out.amount->parts - income.parts, income.currency};
     }
     return out;
 }
 
-refund_response parse_refund(const provider_account& account, const nlohmann::json& r)
+refund_response parse_refund(const provider_account& account, const nlohmann::json& object)
 {
     refund_response out;
-    const auto status = fields::json_text(r, "status");
-    out.provider_object_id = fields::json_text(r, "id");
-    out.detail = cancellation_reason(r);
-    out.receipt = receipt_status_of(account, r);
+    const auto status = fields::json_text(object, "status");
+    out.provider_object_id = fields::json_text(object, "id");
+    out.detail = cancellation_reason(object);
+    out.receipt = receipt_status_of(account, object);
     if (status == "succeeded") // provider's word
         out.transition = refund_trigger::returned;
     else if (status == "canceled") // provider's word
@@ -171,22 +171,22 @@ std::string create_payment_body(const provider_account& account, const payment_r
 }
 
 // We find the refund in YooKassa's list by this description.
-std::string refund_description(const refund_request& r)
+std::string refund_description(const refund_request& request)
 {
-    return "№ " + std::to_string(r.payment.order_number) + " · " + base::to_string(r.refund_id);
+    return "№ " + std::to_string(request.payment.order_number) + " · " + base::to_string(request.refund_id);
 }
 
 // A full refund needs no receipt from us: YooKassa derives it from the payment's receipt. That matters because the
 // buyer's account, and with it the email address, may be gone. After a final receipt, the payment's receipt names the
 // wrong mode, and after a change of address the wrong recipient.
-std::string create_refund_body(const provider_account& account, const refund_request& r)
+std::string create_refund_body(const provider_account& account, const refund_request& request)
 {
-    nlohmann::json out{{"payment_id", r.payment.provider_object_id}, {"amount", amount_json(r.amount)},
-        {"description", refund_description(r)}};
+    nlohmann::json out{{"payment_id", request.payment.provider_object_id},
+        {"amount", amount_json(request.amount)}, {"description", refund_description(request)}};
     if (account.mode.issues_receipts &&
-        (r.amount != r.payment.amount ||
-            ((r.is_after_final_receipt || r.has_new_email) && !r.payment.email.empty())))
-        out["receipt"] = fiscal_receipt_json(account, r.payment, r.amount, r.quantity);
+        (request.amount != request.payment.amount ||
+            ((request.is_after_final_receipt || request.has_new_email) && !request.payment.email.empty())))
+        out["receipt"] = fiscal_receipt_json(account, request.payment, request.amount, request.quantity);
     return fields::serialize_json(out);
 }
 
@@ -206,11 +206,11 @@ bool settles_prepayment(const nlohmann::json& receipt)
     return false;
 }
 
-receipt_response parse_final_receipt(const nlohmann::json& r)
+receipt_response parse_final_receipt(const nlohmann::json& object)
 {
     receipt_response out;
-    const auto status = fields::json_text(r, "status");
-    out.provider_object_id = fields::json_text(r, "id");
+    const auto status = fields::json_text(object, "status");
+    out.provider_object_id = fields::json_text(object, "id");
     out.is_issued = status == "succeeded";                // provider's word
     out.is_known = out.is_issued || status == "canceled"; // provider's word
     out.detail = out.is_issued ? "" : status;
@@ -225,17 +225,18 @@ std::string list_page_path(const char* what, base::time_point since, const std::
     return cursor.empty() ? out : out + "&cursor=" + base::percent_encode(cursor);
 }
 
-base::time_point parse_time_field(const nlohmann::json& j, const char* name)
+base::time_point parse_time_field(const nlohmann::json& object, const char* name)
 {
-    const auto at = base::parse_iso8601(fields::json_text(j, name));
+    const auto at = base::parse_iso8601(fields::json_text(object, name));
     return at.has_value() ? *at : base::time_point{};
 }
 
-provider_refund parse_provider_refund(const nlohmann::json& r)
+provider_refund parse_provider_refund(const nlohmann::json& object)
 {
-    provider_refund out{fields::json_text(r, "id"), fields::json_text(r, "payment_id"),
-        parse_amount_object(r), parse_time_field(r, "created_at")};
-    const auto description = fields::json_text(r, "description"); // refund_description() ends with our id
+    provider_refund out{fields::json_text(object, "id"), fields::json_text(object, "payment_id"),
+        parse_amount_object(object), parse_time_field(object, "created_at")};
+    const auto description =
+        fields::json_text(object, "description"); // refund_description() ends with our id
     if (const auto id = base::parse_uuid(description.substr(description.rfind(' ') + 1)); id.has_value())
         out.refund_id = *id;
     return out;
@@ -258,9 +259,9 @@ void validate_tax_settings(const provider_account& account)
     site::validate_number(vat_code, "vat_code", 1, 12);
 }
 
-bool is_idempotency_key_reused(const provider_reply& r)
+bool is_idempotency_key_reused(const provider_reply& reply)
 {
-    return r.status == 400 && fields::json_text(r.body, "parameter") == "Idempotence-Key";
+    return reply.status == 400 && fields::json_text(reply.body, "parameter") == "Idempotence-Key";
 }
 
 // Whether a webhook from this address may be YooKassa's. Private networks are allowed because a proxy of ours that is
@@ -427,36 +428,36 @@ async::task<payment_response> yookassa::find_in_yookassa_list(
     co_return out;
 }
 
-async::task<refund_response> yookassa::refund(const provider_account& account, const refund_request& r)
+async::task<refund_response> yookassa::refund(const provider_account& account, const refund_request& request)
 {
-    if (!r.provider_object_id.empty()) {
-        auto path = "/refunds/" + base::percent_encode(r.provider_object_id);
+    if (!request.provider_object_id.empty()) {
+        auto path = "/refunds/" + base::percent_encode(request.provider_object_id);
         const auto got = co_await get(account, std::move(path));
         co_return got.is_ok() ? parse_refund(account, got.body)
                               : unknown_outcome_response<refund_response>(got);
     }
-    const bool lacks_email =
-        account.mode.issues_receipts && r.payment.email.empty() && r.amount != r.payment.amount;
-    if (lacks_email || base::now() - r.first_asked_at > idempotency_key_ttl)
-        co_return co_await find_in_yookassa_list(account, r);
-    auto body = create_refund_body(account, r);
-    const auto got = co_await post(account, "/refunds", std::move(body), r.provider_idempotency_key);
+    const bool lacks_email = account.mode.issues_receipts && request.payment.email.empty() &&
+                             request.amount != request.payment.amount;
+    if (lacks_email || base::now() - request.first_asked_at > idempotency_key_ttl)
+        co_return co_await find_in_yookassa_list(account, request);
+    auto body = create_refund_body(account, request);
+    const auto got = co_await post(account, "/refunds", std::move(body), request.provider_idempotency_key);
     if (got.is_ok())
         co_return parse_refund(account, got.body);
     if (is_idempotency_key_reused(got))
-        co_return co_await find_in_yookassa_list(account, r);
+        co_return co_await find_in_yookassa_list(account, request);
     // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.
     if (!got.is_rejected() || got.is_auth_error())
         co_return unknown_outcome_response<refund_response>(got);
-    co_return co_await handle_refund_rejection(account, r, got.problem);
+    co_return co_await handle_refund_rejection(account, request, got.problem);
 }
 
 // Handles a rejected refund. If the whole payment was refunded in YooKassa's dashboard, the buyer has this part too,
 // and the refund counts as returned.
 async::task<refund_response> yookassa::handle_refund_rejection(
-    const provider_account& account, const refund_request& r, std::string why)
+    const provider_account& account, const refund_request& request, std::string why)
 {
-    auto path = "/payments/" + base::percent_encode(r.payment.provider_object_id);
+    auto path = "/payments/" + base::percent_encode(request.payment.provider_object_id);
     const auto got = co_await get(account, std::move(path));
     const bool is_unknown_there =
         got.is_rejected() && !got.is_auth_error(); // the account now points to another shop
@@ -471,13 +472,13 @@ async::task<refund_response> yookassa::handle_refund_rejection(
 }
 
 async::task<refund_response> yookassa::find_in_yookassa_list(
-    const provider_account& account, const refund_request& r)
+    const provider_account& account, const refund_request& request)
 {
-    auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(r.payment.provider_object_id);
+    auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(request.payment.provider_object_id);
     const auto got = co_await get(account, std::move(path));
     if (!got.is_ok())
         co_return unknown_outcome_response<refund_response>(got);
-    const auto description = refund_description(r);
+    const auto description = refund_description(request);
     for (const auto& one : fields::json_member(got.body, "items"))
         if (fields::json_text(one, "description") == description)
             co_return parse_refund(account, one);
@@ -544,11 +545,12 @@ async::task<transaction_page> yookassa::list_reversals(
     co_return out;
 }
 
-std::optional<webhook_event> yookassa::parse_webhook(const provider_account&, const webhook_request& n) const
+std::optional<webhook_event> yookassa::parse_webhook(
+    const provider_account&, const webhook_request& request) const
 {
-    if (url_ == yookassa_url && !is_allowed_webhook_ip(n.sender_ip))
+    if (url_ == yookassa_url && !is_allowed_webhook_ip(request.sender_ip))
         return std::nullopt;
-    const auto body = nlohmann::json::parse(n.body, nullptr, false);
+    const auto body = nlohmann::json::parse(request.body, nullptr, false);
     if (fields::json_text(body, "type") != "notification")
         return std::nullopt;
     const auto event = fields::json_text(body, "event");

@@ -25,7 +25,7 @@ public:
     yookassa(http::client& web, std::string url); // YOOKASSA_URL
 
     std::string_view name() const override { return "yookassa"; }
-    bool supports_currency(currency c) const override { return c == currency::rub; }
+    bool supports_currency(currency currency) const override { return currency == currency::rub; }
     std::chrono::minutes payment_window() const override { return std::chrono::minutes(30); }
 
     async::task<account_mode> verify_account(const provider_account& account) override;
@@ -33,7 +33,8 @@ public:
         const provider_account& account, const payment_request& request) override;
     async::task<payment_response> fetch_payment(
         const provider_account& account, const payment_request& request) override;
-    async::task<refund_response> refund(const provider_account& account, const refund_request& r) override;
+    async::task<refund_response> refund(
+        const provider_account& account, const refund_request& request) override;
     async::task<payment_response> find_charge(
         const provider_account& account, const payment_request& request) override;
     async::task<bool> knows_saved_method(
@@ -47,7 +48,7 @@ public:
     async::task<receipt_status> fetch_receipt_status(
         const provider_account& account, std::string provider_object_id, bool is_refund) override;
     std::optional<webhook_event> parse_webhook(
-        const provider_account& account, const webhook_request& n) const override;
+        const provider_account& account, const webhook_request& request) const override;
     async::task<transaction_page> list_transactions(
         const provider_account& account, base::time_point since, const std::string& from) override;
 
@@ -62,9 +63,9 @@ private:
     async::task<payment_response> find_in_yookassa_list(
         const provider_account& account, const payment_request& request);
     async::task<refund_response> find_in_yookassa_list(
-        const provider_account& account, const refund_request& r);
+        const provider_account& account, const refund_request& request);
     async::task<refund_response> handle_refund_rejection(
-        const provider_account& account, const refund_request& r, std::string why);
+        const provider_account& account, const refund_request& request, std::string why);
 
     http::client& web_;
     const std::string url_;

@@ -24,11 +24,11 @@ constexpr provider_limits known_limits[] = {
 
 } // namespace
 
-std::optional<amount_limits> payment_limits_of(std::string_view provider, currency c)
+std::optional<amount_limits> payment_limits_of(std::string_view provider, currency currency)
 {
     for (const auto& l : known_limits)
-        if (l.provider == provider && l.in == c)
-            return amount_limits{{l.min_amount, c}, {l.max_amount, c}};
+        if (l.provider == provider && l.in == currency)
+            return amount_limits{{l.min_amount, currency}, {l.max_amount, currency}};
     return std::nullopt;
 }
 
@@ -38,9 +38,9 @@ bool is_within_limits(std::string_view provider, const money& amount)
     return !l || (amount.parts >= l->min_amount.parts && amount.parts <= l->max_amount.parts);
 }
 
-money max_custom_amount(currency c)
+money max_custom_amount(currency currency)
 {
-    return parse_money("1000000", c).value();
+    return parse_money("1000000", currency).value();
 }
 
 } // namespace coursegate::billing

@@ -15,11 +15,11 @@ struct amount_limits
 };
 
 // Nothing: the provider ("yookassa") has no limits in this currency, as a bank transfer has none.
-std::optional<amount_limits> payment_limits_of(std::string_view provider, currency c);
+std::optional<amount_limits> payment_limits_of(std::string_view provider, currency currency);
 
 bool is_within_limits(std::string_view provider, const money& amount);
 
 // The largest custom amount for any payment method: a million of the currency.
-money max_custom_amount(currency c);
+money max_custom_amount(currency currency);
 
 } // namespace coursegate::billing

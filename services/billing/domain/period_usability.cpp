@@ -5,17 +5,17 @@
 namespace coursegate::billing {
 namespace {
 
-std::optional<hold_reason> hold_of_part(const period_part& p)
+std::optional<hold_reason> hold_of_part(const period_part& part)
 {
-    if (p.is_archived)
+    if (part.is_archived)
         return hold_reason::archived;
-    if (p.is_blocked)
+    if (part.is_blocked)
         return hold_reason::blocked;
-    if (p.is_course_ending)
+    if (part.is_course_ending)
         return hold_reason::course_ending;
-    if (p.is_unavailable)
+    if (part.is_unavailable)
         return hold_reason::unavailable;
-    if (p.is_replaced || p.is_covered_indefinitely)
+    if (part.is_replaced || part.is_covered_indefinitely)
         return hold_reason::covered;
     return std::nullopt;
 }
@@ -26,11 +26,11 @@ period_usability judge_period(const std::vector<period_part>& parts)
 {
     std::vector<hold_reason> holds;
     std::vector<base::time_point> starts;
-    for (const auto& p : parts)
-        if (const auto hold = hold_of_part(p))
+    for (const auto& part : parts)
+        if (const auto hold = hold_of_part(part))
             holds.push_back(*hold);
         else
-            starts.push_back(p.covered_until.value_or(base::time_point{}));
+            starts.push_back(part.covered_until.value_or(base::time_point{}));
     if (!starts.empty())
         return {.usable_from = std::ranges::min(starts)};
     if (holds.empty())

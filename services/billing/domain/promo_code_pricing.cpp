@@ -10,20 +10,20 @@ std::string normalize_promo_code(std::string_view entered)
     return input::normalize_uppercase(entered);
 }
 
-price_result apply_promo_code(const money& price, const promo_terms& c, int quantity)
+price_result apply_promo_code(const money& price, const promo_terms& terms, int quantity)
 {
-    if (!c.is_for_it || (c.amount_off && c.amount_off->currency != price.currency))
+    if (!terms.is_for_it || (terms.amount_off && terms.amount_off->currency != price.currency))
         return {order_error::code_not_for_this, price};
-    if (!c.counts)
+    if (!terms.counts)
         return {order_error::code_over, price};
-    if (c.left_for_buyer <= 0)
+    if (terms.left_for_buyer <= 0)
         return {order_error::code_used, price};
-    if (c.left_over && *c.left_over <= 0)
+    if (terms.left_over && *terms.left_over <= 0)
         return {order_error::code_sold_out, price};
-    const money cheaper{price.parts / (discounts_one_item_only(c) ? quantity : 1), price.currency};
+    const money cheaper{price.parts / (discounts_one_item_only(terms) ? quantity : 1), price.currency};
     const auto others = price.parts - cheaper.parts;
     return {std::nullopt,
-        {others + base::discounted_price(cheaper, c.percent, c.amount_off).parts, price.currency}};
+        {others + base::discounted_price(cheaper, terms.percent, terms.amount_off).parts, price.currency}};
 }
 
 } // namespace coursegate::billing

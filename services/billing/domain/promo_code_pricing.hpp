@@ -55,10 +55,10 @@ struct price_result
 };
 // `price` covers the whole quantity. A fixed discount applies once. A percentage applies to each item, but a code
 // above 50 % is meant for one guest and applies to one item.
-price_result apply_promo_code(const money& price, const promo_terms& c, int quantity = 1);
-inline bool discounts_one_item_only(const promo_terms& c)
+price_result apply_promo_code(const money& price, const promo_terms& terms, int quantity = 1);
+inline bool discounts_one_item_only(const promo_terms& terms)
 {
-    return c.percent > 50;
+    return terms.percent > 50;
 }
 
 } // namespace coursegate::billing

@@ -30,9 +30,9 @@ struct purchase_state
     bool is_term_over = false;           // the purchased term has ended
     bool is_owned = false;               // the buyer already owns all that the order would unlock
 };
-purchase_status purchase_status_of(const purchase_state& f);
+purchase_status purchase_status_of(const purchase_state& state);
 
 // Whether we are waiting for a provider's response. No event announces that response.
-bool is_awaiting_provider(purchase_status s);
+bool is_awaiting_provider(purchase_status status);
 
 } // namespace coursegate::billing

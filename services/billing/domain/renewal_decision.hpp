@@ -103,18 +103,18 @@ struct renewal_step
 };
 
 // The rule before each charge: why the next period must not be charged for now. Nothing: it may be, when it is due.
-std::optional<hold_reason> reason_to_postpone(const renewal_state& s);
+std::optional<hold_reason> reason_to_postpone(const renewal_state& state);
 
 // Whether a charge that was planned earlier may still go to the provider.
-bool is_charge_still_due(const renewal_state& s);
+bool is_charge_still_due(const renewal_state& state);
 
 // Whether money for the next period goes back, if it is not from our own charge.
-bool is_payment_unwanted(const renewal_state& s);
+bool is_payment_unwanted(const renewal_state& state);
 
 // From when the next period counts. If access has lapsed because billing was down, the buyer pays only for the grace.
-base::time_point start_after_outage(const renewal_state& s);
+base::time_point start_after_outage(const renewal_state& state);
 
 // Carry the step out, and ask again until the answer is `wait` or `cancel`.
-renewal_step decide_renewal(const renewal_state& s);
+renewal_step decide_renewal(const renewal_state& state);
 
 } // namespace coursegate::billing

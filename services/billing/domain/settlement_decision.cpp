@@ -8,38 +8,38 @@ namespace coursegate::billing {
 
 using texts::say;
 
-settlement decide_settlement(const settlement_input& o)
+settlement decide_settlement(const settlement_input& input)
 {
-    const auto back = [&](auto_refund_reason why) { return settlement{false, o.at_hand, why}; };
-    if (!next_state(o.state, order_trigger::fully_paid))
-        return back(o.state == order_state::cancelled ? auto_refund_reason::cancelled
-                                                      : auto_refund_reason::paid_twice);
-    if (o.at_hand < o.total && o.state == order_state::open)
+    const auto back = [&](auto_refund_reason why) { return settlement{false, input.at_hand, why}; };
+    if (!next_state(input.state, order_trigger::fully_paid))
+        return back(input.state == order_state::cancelled ? auto_refund_reason::cancelled
+                                                          : auto_refund_reason::paid_twice);
+    if (input.at_hand < input.total && input.state == order_state::open)
         return {};
-    if (o.at_hand < o.total) // the end of a sale closes its orders before their deadline
-        return back(o.is_off_sale ? auto_refund_reason::cancelled : auto_refund_reason::underpaid);
-    if (o.total == 0 && o.state != order_state::open) // a free waitlist offer that nobody has taken
+    if (input.at_hand < input.total) // the end of a sale closes its orders before their deadline
+        return back(input.is_off_sale ? auto_refund_reason::cancelled : auto_refund_reason::underpaid);
+    if (input.total == 0 && input.state != order_state::open) // a free waitlist offer that nobody has taken
         return back(auto_refund_reason::underpaid);
-    if (o.is_owned)
+    if (input.is_owned)
         return back(auto_refund_reason::owned);
-    if (o.has_ended)
+    if (input.has_ended)
         return back(auto_refund_reason::ended);
-    if (o.is_off_sale)
+    if (input.is_off_sale)
         return back(auto_refund_reason::off_sale);
-    if (o.has_closed_course)
+    if (input.has_closed_course)
         return back(auto_refund_reason::course_closed);
-    if (o.is_unusable)
+    if (input.is_unusable)
         return back(auto_refund_reason::unusable);
-    if (!o.has_seats)
+    if (!input.has_seats)
         return back(auto_refund_reason::sold_out);
-    if (!o.holds_code_use)
+    if (!input.holds_code_use)
         return back(auto_refund_reason::code_exhausted);
-    return {true, o.at_hand - o.total, auto_refund_reason::overpaid};
+    return {true, input.at_hand - input.total, auto_refund_reason::overpaid};
 }
 
-std::string_view refund_reason_label(auto_refund_reason s)
+std::string_view refund_reason_label(auto_refund_reason reason)
 {
-    switch (s) {
+    switch (reason) {
     case auto_refund_reason::overpaid:
         return say("Overpayment");
     case auto_refund_reason::paid_twice:
@@ -66,9 +66,9 @@ std::string_view refund_reason_label(auto_refund_reason s)
     throw std::logic_error("billing: unknown refund reason");
 }
 
-std::string_view refund_explanation(auto_refund_reason s)
+std::string_view refund_explanation(auto_refund_reason reason)
 {
-    switch (s) {
+    switch (reason) {
     case auto_refund_reason::overpaid:
         return say("You overpaid for “{title}” by {amount}. The difference will be refunded to your original "
                    "payment method.");

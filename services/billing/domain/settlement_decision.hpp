@@ -46,10 +46,10 @@ struct settlement
     std::int64_t refund_amount = 0;
     auto_refund_reason why = auto_refund_reason::overpaid; // valid only if refund_amount > 0
 };
-settlement decide_settlement(const settlement_input& o);
+settlement decide_settlement(const settlement_input& input);
 
 // Translatable texts. {title} is the order's title, {amount} the refunded amount.
-std::string_view refund_reason_label(auto_refund_reason s); // for staff: "Duplicate payment"
-std::string_view refund_explanation(auto_refund_reason s);  // for the buyer: a sentence or two
+std::string_view refund_reason_label(auto_refund_reason reason); // for staff: "Duplicate payment"
+std::string_view refund_explanation(auto_refund_reason reason);  // for the buyer: a sentence or two
 
 } // namespace coursegate::billing

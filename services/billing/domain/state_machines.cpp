@@ -17,53 +17,53 @@ state_transition build_transition(Trigger trigger)
 
 } // namespace
 
-std::optional<order_state> next_state(order_state s, order_trigger n)
+std::optional<order_state> next_state(order_state state, order_trigger trigger)
 {
     using enum order_state;
-    switch (n) {
+    switch (trigger) {
     case order_trigger::fully_paid:
-        if (s == open || s == expired)
+        if (state == open || state == expired)
             return paid;
         break;
     case order_trigger::timed_out:
-        if (s == open)
+        if (state == open)
             return expired;
         break;
     case order_trigger::reopened:
-        if (s == open || s == expired)
+        if (state == open || state == expired)
             return open;
         break;
     case order_trigger::cancelled:
-        if (s == open || s == expired)
+        if (state == open || state == expired)
             return cancelled;
         break;
     case order_trigger::reversed:
-        if (s == paid)
+        if (state == paid)
             return refunded;
         break;
     }
     return std::nullopt;
 }
 
-std::optional<payment_state> next_state(payment_state s, payment_trigger n)
+std::optional<payment_state> next_state(payment_state state, payment_trigger trigger)
 {
     using enum payment_state;
-    const bool is_pending = s == pending || s == requested || s == open;
-    switch (n) {
+    const bool is_pending = state == pending || state == requested || state == open;
+    switch (trigger) {
     case payment_trigger::requesting:
-        if (s == pending)
+        if (state == pending)
             return requested;
         break;
     case payment_trigger::accepted:
-        if (s == pending || s == requested)
+        if (state == pending || state == requested)
             return open;
         break;
     case payment_trigger::refused:
-        if (s == pending || s == requested)
+        if (state == pending || state == requested)
             return failed;
         break;
     case payment_trigger::succeeded:
-        if (s != succeeded)
+        if (state != succeeded)
             return succeeded;
         break;
     case payment_trigger::cancelled:
@@ -74,52 +74,52 @@ std::optional<payment_state> next_state(payment_state s, payment_trigger n)
     return std::nullopt;
 }
 
-std::optional<refund_state> next_state(refund_state s, refund_trigger n)
+std::optional<refund_state> next_state(refund_state state, refund_trigger trigger)
 {
     using enum refund_state;
-    switch (n) {
+    switch (trigger) {
     case refund_trigger::requesting:
-        if (s == decided)
+        if (state == decided)
             return sent;
         break;
     case refund_trigger::returned:
-        if (s != returned)
+        if (state != returned)
             return returned;
         break;
     case refund_trigger::refused:
-        if (s == decided || s == sent)
+        if (state == decided || state == sent)
             return stuck;
         break;
     case refund_trigger::retry:
-        if (s == stuck)
+        if (state == stuck)
             return decided;
         break;
     }
     return std::nullopt;
 }
 
-std::optional<dispute_state> next_state(dispute_state s, dispute_outcome n)
+std::optional<dispute_state> next_state(dispute_state state, dispute_outcome outcome)
 {
-    if (s != dispute_state::opened)
+    if (state != dispute_state::opened)
         return std::nullopt;
-    return n == dispute_outcome::won ? dispute_state::won : dispute_state::lost;
+    return outcome == dispute_outcome::won ? dispute_state::won : dispute_state::lost;
 }
 
-state_transition transition_for(order_trigger n)
+state_transition transition_for(order_trigger trigger)
 {
-    return build_transition<order_state>(n);
+    return build_transition<order_state>(trigger);
 }
-state_transition transition_for(payment_trigger n)
+state_transition transition_for(payment_trigger trigger)
 {
-    return build_transition<payment_state>(n);
+    return build_transition<payment_state>(trigger);
 }
-state_transition transition_for(refund_trigger n)
+state_transition transition_for(refund_trigger trigger)
 {
-    return build_transition<refund_state>(n);
+    return build_transition<refund_state>(trigger);
 }
-state_transition transition_for(dispute_outcome n)
+state_transition transition_for(dispute_outcome outcome)
 {
-    return build_transition<dispute_state>(n);
+    return build_transition<dispute_state>(outcome);
 }
 
 } // namespace coursegate::billing

@@ -29,7 +29,7 @@ enum class order_trigger
     cancelled,
     reversed, // a full refund, or a lost dispute
 };
-std::optional<order_state> next_state(order_state s, order_trigger n);
+std::optional<order_state> next_state(order_state state, order_trigger trigger);
 
 // Column: billing.payments.state. API: Payment.state.
 enum class payment_state
@@ -51,7 +51,7 @@ enum class payment_trigger
     cancelled,
 };
 // A cancelled payment may still succeed: the provider's latest response overrides its earlier responses.
-std::optional<payment_state> next_state(payment_state s, payment_trigger n);
+std::optional<payment_state> next_state(payment_state state, payment_trigger trigger);
 
 // Column: billing.refunds.state. API: Refund.state.
 enum class refund_state
@@ -86,7 +86,7 @@ enum class refund_trigger
     refused,
     retry, // staff asked for a retry
 };
-std::optional<refund_state> next_state(refund_state s, refund_trigger n);
+std::optional<refund_state> next_state(refund_state state, refund_trigger trigger);
 
 // Column: billing.disputes.state.
 enum class dispute_state
@@ -101,7 +101,7 @@ enum class dispute_outcome
     won,
     lost,
 };
-std::optional<dispute_state> next_state(dispute_state s, dispute_outcome n);
+std::optional<dispute_state> next_state(dispute_state state, dispute_outcome outcome);
 
 // next_state() as data, for SQL statements that update many rows: the states that the trigger changes, and the
 // resulting state.
@@ -110,9 +110,9 @@ struct state_transition
     std::vector<std::string> from;
     std::string to;
 };
-state_transition transition_for(order_trigger n);
-state_transition transition_for(payment_trigger n);
-state_transition transition_for(refund_trigger n);
-state_transition transition_for(dispute_outcome n);
+state_transition transition_for(order_trigger trigger);
+state_transition transition_for(payment_trigger trigger);
+state_transition transition_for(refund_trigger trigger);
+state_transition transition_for(dispute_outcome outcome);
 
 } // namespace coursegate::billing

@@ -10,9 +10,9 @@ unlock_mode validate_unlock_mode(std::string_view word, const std::string& field
         word, field, {unlock_mode::immediate, unlock_mode::on_progress});
 }
 
-std::string unlock_mode_text(const texts::localizer& tr, unlock_mode o)
+std::string unlock_mode_text(const texts::localizer& tr, unlock_mode mode)
 {
-    switch (o) {
+    switch (mode) {
     case unlock_mode::immediate:
         return tr.text(texts::say("All videos unlock immediately."));
     case unlock_mode::on_progress:

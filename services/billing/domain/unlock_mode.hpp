@@ -23,12 +23,12 @@ BOOST_DESCRIBE_ENUM(unlock_mode, no_videos, immediate, on_progress, mixed)
 // What a seller may choose: "immediate" or "on_progress". Throws `request_error` naming `field`.
 unlock_mode validate_unlock_mode(std::string_view word, const std::string& field);
 
-inline bool requires_passed_lessons(unlock_mode o)
+inline bool requires_passed_lessons(unlock_mode mode)
 {
-    return o == unlock_mode::on_progress || o == unlock_mode::mixed;
+    return mode == unlock_mode::on_progress || mode == unlock_mode::mixed;
 }
 
 // Empty for `no_videos`.
-std::string unlock_mode_text(const texts::localizer& tr, unlock_mode o);
+std::string unlock_mode_text(const texts::localizer& tr, unlock_mode mode);
 
 } // namespace coursegate::billing

@@ -27,20 +27,20 @@ struct order_paid
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& fields)
     {
-        m.uuid("order_id", order_id);
-        m.id("number", number);
-        m.uuid("product_id", product_id);
-        m.text("title", title);
-        m.uuid("user_id", user_id);
-        m.id("course_id", course_id);
-        m.text("total", total);
-        m.text("currency", currency);
-        m.text("code", code);
-        m.id("quantity", quantity);
-        m.text("tracking_tag", tracking_tag);
-        m.text("mode", mode);
+        fields.uuid("order_id", order_id);
+        fields.id("number", number);
+        fields.uuid("product_id", product_id);
+        fields.text("title", title);
+        fields.uuid("user_id", user_id);
+        fields.id("course_id", course_id);
+        fields.text("total", total);
+        fields.text("currency", currency);
+        fields.text("code", code);
+        fields.id("quantity", quantity);
+        fields.text("tracking_tag", tracking_tag);
+        fields.text("mode", mode);
     }
 };
 

@@ -24,17 +24,17 @@ struct refund_succeeded
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& fields)
     {
-        m.uuid("refund_id", refund_id);
-        m.uuid("order_id", order_id);
-        m.id("number", number);
-        m.uuid("product_id", product_id);
-        m.text("title", title);
-        m.uuid("user_id", user_id);
-        m.id("course_id", course_id);
-        m.text("amount", amount);
-        m.text("currency", currency);
+        fields.uuid("refund_id", refund_id);
+        fields.uuid("order_id", order_id);
+        fields.id("number", number);
+        fields.uuid("product_id", product_id);
+        fields.text("title", title);
+        fields.uuid("user_id", user_id);
+        fields.id("course_id", course_id);
+        fields.text("amount", amount);
+        fields.text("currency", currency);
     }
 };
 

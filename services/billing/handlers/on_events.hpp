@@ -23,9 +23,9 @@ struct on_course_structure_synced
     db::pool& db;
 
     async::task<events::verdict> operator()(
-        const events::course_structure_synced& e, events::message_context&) const
+        const events::course_structure_synced& event, events::message_context&) const
     {
-        co_await db.transact([&](db::transaction& tx) { sync_module_entitlements(tx, e.course_id); });
+        co_await db.transact([&](db::transaction& tx) { sync_module_entitlements(tx, event.course_id); });
         co_return events::verdict::ack();
     }
 };
@@ -63,9 +63,10 @@ struct on_listings_changed
 {
     db::pool& db;
 
-    async::task<events::verdict> operator()(const events::listings_changed& e, events::message_context&) const
+    async::task<events::verdict> operator()(
+        const events::listings_changed& event, events::message_context&) const
     {
-        co_await db.transact([&](db::transaction& tx) { sync_listings(tx, e.course_id); });
+        co_await db.transact([&](db::transaction& tx) { sync_listings(tx, event.course_id); });
         co_await create_requested_codes(db);
         co_return events::verdict::ack();
     }
@@ -77,16 +78,16 @@ struct on_free_order_requested
     db::pool& db;
 
     async::task<events::verdict> operator()(
-        const events::free_order_requested& e, events::message_context&) const
+        const events::free_order_requested& event, events::message_context&) const
     {
-        auto give = [&](db::transaction& tx) { create_guest_order(tx, e); };
+        auto give = [&](db::transaction& tx) { create_guest_order(tx, event); };
         try {
             co_await db.transact(give);
             co_return events::verdict::ack();
         }
         catch (const site::request_error&) { // a retry would be refused, too
         }
-        co_await db.transact([&](db::transaction& tx) { notify_guest_order_failed(tx, e); });
+        co_await db.transact([&](db::transaction& tx) { notify_guest_order_failed(tx, event); });
         co_return events::verdict::ack();
     }
 };

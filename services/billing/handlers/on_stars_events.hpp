@@ -17,10 +17,10 @@ struct on_stars_paid
     db::pool& db;
 
     async::task<events::verdict> operator()(
-        const events::stars_paid& e, events::message_context& context) const
+        const events::stars_paid& event, events::message_context& context) const
     {
         const auto because = context.envelope.as_cause();
-        co_await db.transact([&](db::transaction& tx) { record_star_charge(tx, e, because); });
+        co_await db.transact([&](db::transaction& tx) { record_star_charge(tx, event, because); });
         co_return events::verdict::ack();
     }
 };
@@ -30,9 +30,9 @@ struct on_stars_request_completed
     db::pool& db;
 
     async::task<events::verdict> operator()(
-        const events::stars_request_completed& e, events::message_context&) const
+        const events::stars_request_completed& event, events::message_context&) const
     {
-        co_await db.transact([&](db::transaction& tx) { schedule_stars_poll(tx, e.payment_id); });
+        co_await db.transact([&](db::transaction& tx) { schedule_stars_poll(tx, event.payment_id); });
         co_return events::verdict::ack();
     }
 };

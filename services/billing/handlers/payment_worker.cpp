@@ -80,10 +80,10 @@ const provider* payment_worker::find_provider(std::string_view name) const
 
 // ---- Payments ----
 
-payment_worker::payment_ptr payment_worker::with_return_url(due_payment p) const
+payment_worker::payment_ptr payment_worker::with_return_url(due_payment due) const
 {
-    p.request.return_url = site_url_ + "/purchases/" + base::to_string(p.request.order_id);
-    return std::make_shared<const due_payment>(std::move(p));
+    due.request.return_url = site_url_ + "/purchases/" + base::to_string(due.request.order_id);
+    return std::make_shared<const due_payment>(std::move(due));
 }
 
 async::task<std::chrono::microseconds> payment_worker::process_due_payments()
@@ -104,31 +104,32 @@ async::task<std::chrono::microseconds> payment_worker::process_due_payments()
 
 // A crash before or during the call, or before its response is stored: a worker takes the payment again within a
 // minute, and retries with the same key or reads the payment's state.
-async::task<void> payment_worker::poll_payment(payment_ptr p)
+async::task<void> payment_worker::poll_payment(payment_ptr due)
 {
-    auto* by = provider_by_name(p->account.provider);
+    auto* by = provider_by_name(due->account.provider);
     if (!by) {
         log::error("payment uses an unknown provider",
-            {{"provider", p->account.provider}, {"payment", base::to_string(p->request.payment_id)}});
+            {{"provider", due->account.provider}, {"payment", base::to_string(due->request.payment_id)}});
         co_return;
     }
     payment_response response;
-    if (!p->request.provider_object_id.empty())
-        response = co_await by->fetch_payment(p->account, p->request);
-    else if (!p->request.saved_method.empty())
-        response = co_await charge_once(*by, p);
+    if (!due->request.provider_object_id.empty())
+        response = co_await by->fetch_payment(due->account, due->request);
+    else if (!due->request.saved_method.empty())
+        response = co_await charge_once(*by, due);
     else
-        response = co_await by->create_payment(p->account, p->request);
+        response = co_await by->create_payment(due->account, due->request);
     if (!response.is_known)
         log::warning("payment status is unknown, will retry",
-            {{"provider", p->account.provider}, {"payment", base::to_string(p->request.payment_id)},
+            {{"provider", due->account.provider}, {"payment", base::to_string(due->request.payment_id)},
                 {"detail", response.detail}});
-    co_await db_.transact([&](db::transaction& tx) { record_provider_response(tx, *p, response); });
+    co_await db_.transact([&](db::transaction& tx) { record_provider_response(tx, *due, response); });
 }
 
-async::task<void> payment_worker::poll_payment_and_signal(payment_ptr p, std::shared_ptr<async::signal> done)
+async::task<void> payment_worker::poll_payment_and_signal(
+    payment_ptr due, std::shared_ptr<async::signal> done)
 {
-    co_await poll_payment(p);
+    co_await poll_payment(due);
     done->set();
 }
 
@@ -170,20 +171,20 @@ async::task<std::chrono::microseconds> payment_worker::process_due_subscriptions
 
 // An idempotency key lasts a day and a restored backup forgets our calls, so each attempt begins with a search at the
 // provider. A cancellation that commits between the last check and the charge cannot stop it; that charge is refunded.
-async::task<payment_response> payment_worker::charge_once(provider& by, payment_ptr p)
+async::task<payment_response> payment_worker::charge_once(provider& by, payment_ptr due)
 {
-    auto out = co_await by.find_charge(p->account, p->request);
+    auto out = co_await by.find_charge(due->account, due->request);
     if (!out.is_known || out.transition)
         co_return out;
     const bool is_wanted =
-        co_await db_.snapshot([&](db::transaction& tx) { return may_charge(tx, p->request.payment_id); });
+        co_await db_.snapshot([&](db::transaction& tx) { return may_charge(tx, due->request.payment_id); });
     if (!is_wanted) {
         out.transition = payment_trigger::refused; // reconciliation finds a call that was still under way
         out.detail = "order_closed";
         co_return out;
     }
-    out = co_await by.charge_saved_method(p->account, p->request);
-    if (out.is_charge_rejected && base::now() > p->request.first_asked_at + max_rejection_time) {
+    out = co_await by.charge_saved_method(due->account, due->request);
+    if (out.is_charge_rejected && base::now() > due->request.first_asked_at + max_rejection_time) {
         out.is_known = true;
         out.transition = payment_trigger::refused;
     }
@@ -221,20 +222,20 @@ async::task<std::chrono::microseconds> payment_worker::process_due_refunds()
 }
 
 // A crash at any point is handled as for payments, see poll_payment().
-async::task<void> payment_worker::send_refund(refund_ptr r)
+async::task<void> payment_worker::send_refund(refund_ptr due)
 {
-    auto* by = provider_by_name(r->account.provider);
+    auto* by = provider_by_name(due->account.provider);
     if (!by) {
         log::error("refund uses an unknown provider",
-            {{"provider", r->account.provider}, {"refund", base::to_string(r->request.refund_id)}});
+            {{"provider", due->account.provider}, {"refund", base::to_string(due->request.refund_id)}});
         co_return;
     }
-    const auto response = co_await by->refund(r->account, r->request);
+    const auto response = co_await by->refund(due->account, due->request);
     if (!response.is_known)
         log::warning("refund status is unknown, will retry",
-            {{"provider", r->account.provider}, {"refund", base::to_string(r->request.refund_id)},
+            {{"provider", due->account.provider}, {"refund", base::to_string(due->request.refund_id)},
                 {"detail", response.detail}});
-    co_await db_.transact([&](db::transaction& tx) { record_provider_response(tx, *r, response); });
+    co_await db_.transact([&](db::transaction& tx) { record_provider_response(tx, *due, response); });
 }
 
 // ---- Refunds and disputes that began at the provider ----
@@ -267,10 +268,10 @@ async::task<void> payment_worker::fetch_reversals(std::shared_ptr<const due_reve
         if (auto* by = provider_by_name(due->account.provider))
             listed = co_await by->list_reversals(due->account, due->payment);
     }
-    catch (const base::dependency_down& e) {
+    catch (const base::dependency_down& error) {
         log::warning("could not fetch refunds and disputes from the provider, will retry",
             {{"provider", due->account.provider}, {"payment", base::to_string(due->payment.payment_id)},
-                {"detail", e.what()}});
+                {"detail", error.what()}});
     }
     co_await db_.transact([&](db::transaction& tx) { record_reversals(tx, *due, listed); });
 }
@@ -321,32 +322,33 @@ async::task<void> payment_worker::poll_receipt_status(std::shared_ptr<const rece
 
 // ---- Accounts and reconciliation ----
 
-async::task<void> payment_worker::verify_and_save_account(site::actor by, account_input w)
+async::task<void> payment_worker::verify_and_save_account(site::actor by, account_input input)
 {
-    auto* there = provider_by_name(w.provider);
+    auto* there = provider_by_name(input.provider);
     if (!there)
         throw site::not_found("Unknown payment provider.", "provider");
-    verified_account t;
-    t.is_enabled = w.is_enabled;
-    t.offers_renewal = w.offers_renewal && provider_can_renew(w.provider);
-    t.payment_window = there->payment_window();
-    for (const auto c : {currency::rub, currency::uah, currency::usd, currency::eur, currency::usdt,
-             currency::ton, currency::stars})
+    verified_account verified;
+    verified.is_enabled = input.is_enabled;
+    verified.offers_renewal = input.offers_renewal && provider_can_renew(input.provider);
+    verified.payment_window = there->payment_window();
+    for (const auto candidate_currency : {currency::rub, currency::uah, currency::usd, currency::eur,
+             currency::usdt, currency::ton, currency::stars})
     {
-        const bool is_wanted = w.currencies.empty() ||
-                               std::find(w.currencies.begin(), w.currencies.end(), c) != w.currencies.end();
-        if (is_wanted && there->supports_currency(c))
-            t.currencies.push_back(c);
+        const bool is_wanted =
+            input.currencies.empty() || std::find(input.currencies.begin(), input.currencies.end(),
+                                            candidate_currency) != input.currencies.end();
+        if (is_wanted && there->supports_currency(candidate_currency))
+            verified.currencies.push_back(candidate_currency);
     }
-    if (t.currencies.empty())
+    if (verified.currencies.empty())
         throw validation_error(
             "currencies", texts::say("This payment method does not support any of these currencies."));
-    t.account =
-        co_await db_.transact([&](db::transaction& tx) { return build_candidate_account(tx, keys_, w); });
-    t.account.mode = co_await there->verify_account(t.account);
-    if (!w.secret.empty())
-        co_await check_subscriber_cards(*there, t.account, w.subscriptions_affected);
-    co_await db_.transact([&](db::transaction& tx) { save_provider_account(tx, keys_, by, t); });
+    verified.account =
+        co_await db_.transact([&](db::transaction& tx) { return build_candidate_account(tx, keys_, input); });
+    verified.account.mode = co_await there->verify_account(verified.account);
+    if (!input.secret.empty())
+        co_await check_subscriber_cards(*there, verified.account, input.subscriptions_affected);
+    co_await db_.transact([&](db::transaction& tx) { save_provider_account(tx, keys_, by, verified); });
 }
 
 // Cards are saved in one account at the provider. The oldest and the newest differ if the seller has moved before. The
@@ -383,8 +385,8 @@ async::task<void> payment_worker::refresh_account_mode(provider& by, const provi
     catch (const site::request_error& e) {
         report(e);
     }
-    catch (const base::dependency_down& e) {
-        report(e);
+    catch (const base::dependency_down& error) {
+        report(error);
     }
 }
 
@@ -411,9 +413,9 @@ async::task<std::chrono::microseconds> payment_worker::reconcile_payments()
             co_await db_.transact([&](db::transaction& tx) { reconcile_transaction_page(tx, *due, page); });
         } while (!page.next.empty());
     }
-    catch (const base::dependency_down& e) {
+    catch (const base::dependency_down& error) {
         log::warning("could not reconcile payments with the provider, will retry in an hour",
-            {{"provider", due->account.provider}, {"detail", e.what()}});
+            {{"provider", due->account.provider}, {"detail", error.what()}});
         co_return 0s;
     }
     if (!page.is_supported)

@@ -45,7 +45,7 @@ public:
 
     // Tests a seller's account at the provider, and saves the account if it works. Throws `request_error` naming the
     // wrong field, or base::dependency_down if the provider is unreachable.
-    async::task<void> verify_and_save_account(site::actor by, account_input w);
+    async::task<void> verify_and_save_account(site::actor by, account_input input);
 
     void wake() const; // looks for all kinds of due work now
 
@@ -68,14 +68,14 @@ private:
     async::task<std::chrono::microseconds> process_due_subscriptions();
     async::task<std::chrono::microseconds> reconcile_payments();
 
-    payment_ptr with_return_url(due_payment p) const;
-    async::task<void> poll_payment(payment_ptr p);
-    async::task<void> poll_payment_and_signal(payment_ptr p, std::shared_ptr<async::signal> done);
+    payment_ptr with_return_url(due_payment due) const;
+    async::task<void> poll_payment(payment_ptr due);
+    async::task<void> poll_payment_and_signal(payment_ptr due, std::shared_ptr<async::signal> done);
     async::task<void> check_subscriber_cards(
         provider& by, const provider_account& account, std::int64_t confirmed);
-    async::task<payment_response> charge_once(provider& by, payment_ptr p);
+    async::task<payment_response> charge_once(provider& by, payment_ptr due);
     async::task<void> release_method(std::shared_ptr<const due_release> due);
-    async::task<void> send_refund(refund_ptr r);
+    async::task<void> send_refund(refund_ptr due);
     async::task<void> fetch_reversals(std::shared_ptr<const due_reversals> due);
     async::task<void> send_final_receipt(std::shared_ptr<const due_receipt> due);
     async::task<void> poll_receipt_status(std::shared_ptr<const receipt_check> due);

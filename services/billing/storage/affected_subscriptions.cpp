@@ -40,9 +40,9 @@ std::vector<subscribed_product> list_subscribed_products(db::transaction& tx, co
 }
 
 void end_product_subscriptions(
-    db::transaction& tx, const site::actor& by, const product& p, std::int64_t confirmed)
+    db::transaction& tx, const site::actor& by, const product& product, std::int64_t confirmed)
 {
-    const std::int64_t ending = tx.exec(update_ending, p.product_id).affected_rows();
+    const std::int64_t ending = tx.exec(update_ending, product.product_id).affected_rows();
     if (ending > confirmed)
         throw validation_error("subscriptions_ending",
             texts::say("Nothing was cancelled. Check the number of subscriptions, and confirm it."));
@@ -50,8 +50,8 @@ void end_product_subscriptions(
         return;
     tx.wake_after_commit(std::string(subscriptions_topic));
     site::write_audit(tx, service, by, "product.end_subscriptions",
-        seller_audit_target(tx, p.seller_id, "product/" + base::to_string(p.product_id)), nullptr,
-        {{"title", p.title}, {"subscriptions", ending}});
+        seller_audit_target(tx, product.seller_id, "product/" + base::to_string(product.product_id)), nullptr,
+        {{"title", product.title}, {"subscriptions", ending}});
 }
 
 std::vector<subscriber_card> list_subscriber_cards(db::transaction& tx, const base::uuid& account_id)

@@ -22,7 +22,7 @@ std::vector<subscribed_product> list_subscribed_products(db::transaction& tx, co
 // Nothing more is charged from the commit on, and the worker cancels the subscriptions one by one. Throws
 // `request_error` if there are more than `confirmed`.
 void end_product_subscriptions(
-    db::transaction& tx, const site::actor& by, const product& p, std::int64_t confirmed);
+    db::transaction& tx, const site::actor& by, const product& product, std::int64_t confirmed);
 
 struct subscriber_card
 {

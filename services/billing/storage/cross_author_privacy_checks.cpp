@@ -40,20 +40,20 @@ constexpr db::statement select_lent{"billing.select_lent", R"(
 bool allow_gift_recipient_lookup(db::transaction& tx, const site::actor& by, const site::visitor& who,
     const base::uuid& product_id, const std::string& email)
 {
-    const auto p = find_product(tx, product_id);
+    const auto product = find_product(tx, product_id);
     const auto may = site::rights_of(who, right::sales);
-    if (!p || may.sees_all)
+    if (!product || may.sees_all)
         return true;
-    load_managed_seller(tx, may, p->seller_id);
-    require_gift_permission(who, *p);
+    load_managed_seller(tx, may, product->seller_id);
+    require_gift_permission(who, *product);
     const auto with_students = site::rights_of(who, right::students).viewable_courses();
-    if (!tx.exec(select_seen, email, by.who, p->seller_id, with_students).empty())
+    if (!tx.exec(select_seen, email, by.who, product->seller_id, with_students).empty())
         return true;
     tx.exec(lock_giver, by.who);
     if (tx.exec(insert_lookup, by.who, max_gift_lookups_per_day).affected_rows() == 0)
         return false;
     // The audit log outlives deleted accounts, so it has no email address.
-    site::write_audit(tx, service, by, "order.look_up", seller_audit_target(tx, p->seller_id, "gifts"),
+    site::write_audit(tx, service, by, "order.look_up", seller_audit_target(tx, product->seller_id, "gifts"),
         nullptr, {{"product_id", base::to_string(product_id)}});
     return true;
 }

@@ -47,11 +47,11 @@ constexpr db::statement update_corrected{"billing.update_corrected",
 
 // `can_be_booked` is false for money in another currency, because the ledger keeps each order in one
 // currency.
-std::vector<resolution> resolutions_for(discrepancy_kind k, bool can_be_booked)
+std::vector<resolution> resolutions_for(discrepancy_kind kind, bool can_be_booked)
 {
-    if (!can_be_booked || k == discrepancy_kind::not_paid)
+    if (!can_be_booked || kind == discrepancy_kind::not_paid)
         return {resolution::fine};
-    if (k == discrepancy_kind::amount_mismatch || k == discrepancy_kind::order_mismatch)
+    if (kind == discrepancy_kind::amount_mismatch || kind == discrepancy_kind::order_mismatch)
         return {resolution::credit, resolution::refund, resolution::fine};
     return {resolution::credit, resolution::fine};
 }
@@ -71,48 +71,49 @@ discrepancy read_discrepancy(const pqxx::row& row)
 }
 
 // Credits the buyer with the amount that the provider reports.
-void credit_provider_amount(db::transaction& tx, const pqxx::row& row, const discrepancy& d)
+void credit_provider_amount(db::transaction& tx, const pqxx::row& row, const discrepancy& mismatch)
 {
     const auto payment_id = db::get<base::uuid>(row, "payment_id");
-    const auto& theirs = d.theirs.value();
+    const auto& theirs = mismatch.theirs.value();
     const auto [from, to] = transition_for(payment_trigger::succeeded);
     const auto changed = tx.exec(update_corrected, payment_id, theirs.parts, to_string(theirs.currency),
-        d.provider_object_id, from, to);
+        mismatch.provider_object_id, from, to);
     if (changed.empty())
         throw site::request_error(site::error_kind::conflict, site::slug::outdated,
             "This payment has already been credited. To return it, refund the order.", "remedy");
-    post_to_ledger(tx, {d.order_id.value(), db::get<base::uuid>(row, "seller_id")}, d.provider,
+    post_to_ledger(tx, {mismatch.order_id.value(), db::get<base::uuid>(row, "seller_id")}, mismatch.provider,
         payment_entries(payment_id, theirs));
 }
 
 // Counts a refund that an earlier version left for staff to decide.
 void accept_external_refund(
-    db::transaction& tx, const site::actor& by, const pqxx::row& row, const discrepancy& d)
+    db::transaction& tx, const site::actor& by, const pqxx::row& row, const discrepancy& mismatch)
 {
     const auto account_id = db::get<base::uuid>(row, "account_id");
-    const provider_refund f{d.provider_object_id, db::get<std::string>(row, "payment_object_id"), d.theirs};
-    if (!record_external_refund(tx, account_id, f, site::cause_of(by)))
-        schedule_reversals_poll(tx, account_id, f.payment_object_id);
+    const provider_refund reported{
+        mismatch.provider_object_id, db::get<std::string>(row, "payment_object_id"), mismatch.theirs};
+    if (!record_external_refund(tx, account_id, reported, site::cause_of(by)))
+        schedule_reversals_poll(tx, account_id, reported.payment_object_id);
 }
 
-void apply_resolution(
-    db::transaction& tx, const site::actor& by, const pqxx::row& row, const discrepancy& d, resolution how)
+void apply_resolution(db::transaction& tx, const site::actor& by, const pqxx::row& row,
+    const discrepancy& mismatch, resolution how)
 {
     if (how == resolution::fine)
         return;
-    if (d.kind == discrepancy_kind::refunded_at_provider)
-        return accept_external_refund(tx, by, row, d);
-    if (d.kind == discrepancy_kind::unknown && !d.order_id)
-        return refund_unknown_star_charge(tx, d.provider_object_id);
-    if (d.kind == discrepancy_kind::unknown)
+    if (mismatch.kind == discrepancy_kind::refunded_at_provider)
+        return accept_external_refund(tx, by, row, mismatch);
+    if (mismatch.kind == discrepancy_kind::unknown && !mismatch.order_id)
+        return refund_unknown_star_charge(tx, mismatch.provider_object_id);
+    if (mismatch.kind == discrepancy_kind::unknown)
         return credit_untracked_payment(tx,
-            {d.order_id.value(), db::get<base::uuid>(row, "account_id"), d.provider_object_id,
-                d.theirs.value()},
+            {mismatch.order_id.value(), db::get<base::uuid>(row, "account_id"), mismatch.provider_object_id,
+                mismatch.theirs.value()},
             site::cause_of(by));
-    credit_provider_amount(tx, row, d);
+    credit_provider_amount(tx, row, mismatch);
     if (how == resolution::refund)
-        refund_surplus(tx, d.order_id.value(), d.theirs.value(), "");
-    settle_order(tx, d.order_id.value(), site::cause_of(by));
+        refund_surplus(tx, mismatch.order_id.value(), mismatch.theirs.value(), "");
+    settle_order(tx, mismatch.order_id.value(), site::cause_of(by));
 }
 
 } // namespace
@@ -131,19 +132,22 @@ void resolve_discrepancy(
     const auto found = tx.exec(lock_discrepancy, discrepancy_id);
     if (found.empty())
         throw site::not_found("Discrepancy not found or already resolved.", "id");
-    const auto d = read_discrepancy(found[0]);
-    if (std::find(d.resolutions.begin(), d.resolutions.end(), how) == d.resolutions.end())
+    const auto mismatch = read_discrepancy(found[0]);
+    if (std::find(mismatch.resolutions.begin(), mismatch.resolutions.end(), how) ==
+        mismatch.resolutions.end())
         throw site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "This resolution does not apply to this discrepancy.", "remedy");
     tx.exec(update_settled, discrepancy_id, by.name(), how);
-    apply_resolution(tx, by, found[0], d, how);
-    const auto what = d.order_number ? "order/" + std::to_string(*d.order_number) : "account/" + d.provider;
+    apply_resolution(tx, by, found[0], mismatch, how);
+    const auto what = mismatch.order_number ? "order/" + std::to_string(*mismatch.order_number)
+                                            : "account/" + mismatch.provider;
     site::write_audit(tx, service, by, "discrepancy.resolve",
         seller_audit_target(tx, db::get<base::uuid>(found[0], "seller_id"), what), nullptr,
-        {{"kind", base::name_of(d.kind)}, {"remedy", base::name_of(how)}, {"object", d.provider_object_id}});
+        {{"kind", base::name_of(mismatch.kind)}, {"remedy", base::name_of(how)},
+            {"object", mismatch.provider_object_id}});
 }
 
-void record_discrepancy(db::transaction& tx, const new_discrepancy& f)
+void record_discrepancy(db::transaction& tx, const new_discrepancy& mismatch)
 {
     const auto parts = [](const std::optional<money>& m) {
         return m ? db::param(m->parts) : db::param(nullptr);
@@ -151,8 +155,9 @@ void record_discrepancy(db::transaction& tx, const new_discrepancy& f)
     const auto code = [](const std::optional<money>& m) {
         return m ? db::param(to_string(m->currency)) : db::param(nullptr);
     };
-    tx.exec(insert_discrepancy, base::new_uuid(), f.kind, f.account_id, f.provider_object_id, f.payment_id,
-        f.order_id, parts(f.ours), code(f.ours), parts(f.theirs), code(f.theirs));
+    tx.exec(insert_discrepancy, base::new_uuid(), mismatch.kind, mismatch.account_id,
+        mismatch.provider_object_id, mismatch.payment_id, mismatch.order_id, parts(mismatch.ours),
+        code(mismatch.ours), parts(mismatch.theirs), code(mismatch.theirs));
 }
 
 } // namespace coursegate::billing

@@ -69,7 +69,7 @@ struct new_discrepancy
     std::optional<money> ours{};
     std::optional<money> theirs{};
 };
-void record_discrepancy(db::transaction& tx, const new_discrepancy& f);
+void record_discrepancy(db::transaction& tx, const new_discrepancy& mismatch);
 
 // ---- Reconciliation ----
 
@@ -86,9 +86,9 @@ std::optional<due_reconciliation> claim_due_reconciliation(db::transaction& tx, 
 // Compares one page. A payment that is paid only in the provider's list is read again, as after a webhook. Refunds and
 // disputes that we don't have yet are counted (storage/provider_refunds_and_disputes.hpp).
 void reconcile_transaction_page(
-    db::transaction& tx, const due_reconciliation& c, const transaction_page& page);
+    db::transaction& tx, const due_reconciliation& due, const transaction_page& page);
 // `paid`: the provider's ids of all paid payments in its list; nothing: the provider has no list.
 void finish_reconciliation(
-    db::transaction& tx, const due_reconciliation& c, const std::optional<std::vector<std::string>>& paid);
+    db::transaction& tx, const due_reconciliation& due, const std::optional<std::vector<std::string>>& paid);
 
 } // namespace coursegate::billing

@@ -68,27 +68,27 @@ dispute read_dispute(const pqxx::row& row)
 }
 
 void audit_dispute(
-    db::transaction& tx, const site::actor& by, const char* what, const order& o, const dispute& d)
+    db::transaction& tx, const site::actor& by, const char* what, const order& order, const dispute& disputed)
 {
     site::write_audit(tx, service, by, what,
-        seller_audit_target(tx, o.seller_id, "order/" + std::to_string(o.number)), nullptr,
-        {{"amount", to_decimal_string(d.amount)}, {"currency", to_string(d.amount.currency)},
-            {"note", d.note}});
+        seller_audit_target(tx, order.seller_id, "order/" + std::to_string(order.number)), nullptr,
+        {{"amount", to_decimal_string(disputed.amount)}, {"currency", to_string(disputed.amount.currency)},
+            {"note", disputed.note}});
 }
 
 // `row` is a row of select_dispute, and the order is locked. False: the dispute was closed before.
-bool apply_dispute_outcome(db::transaction& tx, const order& o, const pqxx::row& row, dispute_outcome how,
+bool apply_dispute_outcome(db::transaction& tx, const order& order, const pqxx::row& row, dispute_outcome how,
     const events::cause& because)
 {
-    const auto d = read_dispute(row);
+    const auto disputed = read_dispute(row);
     const auto [from, to] = transition_for(how);
-    if (tx.exec(update_dispute, d.dispute_id, from, to).empty())
+    if (tx.exec(update_dispute, disputed.dispute_id, from, to).empty())
         return false;
     if (how == dispute_outcome::lost) {
-        post_to_ledger(tx, {o.order_id, o.seller_id}, db::get<std::string>(row, "provider"),
-            chargeback_entries(d.dispute_id, d.amount));
-        if (o.state == order_state::paid)
-            revoke_order_access(tx, o.order_id, because);
+        post_to_ledger(tx, {order.order_id, order.seller_id}, db::get<std::string>(row, "provider"),
+            chargeback_entries(disputed.dispute_id, disputed.amount));
+        if (order.state == order_state::paid)
+            revoke_order_access(tx, order.order_id, because);
     }
     return true;
 }
@@ -110,7 +110,7 @@ dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uui
     const auto found = tx.exec(select_disputed, payment_id);
     if (found.empty())
         throw site::not_found("Payment not found.", "id");
-    const auto o = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
+    const auto order = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
     const auto left = read_money(tx.exec(select_disputed, payment_id)[0], "left_of_it", "currency").value();
     if (amount.parts <= 0 || amount.parts > left.parts || amount.currency != left.currency)
         throw validation_error("amount", say("The remaining balance of this payment is {amount}."),
@@ -118,8 +118,8 @@ dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uui
     const auto id = base::new_uuid();
     tx.exec(insert_dispute, id, payment_id, amount.parts, note);
     auto out = read_dispute(tx.exec(select_dispute, id)[0]);
-    audit_dispute(tx, by, "dispute.open", o, out);
-    cancel_subscription_of(tx, o, cancel_reason::dispute, site::cause_of(by));
+    audit_dispute(tx, by, "dispute.open", order, out);
+    cancel_subscription_of(tx, order, cancel_reason::dispute, site::cause_of(by));
     return out;
 }
 
@@ -129,15 +129,15 @@ void close_dispute(
     const auto found = tx.exec(select_dispute, dispute_id);
     if (found.empty())
         throw site::not_found("Dispute not found.", "id");
-    const auto d = read_dispute(found[0]);
-    const auto o = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
-    if (d.is_reported)
+    const auto disputed = read_dispute(found[0]);
+    const auto order = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
+    if (disputed.is_reported)
         throw site::request_error(site::error_kind::conflict, site::slug::outdated,
             "The outcome of this dispute is set by the payment provider.", "id");
-    if (!apply_dispute_outcome(tx, o, found[0], how, site::cause_of(by)))
+    if (!apply_dispute_outcome(tx, order, found[0], how, site::cause_of(by)))
         throw site::request_error(
             site::error_kind::conflict, site::slug::outdated, "This dispute is closed.", "id");
-    audit_dispute(tx, by, how == dispute_outcome::lost ? "dispute.lose" : "dispute.win", o, d);
+    audit_dispute(tx, by, how == dispute_outcome::lost ? "dispute.lose" : "dispute.win", order, disputed);
 }
 
 void record_provider_dispute(
@@ -148,17 +148,18 @@ void record_provider_dispute(
     if (found.empty())
         return;
     const auto payment_id = db::get<base::uuid>(found[0], "payment_id");
-    const auto o = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
-    cancel_subscription_of(tx, o, cancel_reason::dispute);
-    if (!listed.amount || listed.amount->parts <= 0 || listed.amount->currency != o.total.currency)
+    const auto order = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
+    cancel_subscription_of(tx, order, cancel_reason::dispute);
+    if (!listed.amount || listed.amount->parts <= 0 || listed.amount->currency != order.total.currency)
         return record_discrepancy(
             tx, {discrepancy_kind::refunded_at_provider, account_id, listed.provider_object_id, payment_id,
-                    o.order_id, o.total, listed.amount});
+                    order.order_id, order.total, listed.amount});
     tx.exec(adopt_dispute, payment_id, listed.provider_object_id, listed.amount->parts, listed.state);
     const auto noted =
         tx.exec(upsert_reported, payment_id, listed.provider_object_id, listed.amount->parts, listed.reason);
     if (listed.state != dispute_state::opened)
-        apply_dispute_outcome(tx, o, tx.exec(select_dispute, db::get<base::uuid>(noted[0], "dispute_id"))[0],
+        apply_dispute_outcome(tx, order,
+            tx.exec(select_dispute, db::get<base::uuid>(noted[0], "dispute_id"))[0],
             listed.state == dispute_state::won ? dispute_outcome::won : dispute_outcome::lost, {});
 }
 

@@ -17,28 +17,28 @@ constexpr db::statement select_guest_order{"billing.select_guest_order", R"(
 
 } // namespace
 
-void create_guest_order(db::transaction& tx, const events::free_order_requested& e)
+void create_guest_order(db::transaction& tx, const events::free_order_requested& event)
 {
-    lock_buyer_and_orders(tx, e.user_id);
-    if (!tx.exec(select_guest_order, e.order_id, e.user_id, e.product_id).empty())
+    lock_buyer_and_orders(tx, event.user_id);
+    if (!tx.exec(select_guest_order, event.order_id, event.user_id, event.product_id).empty())
         return;
     site::actor by;
-    by.who = "user/" + base::to_string(e.staff_id);
+    by.who = "user/" + base::to_string(event.staff_id);
     order_input gift;
-    gift.order_id = e.order_id;
-    gift.product_id = e.product_id;
-    gift.user_id = e.user_id;
+    gift.order_id = event.order_id;
+    gift.product_id = event.product_id;
+    gift.user_id = event.user_id;
     gift_product(tx, by, gift);
 }
 
-void notify_guest_order_failed(db::transaction& tx, const events::free_order_requested& e)
+void notify_guest_order_failed(db::transaction& tx, const events::free_order_requested& event)
 {
     using texts::say;
-    const auto p = find_product(tx, e.product_id);
-    events::notification_requested notification(events::sender::school(), e.staff_id,
-        "order/" + base::to_string(e.order_id) + "/not-given", say("A guest did not get a ticket"),
+    const auto product = find_product(tx, event.product_id);
+    events::notification_requested notification(events::sender::school(), event.staff_id,
+        "order/" + base::to_string(event.order_id) + "/not-given", say("A guest did not get a ticket"),
         say("“{title}” could not be given to your guest. Check that seats are left, and add the guest again."),
-        {{"title", p ? p->title : base::to_string(e.product_id)}});
+        {{"title", product ? product->title : base::to_string(event.product_id)}});
     outbox::add(tx, service, notification);
 }
 

@@ -7,9 +7,9 @@
 namespace coursegate::billing {
 
 // Does nothing if the order exists or the guest already has the product. Throws `request_error` as gift_product().
-void create_guest_order(db::transaction& tx, const events::free_order_requested& e);
+void create_guest_order(db::transaction& tx, const events::free_order_requested& event);
 
 // Tells the staff member that the guest got nothing, for example because the last seat was sold meanwhile.
-void notify_guest_order_failed(db::transaction& tx, const events::free_order_requested& e);
+void notify_guest_order_failed(db::transaction& tx, const events::free_order_requested& event);
 
 } // namespace coursegate::billing

@@ -102,17 +102,17 @@ int known_imbalance_count(db::transaction& tx)
 
 } // namespace
 
-void post_to_ledger(
-    db::transaction& tx, const ledger_order& o, const std::string& provider, const ledger_transaction& b)
+void post_to_ledger(db::transaction& tx, const ledger_order& order, const std::string& provider,
+    const ledger_transaction& posting)
 {
     std::vector<std::string> accounts;
     std::vector<std::int64_t> amounts;
-    for (const auto& e : b.entries) {
+    for (const auto& e : posting.entries) {
         accounts.emplace_back(e.account);
         amounts.push_back(e.parts);
     }
-    tx.exec_deferred(
-        insert_entries, b.key, o.seller_id, provider, to_string(b.currency), o.order_id, accounts, amounts);
+    tx.exec_deferred(insert_entries, posting.key, order.seller_id, provider, to_string(posting.currency),
+        order.order_id, accounts, amounts);
 }
 
 int check_ledger_balances(db::transaction& tx)
@@ -127,11 +127,11 @@ int check_ledger_balances(db::transaction& tx)
         entry = db::get<std::int64_t>(r, "last");
         orders = read_uuid_array(r, "orders");
     }
-    for (const auto& r :
+    for (const auto& row :
         tx.exec(select_older, db::get<std::int64_t>(cursor[0], "last_order_number"), older_orders_per_check))
     {
-        number = db::get<std::int64_t>(r, "last");
-        const auto older = read_uuid_array(r, "orders");
+        number = db::get<std::int64_t>(row, "last");
+        const auto older = read_uuid_array(row, "orders");
         orders.insert(orders.end(), older.begin(), older.end());
     }
     std::vector<base::uuid> wrong;

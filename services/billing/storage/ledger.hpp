@@ -18,8 +18,8 @@ struct ledger_order
 
 // Stores the ledger transaction unless it was booked before. `provider` goes into the entry of the account
 // 'provider'.
-void post_to_ledger(
-    db::transaction& tx, const ledger_order& o, const std::string& provider, const ledger_transaction& b);
+void post_to_ledger(db::transaction& tx, const ledger_order& order, const std::string& provider,
+    const ledger_transaction& posting);
 
 // Checks orders against their payments, refunds and ledger transactions: orders with new entries since the last check,
 // orders with known imbalances, and the next batch of older orders. Any number of instances may call it. Returns the

@@ -108,17 +108,17 @@ bool revoke_ineligible_order(db::transaction& tx)
     const auto found = tx.exec(select_former_guest);
     if (found.empty())
         return false;
-    const auto r = found[0];
-    const auto order_id = db::get<base::uuid>(r, "order_id");
+    const auto row = found[0];
+    const auto order_id = db::get<base::uuid>(row, "order_id");
     revoke_order_access(tx, order_id);
-    const auto from =
-        events::sender::course_update(db::get<std::int64_t>(r, "course_id"), db::get<bool>(r, "has_asked"));
-    events::notification_requested notification(from, db::get<base::uuid>(r, "user_id"),
+    const auto from = events::sender::course_update(
+        db::get<std::int64_t>(row, "course_id"), db::get<bool>(row, "has_asked"));
+    events::notification_requested notification(from, db::get<base::uuid>(row, "user_id"),
         "order/" + base::to_string(order_id) + "/lapsed", say("Your free seat at “{title}” was released"),
         say("It was included in a season pass or course that no longer covers the event date. Your "
             "ticket is no longer valid."),
-        {{"title", db::get<std::string>(r, "listing_title")}});
-    notification.set_link(db::get<std::string>(r, "listing_path"), say("View event"));
+        {{"title", db::get<std::string>(row, "listing_title")}});
+    notification.set_link(db::get<std::string>(row, "listing_path"), say("View event"));
     outbox::add(tx, service, notification);
     return true;
 }

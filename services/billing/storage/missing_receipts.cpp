@@ -41,11 +41,11 @@ fiscal_receipt read_fiscal_receipt(const pqxx::row& row)
 const db::due_condition receipt_check_is_due{std::chrono::seconds(2),
     "(select min(check_at) from billing.missing_receipts where status = 'pending') <= now()"};
 
-void track_missing_receipt(db::transaction& tx, const fiscal_receipt& r)
+void track_missing_receipt(db::transaction& tx, const fiscal_receipt& receipt)
 {
-    if (r.status != receipt_status::fine && !r.provider_object_id.empty())
-        tx.exec(insert_missing_receipt, r.receipt_id, r.payment_id, r.provider_object_id, r.amount.parts,
-            r.status);
+    if (receipt.status != receipt_status::fine && !receipt.provider_object_id.empty())
+        tx.exec(insert_missing_receipt, receipt.receipt_id, receipt.payment_id, receipt.provider_object_id,
+            receipt.amount.parts, receipt.status);
 }
 
 std::vector<receipt_check> claim_receipt_checks(db::transaction& tx, const base::keyring& keys, int max_count)

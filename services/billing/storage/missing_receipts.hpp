@@ -27,7 +27,7 @@ struct fiscal_receipt
 };
 
 // Call when a payment or refund completes. Stores nothing if its receipt is fine.
-void track_missing_receipt(db::transaction& tx, const fiscal_receipt& r);
+void track_missing_receipt(db::transaction& tx, const fiscal_receipt& receipt);
 
 struct receipt_check
 {

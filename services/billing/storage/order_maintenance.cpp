@@ -87,19 +87,19 @@ constexpr db::statement delete_old{"billing.delete_old", R"(
     delete from billing.orders where order_id in (select order_id from old))"};
 
 events::envelope renewal_reminder_notification(
-    const order& o, bool is_on_sale, std::optional<std::int64_t> course_id)
+    const order& order, bool is_on_sale, std::optional<std::int64_t> course_id)
 {
-    events::notification_requested notification(events::sender::course_if(o.is_complimentary, course_id),
-        o.user_id, "order/" + base::to_string(o.order_id) + "/ends",
+    events::notification_requested notification(events::sender::course_if(order.is_complimentary, course_id),
+        order.user_id, "order/" + base::to_string(order.order_id) + "/ends",
         say("Your access to “{title}” expires soon"),
         is_on_sale ? say("You have access until {ends}. If you renew now, you keep your remaining days.")
                    : say("You have access until {ends}."),
-        {{"title", o.title}});
+        {{"title", order.title}});
     notification.topic = events::topics::expiry;
-    notification.times = {{"ends", o.ends_at.value()}};
-    notification.until = o.ends_at;
+    notification.times = {{"ends", order.ends_at.value()}};
+    notification.until = order.ends_at;
     if (is_on_sale)
-        notification.set_link("/shop/" + base::to_string(o.product_id), say("Renew"));
+        notification.set_link("/shop/" + base::to_string(order.product_id), say("Renew"));
     return events::wrap(service, notification);
 }
 
@@ -128,10 +128,10 @@ int send_renewal_reminders(db::transaction& tx, int limit)
 {
     const auto rows = tx.exec(mark_reminded, limit);
     std::vector<events::envelope> news;
-    for (const auto& r : rows)
-        if (db::get<bool>(r, "matters"))
-            news.push_back(renewal_reminder_notification(read_order(r), db::get<bool>(r, "is_on_sale"),
-                db::get_optional<std::int64_t>(r, "first_course")));
+    for (const auto& row : rows)
+        if (db::get<bool>(row, "matters"))
+            news.push_back(renewal_reminder_notification(read_order(row), db::get<bool>(row, "is_on_sale"),
+                db::get_optional<std::int64_t>(row, "first_course")));
     outbox::add_envelopes(tx, news);
     return static_cast<int>(rows.size());
 }

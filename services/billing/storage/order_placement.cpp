@@ -166,79 +166,80 @@ struct buyer_history
 BOOST_DESCRIBE_STRUCT(
     buyer_history, (), (unpaid_in_last_hour, free_in_last_hour, has_open_order, is_hoarding))
 
-product_offer load_product_offer(db::transaction& tx, const order_input& w, bool with_version = false)
+product_offer load_product_offer(db::transaction& tx, const order_input& input, bool with_version = false)
 {
     return db::read_first<product_offer>(
-        tx.exec(select_offer, w.product_id, w.user_id, to_string(w.currency), with_version))
+        tx.exec(select_offer, input.product_id, input.user_id, to_string(input.currency), with_version))
         .value_or(product_offer{});
 }
 
-void apply_code_to_quote(db::transaction& tx, const order_input& w, quote& price)
+void apply_code_to_quote(db::transaction& tx, const order_input& input, quote& price)
 {
-    const auto found = tx.exec(select_usable_code, w.product_id, w.user_id, normalize_promo_code(w.code));
+    const auto found =
+        tx.exec(select_usable_code, input.product_id, input.user_id, normalize_promo_code(input.code));
     if (found.empty()) {
         price.refusal = order_error::no_such_code;
         return;
     }
-    const auto r = found[0];
-    auto code = db::read<promo_terms>(r);
-    code.amount_off = read_money(r, "amount", "currency");
-    const auto [refusal, total] = apply_promo_code(price.full_price, code, w.quantity);
-    price = {refusal, price.full_price, total, db::get<base::uuid>(r, "code_id"),
-        w.quantity > 1 && discounts_one_item_only(code), db::get<bool>(r, "is_full")};
+    const auto row = found[0];
+    auto code = db::read<promo_terms>(row);
+    code.amount_off = read_money(row, "amount", "currency");
+    const auto [refusal, total] = apply_promo_code(price.full_price, code, input.quantity);
+    price = {refusal, price.full_price, total, db::get<base::uuid>(row, "code_id"),
+        input.quantity > 1 && discounts_one_item_only(code), db::get<bool>(row, "is_full")};
 }
 
 // The buyer's own amount, if the chosen payment method accepts it.
-quote quote_custom_amount(db::transaction& tx, const order_input& w, const product_offer& offer)
+quote quote_custom_amount(db::transaction& tx, const order_input& input, const product_offer& offer)
 {
-    const auto amount = w.expected.value_or(money{0, w.currency});
-    const auto options = list_payment_methods(tx, offer.seller_id, w.user_id, amount);
+    const auto amount = input.expected.value_or(money{0, input.currency});
+    const auto options = list_payment_methods(tx, offer.seller_id, input.user_id, amount);
     quote out{std::nullopt, amount, amount};
     if (amount.parts <= 0 || amount.parts > max_custom_amount(amount.currency).parts ||
-        std::ranges::count(options, w.payment_method) == 0)
+        std::ranges::count(options, input.payment_method) == 0)
         out.refusal = order_error::no_such_price;
-    else if (!normalize_promo_code(w.code).empty())
+    else if (!normalize_promo_code(input.code).empty())
         out.refusal = order_error::code_not_for_this;
-    else if (w.quantity > 1)
+    else if (input.quantity > 1)
         out.refusal = order_error::quantity_too_large;
     return out;
 }
 
-quote quote_price(db::transaction& tx, const order_input& w, const product_offer& offer)
+quote quote_price(db::transaction& tx, const order_input& input, const product_offer& offer)
 {
     if (!offer.is_on_sale || offer.has_ended)
-        return {order_error::not_on_sale, {0, w.currency}, {0, w.currency}};
+        return {order_error::not_on_sale, {0, input.currency}, {0, input.currency}};
     if (offer.allows_custom_amount)
-        return quote_custom_amount(tx, w, offer);
+        return quote_custom_amount(tx, input, offer);
     if (!offer.price)
-        return {order_error::no_such_price, {0, w.currency}, {0, w.currency}};
-    const money full_price{*offer.price * w.quantity, w.currency};
+        return {order_error::no_such_price, {0, input.currency}, {0, input.currency}};
+    const money full_price{*offer.price * input.quantity, input.currency};
     quote out{std::nullopt, full_price, full_price};
-    if (!normalize_promo_code(w.code).empty() && full_price.parts > 0)
-        apply_code_to_quote(tx, w, out);
+    if (!normalize_promo_code(input.code).empty() && full_price.parts > 0)
+        apply_code_to_quote(tx, input, out);
     if (offer.is_owned || offer.max_quantity == 0)
         out.refusal = order_error::bought_already;
     else if (offer.is_blocked)
         out.refusal = order_error::blocked;
-    else if (w.quantity > offer.max_quantity)
+    else if (input.quantity > offer.max_quantity)
         out.refusal = order_error::quantity_too_large;
-    else if (!out.refusal && w.expected && *w.expected != out.total)
+    else if (!out.refusal && input.expected && *input.expected != out.total)
         out.refusal = order_error::price_changed;
     return out;
 }
 
 // Expires the buyer's unpaid orders of the same product.
-void expire_older_unpaid_orders(db::transaction& tx, const order_input& w)
+void expire_older_unpaid_orders(db::transaction& tx, const order_input& input)
 {
     const auto [from, to] = transition_for(order_trigger::timed_out);
-    const auto expired = read_order_ids(tx.exec(expire_older, w.user_id, w.product_id, from, to));
+    const auto expired = read_order_ids(tx.exec(expire_older, input.user_id, input.product_id, from, to));
     release_promo_uses(tx, expired);
     schedule_closing_payments(tx, expired);
 }
 
-bool lacks_seats(const product_offer& offer, const order_input& w)
+bool lacks_seats(const product_offer& offer, const order_input& input)
 {
-    return offer.seats && *offer.seats < w.quantity;
+    return offer.seats && *offer.seats < input.quantity;
 }
 
 // Makes sure that the locked code has a use left, if need be by taking over an unpaid order's use. False: no use is left.
@@ -265,14 +266,14 @@ std::optional<order_error> check_order_rate_limit(const buyer_history& history, 
 // Returns why this purchase cannot renew, if it cannot.
 // A subscription in Stars lasts Telegram's 30 days instead of a calendar month.
 std::optional<order_error> apply_renewal_terms(
-    db::transaction& tx, const order_input& w, product_offer& offer, const quote& price)
+    db::transaction& tx, const order_input& input, product_offer& offer, const quote& price)
 {
     auto terms = nlohmann::json::parse(offer.terms);
-    if (!can_renew(w.payment_method, terms.value("term", ""), price.full_price, price.total) ||
-        std::ranges::count(list_renewing_providers(tx, offer.seller_id), w.payment_method) == 0)
+    if (!can_renew(input.payment_method, terms.value("term", ""), price.full_price, price.total) ||
+        std::ranges::count(list_renewing_providers(tx, offer.seller_id), input.payment_method) == 0)
         return order_error::cannot_renew;
     if (std::ranges::count(
-            w.shown_renewal_terms, renewal_terms_key(terms.value("term", ""), price.full_price)) == 0)
+            input.shown_renewal_terms, renewal_terms_key(terms.value("term", ""), price.full_price)) == 0)
         return order_error::terms_changed;
     if (price.total.currency == currency::stars) {
         terms.update({{"term", "days"}, {"days", star_period.count()}});
@@ -282,39 +283,41 @@ std::optional<order_error> apply_renewal_terms(
 }
 
 // Everything that refuses an order, except a lack of seats or of a code's uses. It may adapt the terms in `offer`.
-std::optional<order_error> check_order(db::transaction& tx, const order_input& w, product_offer& offer,
+std::optional<order_error> check_order(db::transaction& tx, const order_input& input, product_offer& offer,
     const quote& price, const buyer_history& history)
 {
     if (price.refusal)
         return price.refusal;
-    if (w.terms_version && *w.terms_version != offer.terms_version)
+    if (input.terms_version && *input.terms_version != offer.terms_version)
         return order_error::terms_changed;
-    if (const auto refusal = w.renewal_consent ? apply_renewal_terms(tx, w, offer, price) : std::nullopt)
+    if (const auto refusal =
+            input.renewal_consent ? apply_renewal_terms(tx, input, offer, price) : std::nullopt)
         return refusal;
-    return w.is_offer ? std::nullopt : check_order_rate_limit(history, price);
+    return input.is_offer ? std::nullopt : check_order_rate_limit(history, price);
 }
 
 // If so, the buyer is told that instead of a mistake whose correction would not help.
-bool is_sold_out(db::transaction& tx, const order_input& w, const product_offer& offer)
+bool is_sold_out(db::transaction& tx, const order_input& input, const product_offer& offer)
 {
     return offer.is_on_sale && !offer.has_ended && !offer.is_owned && offer.max_quantity > 0 &&
-           available_seats(tx, w.product_id, w.user_id).value_or(w.quantity) < w.quantity;
+           available_seats(tx, input.product_id, input.user_id).value_or(input.quantity) < input.quantity;
 }
 
 // False: the id belongs to another order. An order that costs nothing is paid at once, unless it is an offer.
-bool create_order(db::transaction& tx, const order_input& w, const product_offer& offer, const quote& price,
-    const std::optional<std::string>& granted_free_by = {}, const events::cause& because = {})
+bool create_order(db::transaction& tx, const order_input& input, const product_offer& offer,
+    const quote& price, const std::optional<std::string>& granted_free_by = {},
+    const events::cause& because = {})
 {
-    const auto inserted = tx.exec(insert_order, w.order_id, w.product_id, w.user_id, w.email,
+    const auto inserted = tx.exec(insert_order, input.order_id, input.product_id, input.user_id, input.email,
         to_string(price.total.currency), price.full_price.parts, price.total.parts, price.code_id,
-        granted_free_by, offer.terms, w.quantity, w.tracking_tag, offer.seats.has_value(), w.network,
-        w.renewal_consent, offer.terms_version);
+        granted_free_by, offer.terms, input.quantity, input.tracking_tag, offer.seats.has_value(),
+        input.network, input.renewal_consent, offer.terms_version);
     if (inserted.affected_rows() == 0)
         return false;
     if (price.code_id)
         tx.exec_deferred(claim_code_use, *price.code_id);
-    if (price.total.parts == 0 && !w.is_offer)
-        settle_order(tx, w.order_id, because);
+    if (price.total.parts == 0 && !input.is_offer)
+        settle_order(tx, input.order_id, because);
     return true;
 }
 
@@ -332,39 +335,40 @@ void lock_buyer_and_orders(db::transaction& tx, const base::uuid& user_id)
     lock_buyer_orders(tx, user_id);
 }
 
-placed_order place_order(db::transaction& tx, const order_input& w)
+placed_order place_order(db::transaction& tx, const order_input& input)
 {
     prefer_index_scans(tx);
-    lock_buyer_and_orders(tx, w.user_id);
-    if (const auto known = find_order(tx, w.order_id)) {
-        if (known->user_id != w.user_id || known->product_id != w.product_id)
+    lock_buyer_and_orders(tx, input.user_id);
+    if (const auto known = find_order(tx, input.order_id)) {
+        if (known->user_id != input.user_id || known->product_id != input.product_id)
             return {order_error::another_order};
         return {std::nullopt, *known};
     }
 
-    auto offer = load_product_offer(tx, w, /*with_version=*/true);
-    const auto history =
-        db::read<buyer_history>(tx.exec(select_buyer_history, w.user_id, w.product_id, w.quantity)[0]);
+    auto offer = load_product_offer(tx, input, /*with_version=*/true);
+    const auto history = db::read<buyer_history>(
+        tx.exec(select_buyer_history, input.user_id, input.product_id, input.quantity)[0]);
 
     // From here on other buyers may wait: for the code's lock, and then for the seller's.
-    if (const auto code = normalize_promo_code(w.code); !code.empty() || history.has_open_order)
-        tx.exec_deferred(lock_codes, w.product_id, code, w.user_id);
-    const auto price = quote_price(tx, w, offer);
-    if (const auto refusal = check_order(tx, w, offer, price, history))
-        return {is_sold_out(tx, w, offer) ? order_error::sold_out : refusal};
-    offer.seats = (w.is_offer ? lock_available_seats : lock_unreserved_seats)(tx, w.product_id, w.user_id);
-    if (lacks_seats(offer, w))
+    if (const auto code = normalize_promo_code(input.code); !code.empty() || history.has_open_order)
+        tx.exec_deferred(lock_codes, input.product_id, code, input.user_id);
+    const auto price = quote_price(tx, input, offer);
+    if (const auto refusal = check_order(tx, input, offer, price, history))
+        return {is_sold_out(tx, input, offer) ? order_error::sold_out : refusal};
+    offer.seats =
+        (input.is_offer ? lock_available_seats : lock_unreserved_seats)(tx, input.product_id, input.user_id);
+    if (lacks_seats(offer, input))
         return {order_error::sold_out};
     if (history.has_open_order) // only now: a rejected buyer keeps the seats that the buyer holds
-        expire_older_unpaid_orders(tx, w);
-    if (price.is_code_full && !reserve_promo_use(tx, *price.code_id, w.user_id))
+        expire_older_unpaid_orders(tx, input);
+    if (price.is_code_full && !reserve_promo_use(tx, *price.code_id, input.user_id))
         return {order_error::code_sold_out};
-    if (!create_order(tx, w, offer, price))
+    if (!create_order(tx, input, offer, price))
         return {order_error::another_order};
 
-    if (is_within_limits(w.payment_method, price.total))
-        create_first_payment(tx, w.order_id, w.payment_method);
-    const auto placed = tx.exec(select_placed_order, w.order_id);
+    if (is_within_limits(input.payment_method, price.total))
+        create_first_payment(tx, input.order_id, input.payment_method);
+    const auto placed = tx.exec(select_placed_order, input.order_id);
     return {std::nullopt, read_order(placed[0]), db::get_optional<base::uuid>(placed[0], "first_payment_id")};
 }
 
@@ -379,11 +383,11 @@ order gift_product(db::transaction& tx, const site::actor& by, const order_input
     if (person.empty())
         throw validation_error(
             "email", texts::say("No account uses this email address yet. Ask the buyer to sign in first."));
-    auto w = params;
-    w.user_id = db::get<base::uuid>(person[0], "user_id");
-    w.email = db::get<std::string>(person[0], "email");
-    lock_buyer_and_orders(tx, w.user_id);
-    auto offer = load_product_offer(tx, w);
+    auto input = params;
+    input.user_id = db::get<base::uuid>(person[0], "user_id");
+    input.email = db::get<std::string>(person[0], "email");
+    lock_buyer_and_orders(tx, input.user_id);
+    auto offer = load_product_offer(tx, input);
     if (offer.is_empty || offer.allows_custom_amount)
         throw site::not_found("The product does not exist or has no content.", "product");
     if (offer.has_ended)
@@ -395,14 +399,14 @@ order gift_product(db::transaction& tx, const site::actor& by, const order_input
         throw site::request_error(owned);
     }
 
-    check_gift_quota(tx, w.product_id);
-    tx.exec_deferred(lock_codes, w.product_id, "", w.user_id);
-    offer.seats = lock_available_seats(tx, w.product_id, w.user_id);
-    if (lacks_seats(offer, w))
+    check_gift_quota(tx, input.product_id);
+    tx.exec_deferred(lock_codes, input.product_id, "", input.user_id);
+    offer.seats = lock_available_seats(tx, input.product_id, input.user_id);
+    if (lacks_seats(offer, input))
         throw validation_error(
             "product", texts::say("No seats are left, and a gift also needs a seat. Add seats first."));
-    create_order(tx, w, offer, {}, by.name(), site::cause_of(by));
-    auto out = load_order_for_update(tx, w.order_id);
+    create_order(tx, input, offer, {}, by.name(), site::cause_of(by));
+    auto out = load_order_for_update(tx, input.order_id);
     site::write_audit(tx, service, by, "order.grant_free",
         seller_audit_target(tx, out.seller_id, "order/" + std::to_string(out.number)), nullptr,
         {{"title", out.title}, {"to", "user/" + base::to_string(out.user_id)}});

@@ -121,153 +121,160 @@ constexpr db::statement select_refund_succeeded{"billing.select_refund_succeeded
 auto& paid_orders = metrics::get_counter("coursegate_orders_paid_total", "Paid orders, excluding gifts");
 
 // In the buyer's locale.
-std::string format_amount_for_buyer(db::transaction& tx, const order& o, std::int64_t parts)
+std::string format_amount_for_buyer(db::transaction& tx, const order& order, std::int64_t parts)
 {
-    return format_money_for_user(tx, o.user_id, {parts, o.total.currency});
+    return format_money_for_user(tx, order.user_id, {parts, order.total.currency});
 }
 
-events::notification_requested order_notification(events::sender from, const order& o,
+events::notification_requested order_notification(events::sender from, const order& order,
     const std::string& what, std::string_view heading, std::string_view text,
     std::map<std::string, std::string> values)
 {
-    values.emplace("title", title_with_quantity(o.title, o.quantity));
-    const auto id = base::to_string(o.order_id);
+    values.emplace("title", title_with_quantity(order.title, order.quantity));
+    const auto id = base::to_string(order.order_id);
     events::notification_requested notification(
-        from, o.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
+        from, order.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
     notification.topic = events::topics::purchases;
     notification.set_link("/purchases/" + id, say("View purchase"));
     return notification;
 }
 
-std::string_view purchase_notification_text(const order& o)
+std::string_view purchase_notification_text(const order& order)
 {
-    if (o.is_free() && o.opens == unlock_mode::no_videos)
-        return o.ends_at ? say("You have free access until {ends}.") : say("Your order is free of charge.");
-    if (o.is_free())
-        return o.ends_at ? say("You have free access until {ends}. {how}")
-                         : say("Your order is free of charge. {how}");
-    if (o.opens == unlock_mode::no_videos || o.is_renewal())
-        return o.is_complimentary
-                   ? (o.ends_at ? say("You received this as a gift. You have access until {ends}.")
-                                : say("You received this as a gift."))
-                   : (o.ends_at
+    if (order.is_free() && order.opens == unlock_mode::no_videos)
+        return order.ends_at ? say("You have free access until {ends}.")
+                             : say("Your order is free of charge.");
+    if (order.is_free())
+        return order.ends_at ? say("You have free access until {ends}. {how}")
+                             : say("Your order is free of charge. {how}");
+    if (order.opens == unlock_mode::no_videos || order.is_renewal())
+        return order.is_complimentary
+                   ? (order.ends_at ? say("You received this as a gift. You have access until {ends}.")
+                                    : say("You received this as a gift."))
+                   : (order.ends_at
                              ? say("Payment successful. You have access until {ends}. Your receipt is on the purchase page.")
                              : say("Payment successful. Your receipt is on the purchase page."));
-    if (o.is_complimentary)
-        return o.ends_at ? say("You received this as a gift. You have access until {ends}. {how}")
-                         : say("You received this as a gift. {how}");
-    return o.ends_at
+    if (order.is_complimentary)
+        return order.ends_at ? say("You received this as a gift. You have access until {ends}. {how}")
+                             : say("You received this as a gift. {how}");
+    return order.ends_at
                ? say("Payment successful. You have access until {ends}. {how} Your receipt is on the purchase "
                      "page.")
                : say("Payment successful. {how} Your receipt is on the purchase page.");
 }
 
 // `renewing`: the subscription that this order has begun or renewed.
-events::notification_requested purchase_notification(
-    db::transaction& tx, const order& o, std::int64_t course_id, const std::optional<subscription>& renewing)
+events::notification_requested purchase_notification(db::transaction& tx, const order& order,
+    std::int64_t course_id, const std::optional<subscription>& renewing)
 {
     static const texts::catalogue all;
-    const auto buyer = locale_of_user(tx, o.user_id);
+    const auto buyer = locale_of_user(tx, order.user_id);
     const texts::localizer tr(all, buyer);
-    auto n = order_notification(events::sender::course_if(o.is_complimentary, course_id), o, "paid",
-        o.is_renewal() ? say("“{title}” is renewed") : say("You now have access to “{title}”"),
-        purchase_notification_text(o), {});
-    n.order_id = o.order_id; // also of a renewal: after a long outage its buyer must join the channel again
-    if (o.opens != unlock_mode::no_videos && !o.is_renewal())
-        n.values["how"] = unlock_mode_text(tr, o.opens);
-    if (!o.is_complimentary)
-        n.details = tr.text(say("Order {number}. Total: {total}"),
-            {{"number", std::to_string(o.number)}, {"total", format_money(o.total, buyer.language)}});
+    auto notification =
+        order_notification(events::sender::course_if(order.is_complimentary, course_id), order, "paid",
+            order.is_renewal() ? say("“{title}” is renewed") : say("You now have access to “{title}”"),
+            purchase_notification_text(order), {});
+    notification.order_id =
+        order.order_id; // also of a renewal: after a long outage its buyer must join the channel again
+    if (order.opens != unlock_mode::no_videos && !order.is_renewal())
+        notification.values["how"] = unlock_mode_text(tr, order.opens);
+    if (!order.is_complimentary)
+        notification.details = tr.text(say("Order {number}. Total: {total}"),
+            {{"number", std::to_string(order.number)}, {"total", format_money(order.total, buyer.language)}});
     if (renewing)
-        n.details = n.details.value_or("") + "\n\n" +
-                    tr.text(say("Next payment: {amount} on {day}. You can cancel anytime in Purchases."),
-                        {{"amount", format_money(renewing->amount, buyer.language)},
-                            {"day", tr.format_day(renewing->renews_at)}});
-    if (o.ends_at)
-        n.times = {{"ends", *o.ends_at}};
-    n.course_id = course_id;
-    return n;
+        notification.details =
+            notification.details.value_or("") + "\n\n" +
+            tr.text(say("Next payment: {amount} on {day}. You can cancel anytime in Purchases."),
+                {{"amount", format_money(renewing->amount, buyer.language)},
+                    {"day", tr.format_day(renewing->renews_at)}});
+    if (order.ends_at)
+        notification.times = {{"ends", *order.ends_at}};
+    notification.course_id = course_id;
+    return notification;
 }
 
 // A custom amount grants no access, so it has its own notification.
 events::notification_requested custom_amount_notification(
-    db::transaction& tx, const order& o, std::int64_t course_id)
+    db::transaction& tx, const order& order, std::int64_t course_id)
 {
-    auto n = order_notification(events::sender::course_if(o.is_complimentary, course_id), o, "paid",
-        say("Thank you!"),
+    auto notification = order_notification(events::sender::course_if(order.is_complimentary, course_id),
+        order, "paid", say("Thank you!"),
         say("We received your payment of {amount} for “{title}”. Your receipt is on the purchase page."),
-        {{"amount", format_amount_for_buyer(tx, o, o.total.parts)}});
-    n.course_id = course_id;
-    return n;
+        {{"amount", format_amount_for_buyer(tx, order, order.total.parts)}});
+    notification.course_id = course_id;
+    return notification;
 }
 
-order_paid order_paid_event(const order& o, std::int64_t course_id)
+order_paid order_paid_event(const order& order, std::int64_t course_id)
 {
-    order_paid e;
-    e.order_id = o.order_id;
-    e.number = o.number;
-    e.product_id = o.product_id;
-    e.title = o.title;
-    e.user_id = o.user_id;
-    e.course_id = course_id;
-    e.total = to_decimal_string(o.total);
-    e.currency = to_string(o.total.currency);
-    if (!o.code.empty())
-        e.code = o.code;
-    e.quantity = o.quantity;
-    e.mode = o.is_test ? "test" : "live";
-    if (!o.tracking_tag.empty())
-        e.tracking_tag = o.tracking_tag;
-    return e;
+    order_paid event;
+    event.order_id = order.order_id;
+    event.number = order.number;
+    event.product_id = order.product_id;
+    event.title = order.title;
+    event.user_id = order.user_id;
+    event.course_id = course_id;
+    event.total = to_decimal_string(order.total);
+    event.currency = to_string(order.total.currency);
+    if (!order.code.empty())
+        event.code = order.code;
+    event.quantity = order.quantity;
+    event.mode = order.is_test ? "test" : "live";
+    if (!order.tracking_tag.empty())
+        event.tracking_tag = order.tracking_tag;
+    return event;
 }
 
 // Marks the order paid: grants access, and expires the buyer's other orders for the same contents.
 void mark_order_paid(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
 {
-    const auto r = tx.exec(update_paid, order_id, transition_for(order_trigger::fully_paid).to)[0];
-    const auto o = read_order(r);
+    const auto row = tx.exec(update_paid, order_id, transition_for(order_trigger::fully_paid).to)[0];
+    const auto order = read_order(row);
     create_order_entitlements(tx, order_id);
-    const auto renewing = o.has_renewal_consent ? record_paid_period(tx, order_id, because) : std::nullopt;
-    if (const auto [from, to] = transition_for(order_trigger::timed_out); db::get<bool>(r, "has_open_order"))
+    const auto renewing =
+        order.has_renewal_consent ? record_paid_period(tx, order_id, because) : std::nullopt;
+    if (const auto [from, to] = transition_for(order_trigger::timed_out);
+        db::get<bool>(row, "has_open_order"))
         release_promo_uses(tx, read_order_ids(tx.exec(expire_redundant_orders, order_id, from, to)));
-    post_to_ledger(tx, {order_id, o.seller_id}, "", revenue_entries(order_id, o.total));
+    post_to_ledger(tx, {order_id, order.seller_id}, "", revenue_entries(order_id, order.total));
 
-    const auto courses = db::get<std::vector<std::int64_t>>(r, "courses");
+    const auto courses = db::get<std::vector<std::int64_t>>(row, "courses");
     std::vector<events::envelope> news;
     for (const auto course_id : courses)
-        news.push_back(entitlement_changed_event(o.user_id, course_id, because));
-    if (!db::get<bool>(r, "is_self_confirmed"))
+        news.push_back(entitlement_changed_event(order.user_id, course_id, because));
+    if (!db::get<bool>(row, "is_self_confirmed"))
         news.push_back(events::wrap(service,
-            db::get<bool>(r, "allows_custom_amount") ? custom_amount_notification(tx, o, courses.at(0))
-                                                     : purchase_notification(tx, o, courses.at(0), renewing),
+            db::get<bool>(row, "allows_custom_amount")
+                ? custom_amount_notification(tx, order, courses.at(0))
+                : purchase_notification(tx, order, courses.at(0), renewing),
             because));
-    if (!o.is_complimentary)
-        news.push_back(events::wrap(service, order_paid_event(o, courses.at(0)), because));
+    if (!order.is_complimentary)
+        news.push_back(events::wrap(service, order_paid_event(order, courses.at(0)), because));
     outbox::add_envelopes(tx, news);
-    if (!o.is_complimentary) {
-        if (db::get<bool>(r, "has_staff_to_notify"))
+    if (!order.is_complimentary) {
+        if (db::get<bool>(row, "has_staff_to_notify"))
             notify_staff_of_order(tx, order_id, because);
         tx.after_commit([] { paid_orders.increment(); });
     }
 }
 
 void notify_partial_payment(
-    db::transaction& tx, const order& o, std::int64_t at_hand, const events::cause& because)
+    db::transaction& tx, const order& order, std::int64_t at_hand, const events::cause& because)
 {
-    const auto lacks = o.total.parts - at_hand;
-    auto n = order_notification(events::sender::reply(), o, "lacks/" + std::to_string(lacks),
+    const auto lacks = order.total.parts - at_hand;
+    auto notification = order_notification(events::sender::reply(), order, "lacks/" + std::to_string(lacks),
         say("Partial payment received"),
         say("{amount} is still due for “{title}”. Pay by {until}, or your partial payment will be "
             "refunded."),
-        {{"amount", format_amount_for_buyer(tx, o, lacks)}});
-    n.times = {{"until", o.expires_at}};
-    n.until = o.expires_at;
-    outbox::add(tx, service, n, because);
+        {{"amount", format_amount_for_buyer(tx, order, lacks)}});
+    notification.times = {{"until", order.expires_at}};
+    notification.until = order.expires_at;
+    outbox::add(tx, service, notification, because);
 }
 
-void close_order(db::transaction& tx, const base::uuid& order_id, order_state s)
+void close_order(db::transaction& tx, const base::uuid& order_id, order_state state)
 {
-    tx.exec(update_state, order_id, s);
+    tx.exec(update_state, order_id, state);
     release_promo_uses(tx, {order_id});
     schedule_closing_payments(tx, {order_id});
 }
@@ -275,54 +282,54 @@ void close_order(db::transaction& tx, const base::uuid& order_id, order_state s)
 } // namespace
 
 void refund_surplus_and_notify(
-    db::transaction& tx, const order& o, const settlement& s, const events::cause& because)
+    db::transaction& tx, const order& order, const settlement& decision, const events::cause& because)
 {
-    const money amount{s.refund_amount, o.total.currency};
-    refund_surplus(tx, o.order_id, amount, std::string(refund_reason_label(s.why)));
+    const money amount{decision.refund_amount, order.total.currency};
+    refund_surplus(tx, order.order_id, amount, std::string(refund_reason_label(decision.why)));
     // The notification gets a fresh key, because two surpluses of the same amount need two notifications.
     outbox::add(tx, service,
-        order_notification(events::sender::reply(), o, "back/" + base::to_string(base::new_uuid()),
-            say("Your refund of {amount} is on its way"), refund_explanation(s.why),
-            {{"amount", format_amount_for_buyer(tx, o, s.refund_amount)}}),
+        order_notification(events::sender::reply(), order, "back/" + base::to_string(base::new_uuid()),
+            say("Your refund of {amount} is on its way"), refund_explanation(decision.why),
+            {{"amount", format_amount_for_buyer(tx, order, decision.refund_amount)}}),
         because);
 }
 
 void settle_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
 {
     tx.exec_deferred(lock_orders_of_same_buyer, order_id);
-    const auto r = tx.exec(select_settlement_input, order_id).at(0);
-    const auto o = read_order(r);
-    settlement_input status{o.state, o.total.parts, db::get<std::int64_t>(r, "at_hand"),
-        db::get<bool>(r, "is_owned"), db::get<bool>(r, "has_ended")};
-    status.is_off_sale = db::get<bool>(r, "is_off_sale");
+    const auto row = tx.exec(select_settlement_input, order_id).at(0);
+    const auto order = read_order(row);
+    settlement_input status{order.state, order.total.parts, db::get<std::int64_t>(row, "at_hand"),
+        db::get<bool>(row, "is_owned"), db::get<bool>(row, "has_ended")};
+    status.is_off_sale = db::get<bool>(row, "is_off_sale");
     status.has_closed_course =
-        !o.is_renewal() && db::get<bool>(r, "has_closed_course"); // a renewal is held instead
-    if (decide_settlement(status).pays_order && o.is_renewal() &&
+        !order.is_renewal() && db::get<bool>(row, "has_closed_course"); // a renewal is held instead
+    if (decide_settlement(status).pays_order && order.is_renewal() &&
         tx.exec(select_own_charge, order_id).empty())
-        status.is_unusable = is_payment_unwanted(load_renewal_state(tx, o.subscription_id.value()));
-    if (decide_settlement(status).pays_order && o.state == order_state::expired)
+        status.is_unusable = is_payment_unwanted(load_renewal_state(tx, order.subscription_id.value()));
+    if (decide_settlement(status).pays_order && order.state == order_state::expired)
         status.has_seats = try_reclaim_expired_seats(tx, order_id);
-    if (decide_settlement(status).pays_order && db::get<bool>(r, "lacks_use"))
+    if (decide_settlement(status).pays_order && db::get<bool>(row, "lacks_use"))
         status.holds_code_use = tx.exec(reclaim_code_use, order_id).affected_rows() > 0;
     const auto outcome = decide_settlement(status);
-    const bool is_waiting = o.state == order_state::open;
+    const bool is_waiting = order.state == order_state::open;
     if (outcome.pays_order)
         mark_order_paid(tx, order_id, because);
     else if (is_waiting && status.at_hand >= status.total) // a renewal may become due again
         close_order(tx, order_id,
-            next_state(o.state,
-                o.is_renewal() && !status.is_owned ? order_trigger::timed_out : order_trigger::cancelled)
+            next_state(order.state,
+                order.is_renewal() && !status.is_owned ? order_trigger::timed_out : order_trigger::cancelled)
                 .value());
     else if (is_waiting && status.at_hand > 0)
-        notify_partial_payment(tx, o, status.at_hand, because);
+        notify_partial_payment(tx, order, status.at_hand, because);
     if (outcome.refund_amount > 0)
-        refund_surplus_and_notify(tx, o, outcome, because);
+        refund_surplus_and_notify(tx, order, outcome, because);
 }
 
 void revoke_order_access(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
 {
-    const auto o = load_order_for_update(tx, order_id);
-    const auto next = next_state(o.state, order_trigger::reversed);
+    const auto order = load_order_for_update(tx, order_id);
+    const auto next = next_state(order.state, order_trigger::reversed);
     if (!next)
         return;
     std::set<std::int64_t> courses;
@@ -330,17 +337,17 @@ void revoke_order_access(db::transaction& tx, const base::uuid& order_id, const 
         courses.insert(db::get<std::int64_t>(r, "course_id"));
     std::vector<events::envelope> news;
     for (const auto course_id : courses)
-        news.push_back(entitlement_changed_event(o.user_id, course_id, because));
+        news.push_back(entitlement_changed_event(order.user_id, course_id, because));
     close_order(tx, order_id, *next);
     outbox::add_envelopes(tx, news);
-    cancel_subscription_of(tx, o, cancel_reason::refund, because);
+    cancel_subscription_of(tx, order, cancel_reason::refund, because);
 }
 
 void cancel_order(db::transaction& tx, const site::actor& by, const base::uuid& order_id)
 {
-    const auto o = load_order_for_update(tx, order_id);
-    const auto next = next_state(o.state, order_trigger::cancelled);
-    if (o.is_renewal()) // that would end the subscription, which needs another permission
+    const auto order = load_order_for_update(tx, order_id);
+    const auto next = next_state(order.state, order_trigger::cancelled);
+    if (order.is_renewal()) // that would end the subscription, which needs another permission
         throw site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "This order renews a subscription. Cancel the subscription instead.", "id");
     if (!next)
@@ -348,12 +355,12 @@ void cancel_order(db::transaction& tx, const site::actor& by, const base::uuid& 
             "This order is no longer awaiting payment.", "id");
     close_order(tx, order_id, *next);
     site::write_audit(tx, service, by, "order.cancel",
-        seller_audit_target(tx, o.seller_id, "order/" + std::to_string(o.number)),
-        {{"state", base::name_of(o.state)}}, {{"state", base::name_of(*next)}});
+        seller_audit_target(tx, order.seller_id, "order/" + std::to_string(order.number)),
+        {{"state", base::name_of(order.state)}}, {{"state", base::name_of(*next)}});
     // The buyer has the bank details, and nothing else would stop the transfer.
     if (!tx.exec(select_awaited_transfer, order_id).empty())
         outbox::add(tx, service,
-            order_notification(events::sender::reply(), o, "cancelled", say("The order was cancelled"),
+            order_notification(events::sender::reply(), order, "cancelled", say("The order was cancelled"),
                 say("Do not send the transfer for “{title}”. If you already have, the seller will refund it."),
                 {}),
             site::cause_of(by));
@@ -371,31 +378,31 @@ void cancel_waitlist_offer(db::transaction& tx, const base::uuid& order_id)
 
 void notify_refund_completed(db::transaction& tx, const base::uuid& refund_id, const events::cause& because)
 {
-    const auto r = tx.exec(select_refund_succeeded, refund_id)[0];
-    const auto o = read_order(r);
-    const money amount{db::get<std::int64_t>(r, "amount"), o.total.currency};
-    const bool is_mistake = db::get<std::string>(r, "detail") == never_arrived;
+    const auto row = tx.exec(select_refund_succeeded, refund_id)[0];
+    const auto order = read_order(row);
+    const money amount{db::get<std::int64_t>(row, "amount"), order.total.currency};
+    const bool is_mistake = db::get<std::string>(row, "detail") == never_arrived;
     outbox::add(tx, service,
-        order_notification(events::sender::reply(), o, "refund/" + base::to_string(refund_id),
+        order_notification(events::sender::reply(), order, "refund/" + base::to_string(refund_id),
             is_mistake ? say("A correction to your order for “{title}”") : say("{amount} refunded"),
             is_mistake
                 ? say("The seller recorded {amount} by mistake. This money did not arrive, so it is not refunded.")
                 : say("Your refund for “{title}” may take a few days to appear on your statement."),
-            {{"amount", format_amount_for_buyer(tx, o, amount.parts)}, {"title", o.title}}),
+            {{"amount", format_amount_for_buyer(tx, order, amount.parts)}, {"title", order.title}}),
         because);
-    if (db::get<std::string>(r, "decided_by") == service)
+    if (db::get<std::string>(row, "decided_by") == service)
         return;
-    refund_succeeded e;
-    e.refund_id = refund_id;
-    e.order_id = o.order_id;
-    e.number = o.number;
-    e.product_id = o.product_id;
-    e.title = o.title;
-    e.user_id = o.user_id;
-    e.course_id = db::get<std::int64_t>(r, "course_id");
-    e.amount = to_decimal_string(amount);
-    e.currency = to_string(o.total.currency);
-    outbox::add(tx, service, e, because);
+    refund_succeeded event;
+    event.refund_id = refund_id;
+    event.order_id = order.order_id;
+    event.number = order.number;
+    event.product_id = order.product_id;
+    event.title = order.title;
+    event.user_id = order.user_id;
+    event.course_id = db::get<std::int64_t>(row, "course_id");
+    event.amount = to_decimal_string(amount);
+    event.currency = to_string(order.total.currency);
+    outbox::add(tx, service, event, because);
 }
 
 } // namespace coursegate::billing

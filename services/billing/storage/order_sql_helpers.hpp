@@ -37,10 +37,10 @@ events::envelope entitlement_changed_event(
     const base::uuid& user_id, std::int64_t course_id, const events::cause& because);
 
 // Formats an amount for a text whose language is not known yet: "1 500 ₽", "$12.50".
-std::string format_money_neutral(const money& m);
+std::string format_money_neutral(const money& amount);
 
 // The defaults if the account is gone.
 texts::user_locale locale_of_user(db::transaction& tx, const base::uuid& user_id);
-std::string format_money_for_user(db::transaction& tx, const base::uuid& user_id, const money& m);
+std::string format_money_for_user(db::transaction& tx, const base::uuid& user_id, const money& amount);
 
 } // namespace coursegate::billing

@@ -119,16 +119,16 @@ void release_promo_uses(db::transaction& tx, const std::vector<base::uuid>& orde
 events::envelope entitlement_changed_event(
     const base::uuid& user_id, std::int64_t course_id, const events::cause& because)
 {
-    events::entitlement_changed e;
-    e.user_id = user_id;
-    e.course_id = course_id;
-    return events::wrap(service, e, because);
+    events::entitlement_changed event;
+    event.user_id = user_id;
+    event.course_id = course_id;
+    return events::wrap(service, event, because);
 }
 
-std::string format_money_neutral(const money& m)
+std::string format_money_neutral(const money& amount)
 {
-    const bool is_behind = m.currency == currency::rub || m.currency == currency::uah;
-    return format_money(m, is_behind ? "ru" : "en");
+    const bool is_behind = amount.currency == currency::rub || amount.currency == currency::uah;
+    return format_money(amount, is_behind ? "ru" : "en");
 }
 
 texts::user_locale locale_of_user(db::transaction& tx, const base::uuid& user_id)
@@ -138,9 +138,9 @@ texts::user_locale locale_of_user(db::transaction& tx, const base::uuid& user_id
     return {};
 }
 
-std::string format_money_for_user(db::transaction& tx, const base::uuid& user_id, const money& m)
+std::string format_money_for_user(db::transaction& tx, const base::uuid& user_id, const money& amount)
 {
-    return format_money(m, locale_of_user(tx, user_id).language);
+    return format_money(amount, locale_of_user(tx, user_id).language);
 }
 
 void prefer_index_scans(db::transaction& tx)
@@ -179,19 +179,19 @@ std::vector<order> list_buyer_orders(db::transaction& tx, const base::uuid& user
     return read_orders(tx.exec(select_orders_of, user_id));
 }
 
-std::vector<order> search_orders(db::transaction& tx, const order_search& s)
+std::vector<order> search_orders(db::transaction& tx, const order_search& search)
 {
-    const auto wanted = input::parse_search_query(s.text);
-    return read_orders(tx.exec(search_sold, s.seller_id, wanted.words, s.state, s.below, s.limit,
-        wanted.number, wanted.ids, wanted.codes, s.product_id));
+    const auto wanted = input::parse_search_query(search.text);
+    return read_orders(tx.exec(search_sold, search.seller_id, wanted.words, search.state, search.below,
+        search.limit, wanted.number, wanted.ids, wanted.codes, search.product_id));
 }
 
-money amount_due(db::transaction& tx, const order& o)
+money amount_due(db::transaction& tx, const order& order)
 {
-    if (o.state != order_state::open)
-        return {0, o.total.currency};
-    const auto at_hand = db::get<std::int64_t>(tx.exec(select_balance, o.order_id)[0], "at_hand");
-    return {o.total.parts - at_hand, o.total.currency};
+    if (order.state != order_state::open)
+        return {0, order.total.currency};
+    const auto at_hand = db::get<std::int64_t>(tx.exec(select_balance, order.order_id)[0], "at_hand");
+    return {order.total.parts - at_hand, order.total.currency};
 }
 
 bool is_already_owned(db::transaction& tx, const base::uuid& order_id)
@@ -205,9 +205,9 @@ quantity_limit quantity_limit_of(db::transaction& tx, const base::uuid& product_
     return {db::get<int>(r, "max_count"), db::get<bool>(r, "is_free_place")};
 }
 
-void extend_order_expiry(db::transaction& tx, const base::uuid& order_id, base::time_point t)
+void extend_order_expiry(db::transaction& tx, const base::uuid& order_id, base::time_point until)
 {
-    tx.exec(update_expiry, order_id, t);
+    tx.exec(update_expiry, order_id, until);
 }
 
 } // namespace coursegate::billing

@@ -77,16 +77,16 @@ struct order_search
     std::int64_t below = 0; // the last order number of the previous page; 0: start at the newest
     int limit = 50;
 };
-std::vector<order> search_orders(db::transaction& tx, const order_search& s); // the newest first
+std::vector<order> search_orders(db::transaction& tx, const order_search& search); // the newest first
 
 // The amount still to be paid: the total less what has arrived, or 0 if the order is not open.
-money amount_due(db::transaction& tx, const order& o);
+money amount_due(db::transaction& tx, const order& order);
 
 // Whether the buyer already owns all that the order would unlock, for at least as long.
 bool is_already_owned(db::transaction& tx, const base::uuid& order_id);
 
-// Extends an open order's expiry to at least `t`, for slow payment methods. Not if the order holds seats.
-void extend_order_expiry(db::transaction& tx, const base::uuid& order_id, base::time_point t);
+// Extends an open order's expiry to at least `until`, for slow payment methods. Not if the order holds seats.
+void extend_order_expiry(db::transaction& tx, const base::uuid& order_id, base::time_point until);
 
 struct order_input
 {
@@ -130,7 +130,7 @@ struct placed_order
 // A product that is sold for days, months or years starts when the buyer's current term ends, so buying it again
 // renews it. A second order of the same product expires the unpaid first one; whichever order is paid, the others
 // expire.
-placed_order place_order(db::transaction& tx, const order_input& params);
+placed_order place_order(db::transaction& tx, const order_input& input);
 
 // A dry run of place_order, for a page that shows the price first.
 struct quote
@@ -158,7 +158,7 @@ quantity_limit quantity_limit_of(
 void settle_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because = {});
 // Refunds money that was booked for the order and pays nothing.
 void refund_surplus_and_notify(
-    db::transaction& tx, const order& o, const settlement& s, const events::cause& because);
+    db::transaction& tx, const order& order, const settlement& decision, const events::cause& because);
 
 // Revokes access, after a full refund or a decision of staff. Access ends at once, however long the refund
 // takes.

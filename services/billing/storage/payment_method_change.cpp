@@ -28,24 +28,26 @@ constexpr db::statement select_open_change{"billing.select_open_change", R"(
 
 } // namespace
 
-std::vector<std::string> list_saving_providers(db::transaction& tx, const order& o)
+std::vector<std::string> list_saving_providers(db::transaction& tx, const order& order)
 {
-    if (!o.has_renewal_consent)
+    if (!order.has_renewal_consent)
         return {};
     return db::column<std::string>(
-        tx.exec(select_saving_providers, o.seller_id, o.subscription_id), "provider");
+        tx.exec(select_saving_providers, order.seller_id, order.subscription_id), "provider");
 }
 
-method_change_offer load_method_change_offer(db::transaction& tx, const subscription& s)
+method_change_offer load_method_change_offer(db::transaction& tx, const subscription& subscription)
 {
-    const auto next = tx.exec(select_early_period, s.subscription_id);
-    if (next.empty() || s.amount.currency == currency::stars) // Telegram charges the buyer's balance
+    const auto next = tx.exec(select_early_period, subscription.subscription_id);
+    if (next.empty() ||
+        subscription.amount.currency == currency::stars) // Telegram charges the buyer's balance
         return {};
-    if (reason_to_postpone(load_renewal_state(tx, s.subscription_id))) // the money would be refunded
+    if (reason_to_postpone(
+            load_renewal_state(tx, subscription.subscription_id))) // the money would be refunded
         return {};
-    method_change_offer out{
-        db::get<int>(next[0], "period"), list_payment_methods(tx, s.seller_id, s.user_id, s.amount)};
-    const auto saving = list_saving_providers(tx, find_order(tx, s.subscription_id).value());
+    method_change_offer out{db::get<int>(next[0], "period"),
+        list_payment_methods(tx, subscription.seller_id, subscription.user_id, subscription.amount)};
+    const auto saving = list_saving_providers(tx, find_order(tx, subscription.subscription_id).value());
     std::erase_if(out.providers, [&](const auto& one) { return std::ranges::count(saving, one) == 0; });
     return out;
 }

@@ -9,14 +9,14 @@ namespace coursegate::billing {
 
 // The providers that save the method which pays this order. A seller who stops offering renewal keeps it for
 // existing subscribers.
-std::vector<std::string> list_saving_providers(db::transaction& tx, const order& o);
+std::vector<std::string> list_saving_providers(db::transaction& tx, const order& order);
 
 struct method_change_offer
 {
     int period = 0;                       // the one that would be paid
     std::vector<std::string> providers{}; // empty: the method cannot be changed now
 };
-method_change_offer load_method_change_offer(db::transaction& tx, const subscription& s);
+method_change_offer load_method_change_offer(db::transaction& tx, const subscription& subscription);
 
 // Returns the payment that the buyer is to make; the same one for a repeated call. Nothing if `period` or `provider`
 // is no longer offered, because the automatic charge has come first, for example.

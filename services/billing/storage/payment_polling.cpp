@@ -115,78 +115,80 @@ due_payment read_due_payment(const pqxx::row& row, const base::keyring& keys)
     out.account = read_provider_account(row, keys);
     out.poll_count = db::get<int>(row, "poll_count");
     out.is_test = db::get<bool>(row, "is_test_payment");
-    auto& p = out.request;
-    p.payment_id = db::get<base::uuid>(row, "payment_id");
-    p.provider_idempotency_key = db::get<base::uuid>(row, "provider_idempotency_key");
-    p.first_asked_at = db::get<base::time_point>(row, "requested_at");
-    p.is_retry = db::get<bool>(row, "again");
-    p.provider_object_id = db::get<std::string>(row, "provider_object_id");
-    p.amount = read_money(row, "amount", "currency").value();
-    p.quantity = db::get<int>(row, "unit_count");
-    p.is_prepayment = db::get<bool>(row, "is_prepayment");
-    p.title = db::get<std::string>(row, "title");
-    p.order_number = db::get<std::int64_t>(row, "number");
-    p.order_id = db::get<base::uuid>(row, "order_id");
-    p.user_id = db::get<base::uuid>(row, "user_id");
-    p.email = db::get<std::string>(row, "email");
-    p.telegram_id = db::get_optional<std::int64_t>(row, "telegram_id");
-    p.expires_at = db::get<base::time_point>(row, "expires_at");
-    p.should_close = db::get<bool>(row, "is_to_close");
-    p.saves_method = db::get<bool>(row, "saves_method");
-    p.saved_method = db::get_optional<std::string>(row, "charged_method_token").value_or("");
+    auto& request = out.request;
+    request.payment_id = db::get<base::uuid>(row, "payment_id");
+    request.provider_idempotency_key = db::get<base::uuid>(row, "provider_idempotency_key");
+    request.first_asked_at = db::get<base::time_point>(row, "requested_at");
+    request.is_retry = db::get<bool>(row, "again");
+    request.provider_object_id = db::get<std::string>(row, "provider_object_id");
+    request.amount = read_money(row, "amount", "currency").value();
+    request.quantity = db::get<int>(row, "unit_count");
+    request.is_prepayment = db::get<bool>(row, "is_prepayment");
+    request.title = db::get<std::string>(row, "title");
+    request.order_number = db::get<std::int64_t>(row, "number");
+    request.order_id = db::get<base::uuid>(row, "order_id");
+    request.user_id = db::get<base::uuid>(row, "user_id");
+    request.email = db::get<std::string>(row, "email");
+    request.telegram_id = db::get_optional<std::int64_t>(row, "telegram_id");
+    request.expires_at = db::get<base::time_point>(row, "expires_at");
+    request.should_close = db::get<bool>(row, "is_to_close");
+    request.saves_method = db::get<bool>(row, "saves_method");
+    request.saved_method = db::get_optional<std::string>(row, "charged_method_token").value_or("");
     // Not the order's own beginning, which may be later after a restore than it was at the first attempt.
-    p.chargeable_since =
-        db::get_optional<base::time_point>(row, "previous_end").value_or(p.first_asked_at) - charge_lead_time;
+    request.chargeable_since =
+        db::get_optional<base::time_point>(row, "previous_end").value_or(request.first_asked_at) -
+        charge_lead_time;
     return out;
 }
 
 // When to read the payment next. Nothing: don't poll, we will be notified.
-std::optional<base::time_point> next_poll_time(const due_payment& p, const payment_response& a)
+std::optional<base::time_point> next_poll_time(const due_payment& due, const payment_response& response)
 {
-    if (a.next_poll_at)
-        return *a.next_poll_at == base::time_point::max() ? std::nullopt : a.next_poll_at;
+    if (response.next_poll_at)
+        return *response.next_poll_at == base::time_point::max() ? std::nullopt : response.next_poll_at;
     const auto now = base::now();
     const bool is_buyer_waiting =
-        p.request.saved_method.empty() && now < p.request.expires_at + checkout_grace_period;
-    return now + next_poll_delay(p.poll_count, is_buyer_waiting);
+        due.request.saved_method.empty() && now < due.request.expires_at + checkout_grace_period;
+    return now + next_poll_delay(due.poll_count, is_buyer_waiting);
 }
 
 // How the provider's payment differs from the payment that we asked for, if it does.
-std::optional<discrepancy_kind> detect_discrepancy(const payment_request& request, const payment_response& a)
+std::optional<discrepancy_kind> detect_discrepancy(
+    const payment_request& request, const payment_response& response)
 {
-    if (a.amount != request.amount)
+    if (response.amount != request.amount)
         return discrepancy_kind::amount_mismatch;
-    if (a.reference != request.reference())
+    if (response.reference != request.reference())
         return discrepancy_kind::order_mismatch;
     return std::nullopt;
 }
 
-void credit_payment(db::transaction& tx, const due_payment& p, const payment_response& a)
+void credit_payment(db::transaction& tx, const due_payment& due, const payment_response& response)
 {
-    const auto& asked = p.request;
-    tx.exec_deferred(update_succeeded, asked.payment_id, a.provider_object_id);
-    const ledger_order of{asked.order_id, p.account.seller_id};
-    post_to_ledger(tx, of, p.account.provider, payment_entries(asked.payment_id, asked.amount));
-    if (a.fee)
-        post_to_ledger(tx, of, p.account.provider, fee_entries(asked.payment_id, *a.fee));
-    track_missing_receipt(
-        tx, {asked.payment_id, asked.payment_id, a.provider_object_id, asked.amount, a.receipt});
+    const auto& asked = due.request;
+    tx.exec_deferred(update_succeeded, asked.payment_id, response.provider_object_id);
+    const ledger_order of{asked.order_id, due.account.seller_id};
+    post_to_ledger(tx, of, due.account.provider, payment_entries(asked.payment_id, asked.amount));
+    if (response.fee)
+        post_to_ledger(tx, of, due.account.provider, fee_entries(asked.payment_id, *response.fee));
+    track_missing_receipt(tx,
+        {asked.payment_id, asked.payment_id, response.provider_object_id, asked.amount, response.receipt});
     if (asked.saves_method)
-        add_saved_method(tx, asked.payment_id, a.saved_method, a.saved_method_label);
+        add_saved_method(tx, asked.payment_id, response.saved_method, response.saved_method_label);
     settle_order(tx, asked.order_id);
 }
 
 // Records the mode in which the provider has made the payment: the keys may have changed since the buyer chose
 // it. Returns false for test money from somebody who may not pay with it.
-bool record_and_check_test_mode(db::transaction& tx, const due_payment& p, const payment_response& a)
+bool record_and_check_test_mode(db::transaction& tx, const due_payment& due, const payment_response& response)
 {
-    auto mode = p.account.mode;
-    mode.is_test = mode.is_test || a.is_test;
-    save_account_mode(tx, p.account, mode);
-    if (mode.is_test != p.is_test)
-        tx.exec(update_is_test, p.request.payment_id, mode.is_test);
+    auto mode = due.account.mode;
+    mode.is_test = mode.is_test || response.is_test;
+    save_account_mode(tx, due.account, mode);
+    if (mode.is_test != due.is_test)
+        tx.exec(update_is_test, due.request.payment_id, mode.is_test);
     return !mode.is_test ||
-           db::get<bool>(tx.exec(select_may_test, p.request.user_id, p.account.seller_id)[0], "may");
+           db::get<bool>(tx.exec(select_may_test, due.request.user_id, due.account.seller_id)[0], "may");
 }
 
 } // namespace
@@ -212,41 +214,41 @@ std::optional<due_payment> claim_payment(
     return taken.empty() ? std::nullopt : std::optional(read_due_payment(taken[0], keys));
 }
 
-void record_provider_response(db::transaction& tx, const due_payment& p, const payment_response& a)
+void record_provider_response(db::transaction& tx, const due_payment& due, const payment_response& response)
 {
     prefer_index_scans(tx);
-    record_credentials_error(tx, p.account.account_id, a.last_error);
-    if (a.is_renewal_rejected)
-        record_renewal_rejected(tx, p.account.account_id);
-    if (a.is_mode_outdated) {
-        tx.exec(schedule_mode_refresh, p.account.account_id);
+    record_credentials_error(tx, due.account.account_id, response.last_error);
+    if (response.is_renewal_rejected)
+        record_renewal_rejected(tx, due.account.account_id);
+    if (response.is_mode_outdated) {
+        tx.exec(schedule_mode_refresh, due.account.account_id);
         tx.wake_after_commit(std::string(payments_topic));
     }
-    const auto& asked = p.request;
+    const auto& asked = due.request;
     const auto before = db::get<payment_state>(tx.exec(lock_payment, asked.payment_id).at(0), "state");
-    const auto now = a.transition ? next_state(before, *a.transition).value_or(before) : before;
-    if (!a.is_known)
-        tx.exec_deferred(update_unknown_outcome, asked.payment_id, next_poll_time(p, a));
-    else if (before != payment_state::succeeded && !record_and_check_test_mode(tx, p, a))
+    const auto now = response.transition ? next_state(before, *response.transition).value_or(before) : before;
+    if (!response.is_known)
+        tx.exec_deferred(update_unknown_outcome, asked.payment_id, next_poll_time(due, response));
+    else if (before != payment_state::succeeded && !record_and_check_test_mode(tx, due, response))
         tx.exec_deferred(update_from_response, asked.payment_id, nullptr, payment_state::failed,
-            a.provider_object_id, "", "", "test_mode");
+            response.provider_object_id, "", "", "test_mode");
     else if (now != payment_state::succeeded) {
         const bool is_over = now == payment_state::cancelled || now == payment_state::failed;
         tx.exec_deferred(update_from_response, asked.payment_id,
-            is_over ? std::nullopt : next_poll_time(p, a), now, a.provider_object_id, a.pay_url,
-            a.payment_instructions, a.detail);
+            is_over ? std::nullopt : next_poll_time(due, response), now, response.provider_object_id,
+            response.pay_url, response.payment_instructions, response.detail);
         if (is_over && !asked.saved_method.empty())
             wake_subscription_of(tx, asked.order_id);
     }
     else if (before == payment_state::succeeded)
         return;
-    else if (const auto kind = detect_discrepancy(asked, a)) {
-        record_discrepancy(tx, {*kind, p.account.account_id, a.provider_object_id, asked.payment_id,
-                                   asked.order_id, asked.amount, a.amount});
+    else if (const auto kind = detect_discrepancy(asked, response)) {
+        record_discrepancy(tx, {*kind, due.account.account_id, response.provider_object_id, asked.payment_id,
+                                   asked.order_id, asked.amount, response.amount});
         tx.exec_deferred(update_unknown_outcome, asked.payment_id, nullptr);
     }
     else
-        credit_payment(tx, p, a);
+        credit_payment(tx, due, response);
 }
 
 void schedule_payment_poll(db::transaction& tx, const base::uuid& payment_id)
@@ -255,35 +257,38 @@ void schedule_payment_poll(db::transaction& tx, const base::uuid& payment_id)
     tx.wake_after_commit(std::string(payments_topic));
 }
 
-void schedule_payment_poll(db::transaction& tx, const base::uuid& account_id, const webhook_event& n)
+void schedule_payment_poll(db::transaction& tx, const base::uuid& account_id, const webhook_event& event)
 {
-    if (n.provider_object_id.empty())
+    if (event.provider_object_id.empty())
         return;
     // Also after a refund's webhook, because the payment's own webhook may have been lost.
-    tx.exec(schedule_object, account_id, n.provider_object_id, payment_id_from_reference(n.reference));
-    if (!n.refund_id.empty()) {
-        tx.exec(schedule_refunds, account_id, n.provider_object_id);
-        schedule_reversals_poll(tx, account_id, n.provider_object_id);
+    tx.exec(
+        schedule_object, account_id, event.provider_object_id, payment_id_from_reference(event.reference));
+    if (!event.refund_id.empty()) {
+        tx.exec(schedule_refunds, account_id, event.provider_object_id);
+        schedule_reversals_poll(tx, account_id, event.provider_object_id);
     }
     tx.wake_after_commit(std::string(payments_topic));
 }
 
-void credit_untracked_payment(db::transaction& tx, const untracked_payment& f, const events::cause& because)
+void credit_untracked_payment(
+    db::transaction& tx, const untracked_payment& untracked, const events::cause& because)
 {
     const auto id = base::new_uuid();
-    const auto made = tx.exec(insert_found, id, f.order_id, f.account_id, to_string(f.amount.currency),
-        f.amount.parts, f.provider_object_id, f.paid_at);
+    const auto made = tx.exec(insert_found, id, untracked.order_id, untracked.account_id,
+        to_string(untracked.amount.currency), untracked.amount.parts, untracked.provider_object_id,
+        untracked.paid_at);
     if (made.empty())
         return;
-    const auto a = tx.exec(select_account, f.account_id)[0];
-    post_to_ledger(tx, {f.order_id, db::get<base::uuid>(a, "seller_id")}, db::get<std::string>(a, "provider"),
-        payment_entries(id, f.amount));
-    add_saved_method(tx, id, f.saved_method);
-    if (f.refund_reason)
-        refund_surplus_and_notify(
-            tx, load_order_for_update(tx, f.order_id), {false, f.amount.parts, *f.refund_reason}, because);
+    const auto a = tx.exec(select_account, untracked.account_id)[0];
+    post_to_ledger(tx, {untracked.order_id, db::get<base::uuid>(a, "seller_id")},
+        db::get<std::string>(a, "provider"), payment_entries(id, untracked.amount));
+    add_saved_method(tx, id, untracked.saved_method);
+    if (untracked.refund_reason)
+        refund_surplus_and_notify(tx, load_order_for_update(tx, untracked.order_id),
+            {false, untracked.amount.parts, *untracked.refund_reason}, because);
     else
-        settle_order(tx, f.order_id, because);
+        settle_order(tx, untracked.order_id, because);
 }
 
 } // namespace coursegate::billing

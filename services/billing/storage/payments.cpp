@@ -119,9 +119,10 @@ payment read_payment(const pqxx::row& row)
 } // namespace
 
 std::vector<std::string> list_payment_methods(
-    db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, currency c)
+    db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, currency currency)
 {
-    return db::column<std::string>(tx.exec(select_methods, seller_id, to_string(c), buyer), "provider");
+    return db::column<std::string>(
+        tx.exec(select_methods, seller_id, to_string(currency), buyer), "provider");
 }
 
 std::vector<std::string> list_payment_methods(
@@ -144,15 +145,15 @@ bool provider_needs_email(std::string_view provider)
 
 payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, const std::string& method)
 {
-    const auto o = load_order_for_update(tx, order_id);
-    const auto missing = amount_due(tx, o);
+    const auto order = load_order_for_update(tx, order_id);
+    const auto missing = amount_due(tx, order);
     if (missing.parts <= 0)
         throw validation_error("payment_method", say("No payment is due for this order."));
     const auto found =
-        tx.exec(select_method, o.seller_id, to_string(missing.currency), method, o.user_id, order_id);
+        tx.exec(select_method, order.seller_id, to_string(missing.currency), method, order.user_id, order_id);
     if (found.empty())
         throw validation_error("payment_method", say("The seller does not accept this payment method."));
-    if (o.holds_seats && is_slow_payment_method(method))
+    if (order.holds_seats && is_slow_payment_method(method))
         throw validation_error("payment_method",
             say("Your seat reservation would expire before a bank transfer arrives. Select another payment "
                 "method."));
@@ -161,7 +162,7 @@ payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, 
             {{"amount", format_money_neutral(missing)}});
     const auto account_id = db::get<base::uuid>(found[0], "account_id");
     const bool is_test = db::get<bool>(found[0], "is_test");
-    if (is_test != o.is_test)
+    if (is_test != order.is_test)
         tx.exec(mark_test_order, order_id, is_test);
     extend_order_expiry(tx, order_id, db::get<base::time_point>(found[0], "until"));
     if (const auto waits = tx.exec(select_waiting, order_id, account_id, missing.parts); !waits.empty()) {
@@ -172,7 +173,7 @@ payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, 
     check_payment_quota(tx, order_id);
     const auto id = base::new_uuid();
     tx.exec(insert_payment, id, order_id, account_id, to_string(missing.currency), missing.parts,
-        base::new_uuid(), is_test, std::ranges::count(list_saving_providers(tx, o), method) > 0);
+        base::new_uuid(), is_test, std::ranges::count(list_saving_providers(tx, order), method) > 0);
     return read_payment(tx.exec(select_payment, id)[0]);
 }
 
@@ -216,19 +217,20 @@ void confirm_bank_transfer(
     const auto found = tx.exec(select_payment, payment_id);
     if (found.empty())
         throw site::not_found("Payment not found.", "id");
-    const auto p = read_payment(found[0]);
-    if (arrived.parts <= 0 || arrived.currency != p.amount.currency)
+    const auto payment = read_payment(found[0]);
+    if (arrived.parts <= 0 || arrived.currency != payment.amount.currency)
         throw validation_error("amount", say("Enter the amount received."));
     const auto [from, to] = transition_for(payment_trigger::succeeded);
     if (tx.exec(update_arrived, payment_id, arrived.parts, from, to).empty())
         throw site::request_error(site::error_kind::conflict, site::slug::outdated,
             "This payment is not awaiting confirmation.", "id");
-    const auto o = find_order(tx, p.order_id).value();
-    post_to_ledger(tx, {o.order_id, o.seller_id}, p.provider, payment_entries(payment_id, arrived));
+    const auto order = find_order(tx, payment.order_id).value();
+    post_to_ledger(
+        tx, {order.order_id, order.seller_id}, payment.provider, payment_entries(payment_id, arrived));
     site::write_audit(tx, service, by, "payment.confirm",
-        seller_audit_target(tx, o.seller_id, "order/" + std::to_string(o.number)), nullptr,
+        seller_audit_target(tx, order.seller_id, "order/" + std::to_string(order.number)), nullptr,
         {{"amount", to_decimal_string(arrived)}, {"currency", to_string(arrived.currency)}});
-    settle_order(tx, o.order_id, site::cause_of(by));
+    settle_order(tx, order.order_id, site::cause_of(by));
 }
 
 unsettled_ages oldest_unsettled_ages(db::transaction& tx)

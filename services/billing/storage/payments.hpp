@@ -40,7 +40,7 @@ struct payment
 // The providers through which a seller accepts this currency from `buyer`: "yookassa", "transfer". Accounts
 // in test mode are left out, except for the seller's staff. `buyer` is nil for a visitor who is not signed in.
 std::vector<std::string> list_payment_methods(
-    db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, currency c);
+    db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, currency currency);
 // Of those, the providers that take this amount (domain/payment_limits.hpp).
 std::vector<std::string> list_payment_methods(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, const money& amount);
@@ -105,12 +105,12 @@ std::optional<due_payment> claim_payment(
 
 // Stores the provider's response. If its amount, currency or order differs from ours, nothing is credited and staff
 // get a discrepancy. A success is booked once, and settles its order (storage/orders.hpp).
-void record_provider_response(db::transaction& tx, const due_payment& p, const payment_response& a);
+void record_provider_response(db::transaction& tx, const due_payment& due, const payment_response& response);
 
 // Handles a hint that the payment has changed: the payment becomes due now or, if a worker is reading it,
 // again after that read.
 void schedule_payment_poll(db::transaction& tx, const base::uuid& payment_id);
-void schedule_payment_poll(db::transaction& tx, const base::uuid& account_id, const webhook_event& n);
+void schedule_payment_poll(db::transaction& tx, const base::uuid& account_id, const webhook_event& event);
 
 // How long the oldest payment and the oldest refund have waited for their provider's response; 0 if none waits.
 // Waiting for a buyer or for staff does not count.
@@ -135,6 +135,6 @@ struct untracked_payment
 };
 // Books the money once, and settles the order.
 void credit_untracked_payment(
-    db::transaction& tx, const untracked_payment& f, const events::cause& because = {});
+    db::transaction& tx, const untracked_payment& untracked, const events::cause& because = {});
 
 } // namespace coursegate::billing

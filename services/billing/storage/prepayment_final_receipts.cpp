@@ -61,42 +61,43 @@ std::vector<due_receipt> claim_due_receipts(db::transaction& tx, const base::key
     if (const auto ripe = db::column<base::uuid>(tx.exec(lock_due_prepayments), "payment_id"); !ripe.empty())
         tx.exec(set_final_receipt_amounts, ripe);
     std::vector<due_receipt> out;
-    for (const auto& r : tx.exec(lease_final_receipts, limit)) {
+    for (const auto& row : tx.exec(lease_final_receipts, limit)) {
         auto& one = out.emplace_back();
-        one.account = read_provider_account(r, keys);
-        one.poll_count = db::get<int>(r, "poll_count");
-        auto& p = one.payment;
-        p.payment_id = db::get<base::uuid>(r, "payment_id");
-        p.is_retry = one.poll_count > 1;
-        p.provider_object_id = db::get<std::string>(r, "provider_object_id");
-        p.amount = read_money(r, "amount", "currency").value();
-        p.quantity = db::get<int>(r, "unit_count");
-        p.title = db::get<std::string>(r, "title");
-        p.email = db::get<std::string>(r, "email");
+        one.account = read_provider_account(row, keys);
+        one.poll_count = db::get<int>(row, "poll_count");
+        auto& payment = one.payment;
+        payment.payment_id = db::get<base::uuid>(row, "payment_id");
+        payment.is_retry = one.poll_count > 1;
+        payment.provider_object_id = db::get<std::string>(row, "provider_object_id");
+        payment.amount = read_money(row, "amount", "currency").value();
+        payment.quantity = db::get<int>(row, "unit_count");
+        payment.title = db::get<std::string>(row, "title");
+        payment.email = db::get<std::string>(row, "email");
     }
     return out;
 }
 
-void record_provider_response(db::transaction& tx, const due_receipt& r, const receipt_response& a)
+void record_provider_response(db::transaction& tx, const due_receipt& due, const receipt_response& response)
 {
-    if (!a.last_error.empty())
-        record_credentials_error(tx, r.account.account_id, a.last_error);
+    if (!response.last_error.empty())
+        record_credentials_error(tx, due.account.account_id, response.last_error);
     std::optional<base::time_point> next;
-    if (!a.is_known)
-        next = a.next_poll_at.value_or(base::now() + next_poll_delay(r.poll_count, false));
-    const auto state = !a.is_known   ? final_receipt_state::due
-                       : a.is_issued ? final_receipt_state::issued
-                                     : final_receipt_state::manual;
-    tx.exec(update_final_receipt, r.payment.payment_id, state, next, a.provider_object_id, a.detail);
+    if (!response.is_known)
+        next = response.next_poll_at.value_or(base::now() + next_poll_delay(due.poll_count, false));
+    const auto state = !response.is_known   ? final_receipt_state::due
+                       : response.is_issued ? final_receipt_state::issued
+                                            : final_receipt_state::manual;
+    tx.exec(update_final_receipt, due.payment.payment_id, state, next, response.provider_object_id,
+        response.detail);
 }
 
 std::vector<final_receipt> final_receipts_of(db::transaction& tx, const base::uuid& order_id)
 {
     std::vector<final_receipt> out;
-    for (const auto& r : tx.exec(select_final_receipts, order_id))
-        out.push_back({db::get<final_receipt_state>(r, "state"), db::get<bool>(r, "is_automatic"),
-            read_money(r, "amount", "currency").value(),
-            db::get_optional<base::time_point>(r, "event_starts_at")});
+    for (const auto& row : tx.exec(select_final_receipts, order_id))
+        out.push_back({db::get<final_receipt_state>(row, "state"), db::get<bool>(row, "is_automatic"),
+            read_money(row, "amount", "currency").value(),
+            db::get_optional<base::time_point>(row, "event_starts_at")});
     return out;
 }
 

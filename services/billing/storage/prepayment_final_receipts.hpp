@@ -24,7 +24,7 @@ struct due_receipt
 };
 // Fixes the amounts of the prepayments whose day has come, and leases up to `limit` receipts for 90 seconds.
 std::vector<due_receipt> claim_due_receipts(db::transaction& tx, const base::keyring& keys, int limit);
-void record_provider_response(db::transaction& tx, const due_receipt& r, const receipt_response& a);
+void record_provider_response(db::transaction& tx, const due_receipt& due, const receipt_response& response);
 
 // Column: billing.final_receipts.state.
 enum class final_receipt_state

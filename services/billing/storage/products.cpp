@@ -101,10 +101,10 @@ constexpr db::statement select_covered{"billing.select_covered", R"(
 
 currency parse_stored_currency(const std::string& word)
 {
-    const auto c = parse_currency(word);
-    if (!c)
+    const auto price_currency = parse_currency(word);
+    if (!price_currency)
         throw std::logic_error("unknown currency in the database: " + word);
-    return *c;
+    return *price_currency;
 }
 
 product read_product(const pqxx::row& row)
@@ -153,18 +153,18 @@ struct content_columns
 
     explicit content_columns(const std::vector<content>& all)
     {
-        for (const auto& c : all) {
-            courses.push_back(c.course_id);
-            modules.push_back(c.module_id);
-            lessons.push_back(c.lesson_id);
-            items.push_back(c.item_id);
+        for (const auto& entry : all) {
+            courses.push_back(entry.course_id);
+            modules.push_back(entry.module_id);
+            lessons.push_back(entry.lesson_id);
+            items.push_back(entry.item_id);
         }
     }
 };
 
-bool is_whole_course(const content& c)
+bool is_whole_course(const content& entry)
 {
-    return c.module_id == 0 && c.lesson_id == 0 && c.item_id.is_nil();
+    return entry.module_id == 0 && entry.lesson_id == 0 && entry.item_id.is_nil();
 }
 
 // Drops duplicates, and contents that another content already includes.
@@ -173,15 +173,16 @@ std::vector<content> deduplicate_contents(db::transaction& tx, std::vector<conte
     std::ranges::sort(all);
     all.erase(std::unique(all.begin(), all.end()), all.end());
     std::vector<std::int64_t> whole, courses, modules;
-    for (const auto& c : all)
-        if (is_whole_course(c))
-            whole.push_back(c.course_id);
-        else if (c.module_id != 0) {
-            courses.push_back(c.course_id);
-            modules.push_back(c.module_id);
+    for (const auto& entry : all)
+        if (is_whole_course(entry))
+            whole.push_back(entry.course_id);
+        else if (entry.module_id != 0) {
+            courses.push_back(entry.course_id);
+            modules.push_back(entry.module_id);
         }
-    std::erase_if(all, [&](const content& c) {
-        return (c.module_id != 0 || c.lesson_id != 0) && std::ranges::find(whole, c.course_id) != whole.end();
+    std::erase_if(all, [&](const content& entry) {
+        return (entry.module_id != 0 || entry.lesson_id != 0) &&
+               std::ranges::find(whole, entry.course_id) != whole.end();
     });
     for (const auto& r : tx.exec(select_covered, courses, modules))
         std::erase(
@@ -190,79 +191,84 @@ std::vector<content> deduplicate_contents(db::transaction& tx, std::vector<conte
 }
 
 // Returns the product in the form that is stored, or throws `request_error`.
-product validate_product(db::transaction& tx, product p)
+product validate_product(db::transaction& tx, product product)
 {
-    p.title = validate_form_line(p.title, "title", 120);
-    if (p.title.empty())
+    product.title = validate_form_line(product.title, "title", 120);
+    if (product.title.empty())
         throw validation_error("title", say("Enter a product title."));
-    p.description = validate_markdown(p.description, "description", 4000);
-    if (p.term == term::days && (p.days < 1 || p.days > 3650))
+    product.description = validate_markdown(product.description, "description", 4000);
+    if (product.term == term::days && (product.days < 1 || product.days > 3650))
         throw validation_error("days", say("Enter an access duration from 1 to 3650 days."));
-    if (p.term == term::until && !p.until)
+    if (product.term == term::until && !product.until)
         throw validation_error("until", say("Enter the last day of access."));
-    if (p.term == term::until && p.state == product_state::on_sale && *p.until <= base::now())
+    if (product.term == term::until && product.state == product_state::on_sale &&
+        *product.until <= base::now())
         throw validation_error("until", say("The last day of access cannot be in the past."));
-    if (p.term != term::days)
-        p.days = 0;
-    if (p.term != term::until)
-        p.until.reset();
+    if (product.term != term::days)
+        product.days = 0;
+    if (product.term != term::until)
+        product.until.reset();
 
-    const content_columns sent(p.contents);
+    const content_columns sent(product.contents);
     const auto known =
-        tx.exec(count_contents, p.seller_id, sent.courses, sent.modules, sent.lessons, sent.items)[0];
-    if (db::get<std::int64_t>(known, "count") != static_cast<std::int64_t>(p.contents.size()))
+        tx.exec(count_contents, product.seller_id, sent.courses, sent.modules, sent.lessons, sent.items)[0];
+    if (db::get<std::int64_t>(known, "count") != static_cast<std::int64_t>(product.contents.size()))
         throw validation_error("contents",
             say("This product includes content that is not in your courses. Select its content again."));
-    if (p.term != term::forever && !p.contents.empty() && tx.exec(select_not_per_unit, sent.items).empty())
+    if (product.term != term::forever && !product.contents.empty() &&
+        tx.exec(select_not_per_unit, sent.items).empty())
         throw validation_error("term", say("This product does not expire. Select “Lifetime access”."));
-    p.contents = deduplicate_contents(tx, std::move(p.contents));
+    product.contents = deduplicate_contents(tx, std::move(product.contents));
 
-    std::ranges::sort(p.prices, {}, &money::currency);
-    if (std::ranges::adjacent_find(p.prices, {}, &money::currency) != p.prices.end())
+    std::ranges::sort(product.prices, {}, &money::currency);
+    if (std::ranges::adjacent_find(product.prices, {}, &money::currency) != product.prices.end())
         throw validation_error("prices", say("Enter only one price per currency."));
-    if (p.is_free() && std::ranges::any_of(p.prices, [](const money& m) { return m.parts != 0; }))
+    if (product.is_free() &&
+        std::ranges::any_of(product.prices, [](const money& amount) { return amount.parts != 0; }))
         throw validation_error("prices",
             say("A price of 0 makes the product free for everyone. Leave the other currencies blank."));
-    if (p.state == product_state::on_sale && p.contents.empty())
+    if (product.state == product_state::on_sale && product.contents.empty())
         throw validation_error(
             "contents", say("Select what is included: the whole course, or specific modules or lessons."));
-    if (p.state == product_state::on_sale && p.prices.empty())
+    if (product.state == product_state::on_sale && product.prices.empty())
         throw validation_error("prices", say("Enter at least one price to put the product on sale."));
-    if (p.state == product_state::on_sale && !p.is_free() && needs_seller_terms(tx, p.seller_id))
+    if (product.state == product_state::on_sale && !product.is_free() &&
+        needs_seller_terms(tx, product.seller_id))
         throw validation_error("state", say("First complete “Seller details and terms” under “Sales”."));
-    return p;
+    return product;
 }
 
-nlohmann::json product_audit_json(const product& p)
+nlohmann::json product_audit_json(const product& product)
 {
-    nlohmann::json out{
-        {"title", p.title}, {"state", base::name_of(p.state)}, {"term", base::name_of(p.term)}};
-    out["unlock_mode"] = base::name_of(p.opens);
-    if (p.days != 0)
-        out["days"] = p.days;
-    if (p.capacity)
-        out["capacity"] = *p.capacity;
-    if (p.shares_capacity_with)
-        out["shares_capacity_with"] = base::to_string(*p.shares_capacity_with);
-    if (p.until)
-        out["until"] = base::to_iso8601(*p.until);
+    nlohmann::json out{{"title", product.title}, {"state", base::name_of(product.state)},
+        {"term", base::name_of(product.term)}};
+    out["unlock_mode"] = base::name_of(product.opens);
+    if (product.days != 0)
+        out["days"] = product.days;
+    if (product.capacity)
+        out["capacity"] = *product.capacity;
+    if (product.shares_capacity_with)
+        out["shares_capacity_with"] = base::to_string(*product.shares_capacity_with);
+    if (product.until)
+        out["until"] = base::to_iso8601(*product.until);
     out["contents"] = nlohmann::json::array();
-    for (const auto& c : p.contents)
-        out["contents"].push_back(c.item_id.is_nil()
-                                      ? nlohmann::json{c.course_id, c.module_id, c.lesson_id}
-                                      : nlohmann::json{c.course_id, base::to_string(c.item_id)});
-    for (const auto& m : p.prices)
+    for (const auto& entry : product.contents)
+        out["contents"].push_back(entry.item_id.is_nil()
+                                      ? nlohmann::json{entry.course_id, entry.module_id, entry.lesson_id}
+                                      : nlohmann::json{entry.course_id, base::to_string(entry.item_id)});
+    for (const auto& m : product.prices)
         out["prices"][std::string(to_string(m.currency))] = to_decimal_string(m);
     return out;
 }
 
 // Call after the contents are saved. Returns how the product unlocks now.
-unlock_mode save_unlock_mode(db::transaction& tx, const product& p)
+unlock_mode save_unlock_mode(db::transaction& tx, const product& product)
 {
-    tx.exec(update_unlock_mode, p.product_id,
-        p.opens == unlock_mode::no_videos ? std::nullopt : std::optional(requires_passed_lessons(p.opens)));
-    const auto saved = find_product(tx, p.product_id).value().opens;
-    if (requires_passed_lessons(p.opens) && saved == unlock_mode::immediate)
+    tx.exec(update_unlock_mode, product.product_id,
+        product.opens == unlock_mode::no_videos ? std::nullopt
+                                                : std::optional(requires_passed_lessons(product.opens)));
+    const auto saved = find_product(tx, product.product_id).value().opens;
+    if (requires_passed_lessons(product.opens) && saved == unlock_mode::immediate)
         throw validation_error("unlock_mode",
             say("Videos can unlock as lessons are passed only if the course is restricted to buyers."));
     return saved;
@@ -272,12 +278,12 @@ unlock_mode save_unlock_mode(db::transaction& tx, const product& p)
 
 bool product::is_free() const
 {
-    return std::ranges::any_of(prices, [](const money& m) { return m.parts == 0; });
+    return std::ranges::any_of(prices, [](const money& amount) { return amount.parts == 0; });
 }
 
 bool product::unlocks_lessons() const
 {
-    return std::ranges::any_of(contents, [](const content& c) { return c.item_id.is_nil(); });
+    return std::ranges::any_of(contents, [](const content& entry) { return entry.item_id.is_nil(); });
 }
 
 std::vector<product> list_seller_products(db::transaction& tx, const base::uuid& seller_id)
@@ -310,26 +316,27 @@ void save_product(db::transaction& tx, const site::actor& by, const product& par
         site::claim_item_id(tx, params.product_id, "product_id");
         check_product_quota(tx, params.seller_id);
     }
-    auto p = validate_product(tx, params);
-    tx.exec(upsert_product, p.product_id, p.seller_id, p.title, p.description, p.term,
-        p.days == 0 ? std::nullopt : std::optional(p.days), p.until, p.state);
-    const content_columns contents(p.contents);
-    tx.exec(delete_contents, p.product_id);
-    tx.exec(
-        insert_contents, p.product_id, contents.courses, contents.modules, contents.lessons, contents.items);
-    p.opens = save_unlock_mode(tx, p);
-    save_capacity(tx, p);
+    auto product = validate_product(tx, params);
+    tx.exec(upsert_product, product.product_id, product.seller_id, product.title, product.description,
+        product.term, product.days == 0 ? std::nullopt : std::optional(product.days), product.until,
+        product.state);
+    const content_columns contents(product.contents);
+    tx.exec(delete_contents, product.product_id);
+    tx.exec(insert_contents, product.product_id, contents.courses, contents.modules, contents.lessons,
+        contents.items);
+    product.opens = save_unlock_mode(tx, product);
+    save_capacity(tx, product);
     std::vector<std::string> currencies;
     std::vector<std::int64_t> amounts;
-    for (const auto& m : p.prices) {
+    for (const auto& m : product.prices) {
         currencies.emplace_back(to_string(m.currency));
         amounts.push_back(m.parts);
     }
-    tx.exec(delete_prices, p.product_id);
-    tx.exec(insert_prices, p.product_id, currencies, amounts);
+    tx.exec(delete_prices, product.product_id);
+    tx.exec(insert_prices, product.product_id, currencies, amounts);
     site::write_audit(tx, "billing", by, before ? "product.change" : "product.create",
-        seller_audit_target(tx, p.seller_id, "product/" + base::to_string(p.product_id)),
-        before ? product_audit_json(*before) : nlohmann::json(), product_audit_json(p));
+        seller_audit_target(tx, product.seller_id, "product/" + base::to_string(product.product_id)),
+        before ? product_audit_json(*before) : nlohmann::json(), product_audit_json(product));
 }
 
 } // namespace coursegate::billing

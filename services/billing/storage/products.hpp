@@ -96,7 +96,7 @@ std::vector<product> list_products_on_sale(db::transaction& tx, std::int64_t cou
 // sale needs contents and a price. Throws `request_error`: naming the wrong field ("title", "about", "days", "until",
 // "contents", "prices", "places", "shares_capacity_with"); not_found for another seller's product; conflict for a listed
 // product.
-void save_product(db::transaction& tx, const site::actor& by, const product& p);
+void save_product(db::transaction& tx, const site::actor& by, const product& params);
 
 struct promo_code
 {
@@ -124,9 +124,9 @@ std::optional<promo_code> find_promo_code(
 // Inserts or updates the code by its id, and leaves `taken` unchanged. Throws `request_error`: naming "code",
 // "percent", "less.amount", "product_id", "max_redemptions", "max_per_person" or "until"; not_found for another seller's
 // code.
-void save_promo_code(db::transaction& tx, const site::actor& by, const promo_code& c);
+void save_promo_code(db::transaction& tx, const site::actor& by, const promo_code& params);
 
 // The price with the code's discount. A fixed discount in another currency changes nothing.
-money discounted_price(const money& price, const promo_code& c);
+money discounted_price(const money& price, const promo_code& code);
 
 } // namespace coursegate::billing

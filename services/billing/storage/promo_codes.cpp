@@ -50,50 +50,52 @@ promo_code read_promo_code(const pqxx::row& row)
     return out;
 }
 
-promo_code validate_promo_code(db::transaction& tx, promo_code c)
+promo_code validate_promo_code(db::transaction& tx, promo_code code)
 {
-    c.code = normalize_promo_code(c.code);
+    code.code = normalize_promo_code(code.code);
     // Letters of any language, but no ambiguous punctuation.
     const auto fits = [](char x) {
         return x < 0 || (x >= 'A' && x <= 'Z') || (x >= '0' && x <= '9') || x == '-' || x == '_';
     };
-    const auto length = site::utf8_length(c.code);
-    if (length < 3 || length > 32 || !std::ranges::all_of(c.code, fits))
+    const auto length = site::utf8_length(code.code);
+    if (length < 3 || length > 32 || !std::ranges::all_of(code.code, fits))
         throw validation_error("code", say("Use 3 to 32 letters, digits or hyphens, for example SPRING-20."));
-    if (c.amount_off ? c.amount_off->parts <= 0 : c.percent < 1 || c.percent > 100)
-        throw validation_error(c.amount_off ? "amount_off.amount" : "percent",
-            c.amount_off ? say("Enter a discount amount greater than 0.")
-                         : say("Enter a discount percentage from 1 to 100."));
-    if (c.max_redemptions && (*c.max_redemptions < 1 || *c.max_redemptions < c.redemption_count))
+    if (code.amount_off ? code.amount_off->parts <= 0 : code.percent < 1 || code.percent > 100)
+        throw validation_error(code.amount_off ? "amount_off.amount" : "percent",
+            code.amount_off ? say("Enter a discount amount greater than 0.")
+                            : say("Enter a discount percentage from 1 to 100."));
+    if (code.max_redemptions && (*code.max_redemptions < 1 || *code.max_redemptions < code.redemption_count))
         throw validation_error("max_redemptions",
             say("The usage limit must be at least 1 and no lower than the current number of uses ({n})."),
-            {{"n", std::to_string(c.redemption_count)}});
-    if (c.max_per_person < 1)
+            {{"n", std::to_string(code.redemption_count)}});
+    if (code.max_per_person < 1)
         throw validation_error("max_per_person", say("The usage limit per buyer must be at least 1."));
-    if (c.product_id) {
-        const auto p = find_product(tx, *c.product_id);
-        if (!p || p->seller_id != c.seller_id)
+    if (code.product_id) {
+        const auto p = find_product(tx, *code.product_id);
+        if (!p || p->seller_id != code.seller_id)
             throw validation_error("product_id", say("Product not found."));
     }
-    if (const auto same = find_promo_code(tx, c.seller_id, c.code); same && same->code_id != c.code_id)
+    if (const auto same = find_promo_code(tx, code.seller_id, code.code);
+        same && same->code_id != code.code_id)
         throw validation_error("code", say("This promo code already exists."));
-    return c;
+    return code;
 }
 
-nlohmann::json promo_code_audit_json(const promo_code& c)
+nlohmann::json promo_code_audit_json(const promo_code& code)
 {
-    nlohmann::json out{{"code", c.code}, {"is_enabled", c.is_enabled}, {"max_per_person", c.max_per_person}};
-    if (c.amount_off)
+    nlohmann::json out{
+        {"code", code.code}, {"is_enabled", code.is_enabled}, {"max_per_person", code.max_per_person}};
+    if (code.amount_off)
         out["amount_off"] =
-            to_decimal_string(*c.amount_off) + " " + std::string(to_string(c.amount_off->currency));
+            to_decimal_string(*code.amount_off) + " " + std::string(to_string(code.amount_off->currency));
     else
-        out["percent"] = c.percent;
-    if (c.product_id)
-        out["product"] = base::to_string(*c.product_id);
-    if (c.max_redemptions)
-        out["max_redemptions"] = *c.max_redemptions;
-    if (c.until)
-        out["until"] = base::to_iso8601(*c.until);
+        out["percent"] = code.percent;
+    if (code.product_id)
+        out["product"] = base::to_string(*code.product_id);
+    if (code.max_redemptions)
+        out["max_redemptions"] = *code.max_redemptions;
+    if (code.until)
+        out["until"] = base::to_iso8601(*code.until);
     return out;
 }
 
@@ -127,23 +129,23 @@ void save_promo_code(db::transaction& tx, const site::actor& by, const promo_cod
         check_promo_code_quota(tx, params.seller_id);
     auto entered = params;
     entered.redemption_count = before ? before->redemption_count : 0;
-    const auto c = validate_promo_code(tx, std::move(entered));
-    if (c.until && *c.until <= base::now() && !(before && before->until == c.until))
+    const auto code = validate_promo_code(tx, std::move(entered));
+    if (code.until && *code.until <= base::now() && !(before && before->until == code.until))
         throw validation_error("until", say("The end date of a promo code cannot be in the past."));
-    const auto amount = c.amount_off ? std::optional(c.amount_off->parts) : std::nullopt;
+    const auto amount = code.amount_off ? std::optional(code.amount_off->parts) : std::nullopt;
     const auto in =
-        c.amount_off ? std::optional(std::string(to_string(c.amount_off->currency))) : std::nullopt;
-    const auto percent = c.amount_off ? std::nullopt : std::optional(c.percent);
-    tx.exec(upsert_code, c.code_id, c.seller_id, c.code, percent, amount, in, c.product_id, c.max_redemptions,
-        c.max_per_person, c.until, c.is_enabled);
+        code.amount_off ? std::optional(std::string(to_string(code.amount_off->currency))) : std::nullopt;
+    const auto percent = code.amount_off ? std::nullopt : std::optional(code.percent);
+    tx.exec(upsert_code, code.code_id, code.seller_id, code.code, percent, amount, in, code.product_id,
+        code.max_redemptions, code.max_per_person, code.until, code.is_enabled);
     site::write_audit(tx, "billing", by, before ? "code.change" : "code.create",
-        seller_audit_target(tx, c.seller_id, "code/" + c.code),
-        before ? promo_code_audit_json(*before) : nlohmann::json(), promo_code_audit_json(c));
+        seller_audit_target(tx, code.seller_id, "code/" + code.code),
+        before ? promo_code_audit_json(*before) : nlohmann::json(), promo_code_audit_json(code));
 }
 
-money discounted_price(const money& price, const promo_code& c)
+money discounted_price(const money& price, const promo_code& code)
 {
-    return base::discounted_price(price, c.percent, c.amount_off);
+    return base::discounted_price(price, code.percent, code.amount_off);
 }
 
 } // namespace coursegate::billing

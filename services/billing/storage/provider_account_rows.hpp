@@ -15,7 +15,7 @@ namespace coursegate::billing {
 std::string seller_audit_target(db::transaction& tx, const base::uuid& seller_id, const std::string& what);
 
 // Of a row with the columns of billing.provider_accounts.
-provider_account read_provider_account(const pqxx::row& row, const base::keyring& keys);
+provider_account read_provider_account(const pqxx::row& stored, const base::keyring& keys);
 
 // Nothing where `amount_column` is null.
 inline std::optional<money> read_money(

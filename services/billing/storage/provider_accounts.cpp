@@ -77,11 +77,11 @@ base::encryption_context encryption_context(const char* column, const std::strin
 // If a secret can't be decrypted, we go on without it: the provider rejects us, and the seller is asked to
 // enter the key again. Other sellers' payments are not held up.
 base::secret decrypt_secret(
-    const pqxx::row& r, const char* column, const std::string& row, const base::keyring& keys)
+    const pqxx::row& stored, const char* column, const std::string& row, const base::keyring& keys)
 {
-    if (r[column].is_null())
+    if (stored[column].is_null())
         return {};
-    if (auto secret = keys.decrypt(encryption_context(column, row), db::get_bytes(r, column));
+    if (auto secret = keys.decrypt(encryption_context(column, row), db::get_bytes(stored, column));
         secret.has_value())
         return std::move(*secret);
     log::error("could not decrypt the key of a payment account with SECRET_KEY", {{"account", row}});
@@ -102,88 +102,90 @@ std::string seller_audit_target(db::transaction& tx, const base::uuid& seller_id
     return "course/" + std::to_string(course_id) + "/" + what;
 }
 
-provider_account read_provider_account(const pqxx::row& r, const base::keyring& keys)
+provider_account read_provider_account(const pqxx::row& stored, const base::keyring& keys)
 {
-    auto out = db::read<provider_account>(r);
-    out.mode = db::read<account_mode>(r);
-    out.settings = nlohmann::json::parse(db::get<std::string>(r, "settings"));
+    auto out = db::read<provider_account>(stored);
+    out.mode = db::read<account_mode>(stored);
+    out.settings = nlohmann::json::parse(db::get<std::string>(stored, "settings"));
     const auto row = secret_row_key(out.seller_id, out.provider);
-    out.secret = decrypt_secret(r, "secret_ciphertext", row, keys);
-    out.webhook_secret = decrypt_secret(r, "webhook_secret_ciphertext", row, keys);
+    out.secret = decrypt_secret(stored, "secret_ciphertext", row, keys);
+    out.webhook_secret = decrypt_secret(stored, "webhook_secret_ciphertext", row, keys);
     return out;
 }
 
 std::vector<seller_account> list_provider_accounts(db::transaction& tx, const base::uuid& seller_id)
 {
     std::vector<seller_account> out;
-    for (const auto& r : tx.exec(select_accounts, seller_id)) {
-        auto a = db::read<seller_account>(r);
-        a.mode = db::read<account_mode>(r);
-        a.settings = nlohmann::json::parse(db::get<std::string>(r, "settings"));
-        for (const auto& word : db::get<std::vector<std::string>>(r, "currencies"))
-            a.currencies.push_back(parse_currency(word).value());
-        a.has_secret = !r["secret_ciphertext"].is_null();
-        a.has_webhook_secret = !r["webhook_secret_ciphertext"].is_null();
-        a.webhook_path = "/billing/webhooks/" + a.provider + "/" + db::get<std::string>(r, "webhook_token");
-        a.compared_at = db::get_optional<base::time_point>(r, "reconciled_until");
-        out.push_back(std::move(a));
+    for (const auto& row : tx.exec(select_accounts, seller_id)) {
+        auto account = db::read<seller_account>(row);
+        account.mode = db::read<account_mode>(row);
+        account.settings = nlohmann::json::parse(db::get<std::string>(row, "settings"));
+        for (const auto& word : db::get<std::vector<std::string>>(row, "currencies"))
+            account.currencies.push_back(parse_currency(word).value());
+        account.has_secret = !row["secret_ciphertext"].is_null();
+        account.has_webhook_secret = !row["webhook_secret_ciphertext"].is_null();
+        account.webhook_path =
+            "/billing/webhooks/" + account.provider + "/" + db::get<std::string>(row, "webhook_token");
+        account.compared_at = db::get_optional<base::time_point>(row, "reconciled_until");
+        out.push_back(std::move(account));
     }
     return out;
 }
 
 bool is_self_employed(const std::vector<seller_account>& accounts)
 {
-    return std::ranges::any_of(accounts, [](const seller_account& a) {
-        return a.settings.value("tax_system", "") == "self_employed" ||
-               a.settings.value("receipts", "") == "self_employed";
+    return std::ranges::any_of(accounts, [](const seller_account& account) {
+        return account.settings.value("tax_system", "") == "self_employed" ||
+               account.settings.value("receipts", "") == "self_employed";
     });
 }
 
 provider_account build_candidate_account(
-    db::transaction& tx, const base::keyring& keys, const account_input& w)
+    db::transaction& tx, const base::keyring& keys, const account_input& input)
 {
     provider_account out;
-    if (const auto found = tx.exec(select_account_of, w.seller_id, w.provider); !found.empty())
+    if (const auto found = tx.exec(select_account_of, input.seller_id, input.provider); !found.empty())
         out = read_provider_account(found[0], keys);
     else {
         out.account_id = base::new_uuid();
-        out.seller_id = w.seller_id;
-        out.provider = w.provider;
+        out.seller_id = input.seller_id;
+        out.provider = input.provider;
         out.webhook_token = base::to_hex(base::random_bytes(16));
     }
-    out.settings = w.settings;
-    if (!w.secret.empty())
-        out.secret = w.secret;
-    if (!w.webhook_secret.empty())
-        out.webhook_secret = w.webhook_secret;
+    out.settings = input.settings;
+    if (!input.secret.empty())
+        out.secret = input.secret;
+    if (!input.webhook_secret.empty())
+        out.webhook_secret = input.webhook_secret;
     return out;
 }
 
 void save_provider_account(
-    db::transaction& tx, const base::keyring& keys, const site::actor& by, const verified_account& t)
+    db::transaction& tx, const base::keyring& keys, const site::actor& by, const verified_account& verified)
 {
-    const auto& a = t.account;
+    const auto& account = verified.account;
     std::vector<std::string> currencies;
-    for (const auto c : t.currencies)
+    for (const auto c : verified.currencies)
         currencies.emplace_back(to_string(c));
-    const auto row = secret_row_key(a.seller_id, a.provider);
-    const auto sealed = [&](const char* column, const base::secret& s) {
-        return s.empty() ? db::param(nullptr)
-                         : db::bytea_param(keys.encrypt(encryption_context(column, row), s));
+    const auto row = secret_row_key(account.seller_id, account.provider);
+    const auto sealed = [&](const char* column, const base::secret& secret) {
+        return secret.empty() ? db::param(nullptr)
+                              : db::bytea_param(keys.encrypt(encryption_context(column, row), secret));
     };
-    const auto stored = tx.exec(select_account_of, a.seller_id, a.provider);
+    const auto stored = tx.exec(select_account_of, account.seller_id, account.provider);
     const bool is_secret_changed =
-        !stored.empty() && read_provider_account(stored[0], keys).secret != a.secret;
-    tx.exec(upsert_account, a.account_id, a.seller_id, a.provider, t.is_enabled, a.settings.dump(),
-        currencies, t.payment_window.count(), sealed("secret_ciphertext", a.secret), a.webhook_token,
-        sealed("webhook_secret_ciphertext", a.webhook_secret), a.mode.is_test, a.mode.issues_receipts,
-        std::string(t.offers_renewal ? "on" : "off"), is_secret_changed);
+        !stored.empty() && read_provider_account(stored[0], keys).secret != account.secret;
+    tx.exec(upsert_account, account.account_id, account.seller_id, account.provider, verified.is_enabled,
+        account.settings.dump(), currencies, verified.payment_window.count(),
+        sealed("secret_ciphertext", account.secret), account.webhook_token,
+        sealed("webhook_secret_ciphertext", account.webhook_secret), account.mode.is_test,
+        account.mode.issues_receipts, std::string(verified.offers_renewal ? "on" : "off"), is_secret_changed);
     if (is_secret_changed || (!stored.empty() && !db::get<std::string>(stored[0], "last_error").empty()))
-        tx.exec(resume_polls, a.account_id);
+        tx.exec(resume_polls, account.account_id);
     site::write_audit(tx, service, by, "payment_account.save",
-        account_audit_target(tx, a.seller_id, a.provider), nullptr,
-        {{"settings", a.settings}, {"currencies", currencies}, {"is_enabled", t.is_enabled},
-            {"offers_renewal", t.offers_renewal}});
+        account_audit_target(tx, account.seller_id, account.provider), nullptr,
+        {{"settings", account.settings}, {"currencies", currencies}, {"is_enabled", verified.is_enabled},
+            {"offers_renewal", verified.offers_renewal}});
 }
 
 void set_account_enabled(db::transaction& tx, const site::actor& by, const base::uuid& account_id, bool on)

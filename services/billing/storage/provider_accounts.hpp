@@ -62,7 +62,7 @@ bool is_self_employed(const std::vector<seller_account>& accounts);
 
 // The account as it would be with this input applied, for provider::verify_account(). Stores nothing.
 provider_account build_candidate_account(
-    db::transaction& tx, const base::keyring& keys, const account_input& w);
+    db::transaction& tx, const base::keyring& keys, const account_input& input);
 
 struct verified_account
 {
@@ -73,7 +73,7 @@ struct verified_account
     bool offers_renewal = false;
 };
 void save_provider_account(
-    db::transaction& tx, const base::keyring& keys, const site::actor& by, const verified_account& t);
+    db::transaction& tx, const base::keyring& keys, const site::actor& by, const verified_account& verified);
 
 // Switches the account on or off without testing it. Payments in progress continue. Throws `request_error`
 // (not_found).

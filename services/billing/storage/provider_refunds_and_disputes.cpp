@@ -77,35 +77,35 @@ struct external_refund
 };
 
 void mark_refund_sent(
-    db::transaction& tx, const external_refund& f, const pqxx::row& ours, const events::cause& because)
+    db::transaction& tx, const external_refund& external, const pqxx::row& ours, const events::cause& because)
 {
     const auto id = db::get<base::uuid>(ours, "refund_id");
-    tx.exec(link_manual_refund, id, f.provider_object_id);
+    tx.exec(link_manual_refund, id, external.provider_object_id);
     if (!db::get<bool>(ours, "is_stuck"))
         return;
-    post_to_ledger(tx, {f.of.order_id, f.of.seller_id}, f.provider,
-        refund_sent_entries(id, {db::get<std::int64_t>(ours, "amount"), f.of.total.currency}));
+    post_to_ledger(tx, {external.of.order_id, external.of.seller_id}, external.provider,
+        refund_sent_entries(id, {db::get<std::int64_t>(ours, "amount"), external.of.total.currency}));
     notify_refund_completed(tx, id, because);
 }
 
 void post_external_refund_to_ledger(
-    db::transaction& tx, const external_refund& f, const events::cause& because)
+    db::transaction& tx, const external_refund& external, const events::cause& because)
 {
-    const auto by_hand = tx.exec(lock_manual_refunds, f.payment_id);
+    const auto by_hand = tx.exec(lock_manual_refunds, external.payment_id);
     for (const auto& ours : by_hand)
-        if (db::get<std::int64_t>(ours, "amount") == f.parts)
-            return mark_refund_sent(tx, f, ours, because);
+        if (db::get<std::int64_t>(ours, "amount") == external.parts)
+            return mark_refund_sent(tx, external, ours, because);
 
     // What exceeds the rest of the payment is money that we owed the buyer anyway.
-    const auto unowed = std::clamp<std::int64_t>(f.left, 0, f.parts);
+    const auto unowed = std::clamp<std::int64_t>(external.left, 0, external.parts);
     auto parts = unowed;
-    auto excess = f.parts - unowed;
+    auto excess = external.parts - unowed;
     for (const auto& ours : by_hand) {
         const auto owed = db::get<std::int64_t>(ours, "amount");
         if (excess == 0 || !db::get<bool>(ours, "is_stuck"))
             continue;
         if (owed <= excess)
-            mark_refund_sent(tx, f, ours, because);
+            mark_refund_sent(tx, external, ours, because);
         else {
             tx.exec(reduce_stuck, db::get<base::uuid>(ours, "refund_id"), excess);
             parts += excess;
@@ -115,13 +115,15 @@ void post_external_refund_to_ledger(
     if (parts == 0)
         return;
     const auto id = base::new_uuid();
-    tx.exec(insert_external_refund, id, f.payment_id, parts, decided_by_provider, f.provider_object_id);
-    const ledger_order of{f.of.order_id, f.of.seller_id};
-    if (unowed > 0 && (f.of.state == order_state::paid || f.of.state == order_state::refunded))
-        post_to_ledger(tx, of, f.provider, refund_owed_entries(id, {unowed, f.of.total.currency}));
-    post_to_ledger(tx, of, f.provider, refund_sent_entries(id, {parts, f.of.total.currency}));
-    if (db::get<bool>(tx.exec(select_fully_refunded, f.of.order_id)[0], "is_all_back"))
-        revoke_order_access(tx, f.of.order_id, because);
+    tx.exec(insert_external_refund, id, external.payment_id, parts, decided_by_provider,
+        external.provider_object_id);
+    const ledger_order of{external.of.order_id, external.of.seller_id};
+    if (unowed > 0 && (external.of.state == order_state::paid || external.of.state == order_state::refunded))
+        post_to_ledger(
+            tx, of, external.provider, refund_owed_entries(id, {unowed, external.of.total.currency}));
+    post_to_ledger(tx, of, external.provider, refund_sent_entries(id, {parts, external.of.total.currency}));
+    if (db::get<bool>(tx.exec(select_fully_refunded, external.of.order_id)[0], "is_all_back"))
+        revoke_order_access(tx, external.of.order_id, because);
     notify_refund_completed(tx, id, because);
 }
 
@@ -137,13 +139,13 @@ void schedule_reversals_poll(
 std::vector<due_reversals> claim_due_reversals(db::transaction& tx, const base::keyring& keys, int limit)
 {
     std::vector<due_reversals> out;
-    for (const auto& r : tx.exec(lease_reversals, limit)) {
+    for (const auto& row : tx.exec(lease_reversals, limit)) {
         auto& one = out.emplace_back();
-        one.account = read_provider_account(r, keys);
-        one.payment.payment_id = db::get<base::uuid>(r, "payment_id");
-        one.payment.provider_object_id = db::get<std::string>(r, "provider_object_id");
-        one.lease = db::get<base::time_point>(r, "next_reversal_check_at");
-        one.poll_count = db::get<int>(r, "reversal_poll_count");
+        one.account = read_provider_account(row, keys);
+        one.payment.payment_id = db::get<base::uuid>(row, "payment_id");
+        one.payment.provider_object_id = db::get<std::string>(row, "provider_object_id");
+        one.lease = db::get<base::time_point>(row, "next_reversal_check_at");
+        one.poll_count = db::get<int>(row, "reversal_poll_count");
     }
     return out;
 }
@@ -171,11 +173,12 @@ void record_reversals(
     tx.exec(release_reversals, due.payment.payment_id, due.lease, next);
 }
 
-bool record_external_refund(
-    db::transaction& tx, const base::uuid& account_id, const provider_refund& f, const events::cause& because)
+bool record_external_refund(db::transaction& tx, const base::uuid& account_id,
+    const provider_refund& reported, const events::cause& because)
 {
     const auto read = [&] {
-        return tx.exec(select_refunded, account_id, f.payment_object_id, f.provider_object_id, f.refund_id);
+        return tx.exec(select_refunded, account_id, reported.payment_object_id, reported.provider_object_id,
+            reported.refund_id);
     };
     const auto before = read();
     if (before.empty() || db::get<bool>(before[0], "is_known")) // empty: the seller's other business
@@ -184,20 +187,23 @@ bool record_external_refund(
         return false;
     external_refund found;
     found.of = load_order_for_update(tx, db::get<base::uuid>(before[0], "order_id"));
-    const auto r = read()[0]; // again, now that nobody else can add a refund
-    if (db::get<bool>(r, "is_known"))
+    const auto row = read()[0]; // again, now that nobody else can add a refund
+    if (db::get<bool>(row, "is_known"))
         return true;
-    found.payment_id = db::get<base::uuid>(r, "payment_id");
-    if (!f.amount || f.amount->parts <= 0 || f.amount->currency != found.of.total.currency) {
-        record_discrepancy(tx, {discrepancy_kind::refunded_at_provider, account_id, f.provider_object_id,
-                                   found.payment_id, found.of.order_id, found.of.total, f.amount});
+    found.payment_id = db::get<base::uuid>(row, "payment_id");
+    if (!reported.amount || reported.amount->parts <= 0 ||
+        reported.amount->currency != found.of.total.currency)
+    {
+        record_discrepancy(
+            tx, {discrepancy_kind::refunded_at_provider, account_id, reported.provider_object_id,
+                    found.payment_id, found.of.order_id, found.of.total, reported.amount});
         return true;
     }
-    found.provider = db::get<std::string>(r, "provider");
-    found.provider_object_id = f.provider_object_id;
-    found.parts = f.amount->parts;
-    found.left = db::get<std::int64_t>(r, "left_of_it");
-    if (db::get<bool>(r, "is_ours") || (found.parts > found.left && db::get<bool>(r, "is_in_progress")))
+    found.provider = db::get<std::string>(row, "provider");
+    found.provider_object_id = reported.provider_object_id;
+    found.parts = reported.amount->parts;
+    found.left = db::get<std::int64_t>(row, "left_of_it");
+    if (db::get<bool>(row, "is_ours") || (found.parts > found.left && db::get<bool>(row, "is_in_progress")))
         return false;
     post_external_refund_to_ledger(tx, found, because);
     return true;

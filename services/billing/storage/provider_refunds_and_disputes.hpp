@@ -44,7 +44,7 @@ void record_reversals(
 // Books a refund that we did not ask for, notifies the buyer, and revokes access if all of the order's money is back.
 // A stuck refund of ours counts as sent, as far as this refund covers it. False: call again later, because the payment
 // is not credited yet, or because a refund of ours must get its response first.
-bool record_external_refund(db::transaction& tx, const base::uuid& account_id, const provider_refund& f,
-    const events::cause& because = {});
+bool record_external_refund(db::transaction& tx, const base::uuid& account_id,
+    const provider_refund& reported, const events::cause& because = {});
 
 } // namespace coursegate::billing

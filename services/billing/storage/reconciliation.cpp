@@ -77,10 +77,10 @@ std::map<std::string, known_payment> load_known_payments(
             ids.push_back(*id);
     }
     std::map<std::string, known_payment> out;
-    for (const auto& r : tx.exec(select_known, account_id, objects, ids)) {
-        const known_payment one{db::get<base::uuid>(r, "payment_id"), db::get<base::uuid>(r, "order_id"),
-            db::get<std::string>(r, "provider_object_id"), db::get<payment_state>(r, "state"),
-            read_money(r, "amount", "currency")};
+    for (const auto& row : tx.exec(select_known, account_id, objects, ids)) {
+        const known_payment one{db::get<base::uuid>(row, "payment_id"), db::get<base::uuid>(row, "order_id"),
+            db::get<std::string>(row, "provider_object_id"), db::get<payment_state>(row, "state"),
+            read_money(row, "amount", "currency")};
         out.emplace(base::to_string(one.payment_id), one);
         out.emplace(one.provider_object_id, one);
     }
@@ -89,18 +89,19 @@ std::map<std::string, known_payment> load_known_payments(
 
 // Handles a listed payment that we don't have. It is a discrepancy only if it names one of our orders; other payments
 // are the seller's other business.
-void handle_unknown_payment(db::transaction& tx, const provider_account& account, const provider_payment& p)
+void handle_unknown_payment(
+    db::transaction& tx, const provider_account& account, const provider_payment& reported)
 {
-    const auto order_id = order_id_from_reference(p.reference);
-    const auto payment_id = payment_id_from_reference(p.reference);
+    const auto order_id = order_id_from_reference(reported.reference);
+    const auto payment_id = payment_id_from_reference(reported.reference);
     if (!order_id)
         return;
     if (account.provider == "stars" && payment_id) // the bot's event about this charge is still on its way
-        record_star_charge(tx, {*payment_id, p.provider_object_id}, {});
-    else if (!restore_renewal_payment(tx, account, *order_id, p) &&
+        record_star_charge(tx, {*payment_id, reported.provider_object_id}, {});
+    else if (!restore_renewal_payment(tx, account, *order_id, reported) &&
              !tx.exec(select_known_orders, *order_id, account.seller_id).empty())
-        record_discrepancy(tx, {discrepancy_kind::unknown, account.account_id, p.provider_object_id, {},
-                                   order_id, {}, p.amount});
+        record_discrepancy(tx, {discrepancy_kind::unknown, account.account_id, reported.provider_object_id,
+                                   {}, order_id, {}, reported.amount});
 }
 
 } // namespace
@@ -123,47 +124,48 @@ std::optional<due_reconciliation> claim_due_reconciliation(db::transaction& tx, 
 }
 
 void reconcile_transaction_page(
-    db::transaction& tx, const due_reconciliation& c, const transaction_page& page)
+    db::transaction& tx, const due_reconciliation& due, const transaction_page& page)
 {
-    const auto known = load_known_payments(tx, c.account.account_id, page.payments);
-    for (const auto& p : page.payments) {
-        const auto id = payment_id_from_reference(p.reference);
-        auto ours = known.find(p.provider_object_id);
+    const auto known = load_known_payments(tx, due.account.account_id, page.payments);
+    for (const auto& reported : page.payments) {
+        const auto id = payment_id_from_reference(reported.reference);
+        auto ours = known.find(reported.provider_object_id);
         if (ours == known.end() && id)
             ours = known.find(base::to_string(*id));
         // The same reference with another id: the order was paid twice.
         const bool is_another = ours != known.end() && !ours->second.provider_object_id.empty() &&
-                                ours->second.provider_object_id != p.provider_object_id &&
-                                ours->second.provider_object_id != p.unpaid_id;
+                                ours->second.provider_object_id != reported.provider_object_id &&
+                                ours->second.provider_object_id != reported.unpaid_id;
         if (ours == known.end() || is_another)
-            handle_unknown_payment(tx, c.account, p);
+            handle_unknown_payment(tx, due.account, reported);
         else if (ours->second.state != payment_state::succeeded)
             schedule_payment_poll(tx, ours->second.payment_id);
-        else if (ours->second.amount != p.amount)
-            record_discrepancy(
-                tx, {discrepancy_kind::amount_mismatch, c.account.account_id, p.provider_object_id,
-                        ours->second.payment_id, ours->second.order_id, ours->second.amount, p.amount});
+        else if (ours->second.amount != reported.amount)
+            record_discrepancy(tx,
+                {discrepancy_kind::amount_mismatch, due.account.account_id, reported.provider_object_id,
+                    ours->second.payment_id, ours->second.order_id, ours->second.amount, reported.amount});
     }
     for (const auto& f : page.refunds)
-        if (!record_external_refund(tx, c.account.account_id, f))
-            schedule_reversals_poll(tx, c.account.account_id, f.payment_object_id);
+        if (!record_external_refund(tx, due.account.account_id, f))
+            schedule_reversals_poll(tx, due.account.account_id, f.payment_object_id);
     for (const auto& d : page.disputes)
-        record_provider_dispute(tx, c.account.account_id, d);
+        record_provider_dispute(tx, due.account.account_id, d);
 }
 
 void finish_reconciliation(
-    db::transaction& tx, const due_reconciliation& c, const std::optional<std::vector<std::string>>& paid)
+    db::transaction& tx, const due_reconciliation& due, const std::optional<std::vector<std::string>>& paid)
 {
-    const auto& id = c.account.account_id;
-    const auto missing = paid
-                             ? tx.exec(select_missing_at_provider, id, c.since, *paid, c.account.mode.is_test)
-                             : pqxx::result();
-    for (const auto& r : missing)
-        record_discrepancy(tx, {discrepancy_kind::not_paid, id, db::get<std::string>(r, "provider_object_id"),
-                                   db::get<base::uuid>(r, "payment_id"), db::get<base::uuid>(r, "order_id"),
-                                   read_money(r, "amount", "currency"), {}});
-    if (c.account.provider == "stars")
-        record_unknown_star_charges(tx, c.account);
+    const auto& id = due.account.account_id;
+    const auto missing =
+        paid ? tx.exec(select_missing_at_provider, id, due.since, *paid, due.account.mode.is_test)
+             : pqxx::result();
+    for (const auto& row : missing)
+        record_discrepancy(
+            tx, {discrepancy_kind::not_paid, id, db::get<std::string>(row, "provider_object_id"),
+                    db::get<base::uuid>(row, "payment_id"), db::get<base::uuid>(row, "order_id"),
+                    read_money(row, "amount", "currency"), {}});
+    if (due.account.provider == "stars")
+        record_unknown_star_charges(tx, due.account);
     tx.exec(update_reconciled, id);
 }
 

@@ -49,19 +49,19 @@ due_refund read_due_refund(const pqxx::row& row, const base::keyring& keys)
     one.amount = read_money(row, "amount", "currency").value();
     one.quantity = db::get<int>(row, "unit_count");
     one.reason = db::get<std::string>(row, "reason");
-    auto& p = one.payment;
-    p.payment_id = db::get<base::uuid>(row, "payment_id");
-    p.provider_object_id = db::get<std::string>(row, "payment_object_id");
-    p.amount = read_money(row, "payment_amount", "currency").value();
+    auto& payment = one.payment;
+    payment.payment_id = db::get<base::uuid>(row, "payment_id");
+    payment.provider_object_id = db::get<std::string>(row, "payment_object_id");
+    payment.amount = read_money(row, "payment_amount", "currency").value();
     one.is_after_final_receipt = db::get<bool>(row, "is_after_second_receipt");
-    p.is_prepayment = db::get<bool>(row, "is_prepayment") && !one.is_after_final_receipt;
-    p.title = db::get<std::string>(row, "title");
-    p.order_number = db::get<std::int64_t>(row, "number");
-    p.order_id = db::get<base::uuid>(row, "order_id");
-    p.user_id = db::get<base::uuid>(row, "user_id");
-    p.email = db::get<std::string>(row, "email");
-    one.has_new_email = p.email != db::get<std::string>(row, "ordered_email");
-    p.telegram_id = db::get_optional<std::int64_t>(row, "telegram_id");
+    payment.is_prepayment = db::get<bool>(row, "is_prepayment") && !one.is_after_final_receipt;
+    payment.title = db::get<std::string>(row, "title");
+    payment.order_number = db::get<std::int64_t>(row, "number");
+    payment.order_id = db::get<base::uuid>(row, "order_id");
+    payment.user_id = db::get<base::uuid>(row, "user_id");
+    payment.email = db::get<std::string>(row, "email");
+    one.has_new_email = payment.email != db::get<std::string>(row, "ordered_email");
+    payment.telegram_id = db::get_optional<std::int64_t>(row, "telegram_id");
     return out;
 }
 
@@ -79,30 +79,32 @@ std::vector<due_refund> claim_due_refunds(db::transaction& tx, const base::keyri
     return out;
 }
 
-void record_provider_response(db::transaction& tx, const due_refund& r, const refund_response& a)
+void record_provider_response(db::transaction& tx, const due_refund& due, const refund_response& response)
 {
-    const auto& id = r.request.refund_id;
-    record_credentials_error(tx, r.account.account_id, a.last_error);
+    const auto& id = due.request.refund_id;
+    record_credentials_error(tx, due.account.account_id, response.last_error);
     const auto before = db::get<refund_state>(tx.exec(lock_state, id)[0], "state");
-    const auto now = a.is_known && a.transition ? next_state(before, *a.transition).value_or(before) : before;
+    const auto now = response.is_known && response.transition
+                         ? next_state(before, *response.transition).value_or(before)
+                         : before;
     if (before == refund_state::returned || before == refund_state::stuck)
         return; // staff resolved the refund first
     std::optional<base::time_point> next;
     if (now == refund_state::sent || now == refund_state::decided) {
-        next = a.next_poll_at.value_or(base::now() + next_poll_delay(r.poll_count, false));
+        next = response.next_poll_at.value_or(base::now() + next_poll_delay(due.poll_count, false));
         if (next == base::time_point::max())
             next.reset();
     }
-    tx.exec(update_refund, id, next, now, a.provider_object_id, a.detail);
+    tx.exec(update_refund, id, next, now, response.provider_object_id, response.detail);
     // The provider may have refused because of a refund in its dashboard, of which we have not heard.
-    if (now == refund_state::stuck || (now == refund_state::returned && a.provider_object_id.empty()))
-        schedule_reversals_poll(tx, r.account.account_id, r.request.payment.provider_object_id);
+    if (now == refund_state::stuck || (now == refund_state::returned && response.provider_object_id.empty()))
+        schedule_reversals_poll(tx, due.account.account_id, due.request.payment.provider_object_id);
     if (now != refund_state::returned)
         return;
-    post_to_ledger(tx, {r.request.payment.order_id, r.account.seller_id}, r.account.provider,
-        refund_sent_entries(id, r.request.amount));
-    track_missing_receipt(
-        tx, {id, r.request.payment.payment_id, a.provider_object_id, r.request.amount, a.receipt});
+    post_to_ledger(tx, {due.request.payment.order_id, due.account.seller_id}, due.account.provider,
+        refund_sent_entries(id, due.request.amount));
+    track_missing_receipt(tx, {id, due.request.payment.payment_id, response.provider_object_id,
+                                  due.request.amount, response.receipt});
     notify_refund_completed(tx, id);
 }
 

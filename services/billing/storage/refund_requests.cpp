@@ -66,38 +66,38 @@ bool is_event_cancelled(db::transaction& tx, const base::uuid& product_id)
     return !tx.exec(select_is_cancelled, product_id).empty();
 }
 
-refund_request_status load_refund_request(db::transaction& tx, const order& o)
+refund_request_status load_refund_request(db::transaction& tx, const order& order)
 {
-    const auto found = tx.exec(select_request, o.order_id);
+    const auto found = tx.exec(select_request, order.order_id);
     auto out = db::read_first<refund_request_status>(found).value_or(refund_request_status{});
-    if (o.state != order_state::paid || !o.paid_at)
+    if (order.state != order_state::paid || !order.paid_at)
         return out;
-    out.left = o.total;
-    out.left.parts -= o.withheld_amount;
+    out.left = order.total;
+    out.left.parts -= order.withheld_amount;
     const auto requested_at =
         found.empty() ? base::now() : db::get<base::time_point>(found[0], "requested_at");
     bool has_refund_since = false;
-    for (const auto& r : list_order_refunds(tx, o.order_id))
-        if (!r.is_automatic && r.amount.currency == o.total.currency) {
-            out.left.parts -= r.amount.parts;
-            has_refund_since = has_refund_since || r.decided_at >= requested_at;
+    for (const auto& refund : list_order_refunds(tx, order.order_id))
+        if (!refund.is_automatic && refund.amount.currency == order.total.currency) {
+            out.left.parts -= refund.amount.parts;
+            has_refund_since = has_refund_since || refund.decided_at >= requested_at;
         }
-    out.left.parts = std::min(out.left.parts, refundable_amount(tx, o).parts); // a bank may hold the rest
-    out.is_used = !tx.exec(select_is_used, o.order_id).empty();
-    out.consequences = db::column<std::string>(tx.exec(select_consequences, o.order_id), "on_refund");
-    const bool is_used_up = (o.ends_at && *o.ends_at <= base::now()) || out.is_used;
-    out.can_request = found.empty() && !o.is_complimentary && out.left.parts > 0 && !is_used_up;
-    const auto terms = find_seller_terms(tx, o.seller_id, o.created_at);
-    if (auto percent = terms ? terms->refund_percent(requested_at - *o.paid_at) : std::nullopt) {
-        if (*percent > 0 && o.total.currency == currency::stars) // Telegram returns all Stars or none
+    out.left.parts = std::min(out.left.parts, refundable_amount(tx, order).parts); // a bank may hold the rest
+    out.is_used = !tx.exec(select_is_used, order.order_id).empty();
+    out.consequences = db::column<std::string>(tx.exec(select_consequences, order.order_id), "on_refund");
+    const bool is_used_up = (order.ends_at && *order.ends_at <= base::now()) || out.is_used;
+    out.can_request = found.empty() && !order.is_complimentary && out.left.parts > 0 && !is_used_up;
+    const auto terms = find_seller_terms(tx, order.seller_id, order.created_at);
+    if (auto percent = terms ? terms->refund_percent(requested_at - *order.paid_at) : std::nullopt) {
+        if (*percent > 0 && order.total.currency == currency::stars) // Telegram returns all Stars or none
             percent = 100;
         // The refund schedule is for a buyer who changes their mind, and does not cut the price of what the seller has
         // cancelled.
-        if (*percent < 100 && is_event_cancelled(tx, o.product_id))
+        if (*percent < 100 && is_event_cancelled(tx, order.product_id))
             percent = 100;
-        const auto kept =
-            prorate_amount(o.total, o.quantity - o.returned, o.quantity).parts * (100 - *percent) / 100;
-        out.due = money{std::max<std::int64_t>(0, out.left.parts - kept), o.total.currency};
+        const auto kept = prorate_amount(order.total, order.quantity - order.returned, order.quantity).parts *
+                          (100 - *percent) / 100;
+        out.due = money{std::max<std::int64_t>(0, out.left.parts - kept), order.total.currency};
         // A refund by any means settles the request once it covers what is due.
         if (out.state == refund_request_state::requested && has_refund_since && *percent > 0 &&
             out.due->parts == 0)
@@ -109,8 +109,8 @@ refund_request_status load_refund_request(db::transaction& tx, const order& o)
 
 void request_refund(db::transaction& tx, const base::uuid& order_id, const std::string& reason)
 {
-    const auto o = load_order_for_update(tx, order_id);
-    const auto status = load_refund_request(tx, o);
+    const auto order = load_order_for_update(tx, order_id);
+    const auto status = load_refund_request(tx, order);
     if (status.state)
         return;
     if (!status.can_request)
@@ -118,17 +118,18 @@ void request_refund(db::transaction& tx, const base::uuid& order_id, const std::
     const auto why = validate_form_line(reason, "reason", 500);
     if (why.empty())
         throw validation_error("reason", say("Enter a short reason for the seller."));
-    add_refund_request(tx, o, why);
+    add_refund_request(tx, order, why);
 }
 
-void add_refund_request(db::transaction& tx, const order& o, const std::string& reason)
+void add_refund_request(db::transaction& tx, const order& order, const std::string& reason)
 {
-    tx.exec(insert_request, o.order_id, reason);
-    const auto id = base::to_string(o.order_id);
-    for (const auto& user_id : list_staff_to_notify(tx, o.seller_id, "refunds")) {
+    tx.exec(insert_request, order.order_id, reason);
+    const auto id = base::to_string(order.order_id);
+    for (const auto& user_id : list_staff_to_notify(tx, order.seller_id, "refunds")) {
         events::notification_requested notification(events::sender::school(), user_id,
             "sale/" + id + "/refund-asked", say("A buyer requested a refund"),
-            say("“{title}”, order {number}"), {{"title", o.title}, {"number", std::to_string(o.number)}});
+            say("“{title}”, order {number}"),
+            {{"title", order.title}, {"number", std::to_string(order.number)}});
         notification.set_link("/admin/sales/orders/" + id, say("View order"));
         outbox::add(tx, "billing", notification);
     }
@@ -151,31 +152,31 @@ void approve_refund(db::transaction& tx, const site::actor& by, const base::uuid
 void decline_refund(
     db::transaction& tx, const site::actor& by, const base::uuid& order_id, const std::string& answer)
 {
-    const auto o = load_order_for_update(tx, order_id);
-    if (!load_refund_request(tx, o).is_pending)
+    const auto order = load_order_for_update(tx, order_id);
+    if (!load_refund_request(tx, order).is_pending)
         return;
     const auto why = validate_form_line(answer, "answer", 500);
     if (why.empty())
         throw validation_error("answer", say("Enter a short reason for the buyer."));
     tx.exec(update_request, order_id, refund_request_state::declined, why);
     const auto id = base::to_string(order_id);
-    events::notification_requested notification(events::sender::reply(), o.user_id,
+    events::notification_requested notification(events::sender::reply(), order.user_id,
         "order/" + id + "/refund-declined", say("The seller declined the refund request"),
-        say("“{title}”, order {number}"), {{"title", o.title}, {"number", std::to_string(o.number)}});
+        say("“{title}”, order {number}"), {{"title", order.title}, {"number", std::to_string(order.number)}});
     notification.topic = events::topics::purchases;
     notification.set_link("/purchases/" + id, say("View order"));
-    if (!is_buyer_deleted(tx, o.user_id))
+    if (!is_buyer_deleted(tx, order.user_id))
         outbox::add(tx, "billing", notification, site::cause_of(by));
     site::write_audit(tx, "billing", by, "order.decline_refund",
-        seller_audit_target(tx, o.seller_id, "order/" + std::to_string(o.number)), nullptr, nullptr);
+        seller_audit_target(tx, order.seller_id, "order/" + std::to_string(order.number)), nullptr, nullptr);
 }
 
 std::vector<pending_refund_request> pending_refund_requests(db::transaction& tx, const base::uuid& seller_id)
 {
     auto out = db::read_all<pending_refund_request>(tx.exec(select_waiting_requests, seller_id));
-    std::erase_if(out, [&](const pending_refund_request& r) {
-        return !list_order_refunds(tx, r.order_id).empty() &&
-               !load_refund_request(tx, find_order(tx, r.order_id).value()).is_pending;
+    std::erase_if(out, [&](const pending_refund_request& request) {
+        return !list_order_refunds(tx, request.order_id).empty() &&
+               !load_refund_request(tx, find_order(tx, request.order_id).value()).is_pending;
     });
     return out;
 }

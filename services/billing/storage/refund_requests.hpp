@@ -35,12 +35,12 @@ struct refund_request_status
     bool is_used = false;                    // the order holds only goods, and the buyer has used them
     std::vector<std::string> consequences{}; // what a refund does to its goods, as catalogue texts
 };
-refund_request_status load_refund_request(db::transaction& tx, const order& o);
+refund_request_status load_refund_request(db::transaction& tx, const order& order);
 
 // Notifies the seller's staff. Throws `request_error` naming "reason", also if the order is unpaid or used up.
 void request_refund(db::transaction& tx, const base::uuid& order_id, const std::string& reason);
 // The same without any check, for a locked order that has no request yet.
-void add_refund_request(db::transaction& tx, const order& o, const std::string& reason);
+void add_refund_request(db::transaction& tx, const order& order, const std::string& reason);
 
 // Refunds `amount` and revokes access. `reason` is internal: the buyer's own text stays out of the refund and the
 // audit log, which outlive the account. Throws as issue_refund().

@@ -97,10 +97,11 @@ struct payment_balance
     std::int64_t parts = 0;
 };
 
-std::vector<payment_balance> refundable_balances(db::transaction& tx, const base::uuid& order_id, currency c)
+std::vector<payment_balance> refundable_balances(
+    db::transaction& tx, const base::uuid& order_id, currency currency)
 {
     std::vector<payment_balance> out;
-    for (const auto& r : tx.exec(select_left, order_id, to_string(c)))
+    for (const auto& r : tx.exec(select_left, order_id, to_string(currency)))
         if (const auto parts = db::get<std::int64_t>(r, "left_of_it"); parts > 0)
             out.push_back({db::get<base::uuid>(r, "payment_id"), db::get<std::string>(r, "provider"), parts});
     return out;
@@ -126,16 +127,16 @@ std::vector<created_refund> create_refunds(db::transaction& tx, const std::vecto
     money amount, const std::string& by, const std::string& reason)
 {
     std::vector<created_refund> out;
-    for (const auto& p : from) {
-        const auto part = std::min(p.parts, amount.parts);
+    for (const auto& balance : from) {
+        const auto part = std::min(balance.parts, amount.parts);
         if (part == 0)
             break;
         const auto id = base::new_uuid();
-        tx.exec(insert_refund, id, p.payment_id, part, by, reason, base::new_uuid());
+        tx.exec(insert_refund, id, balance.payment_id, part, by, reason, base::new_uuid());
         if (amount.currency == currency::stars)
-            retry_other_parts_in_stars(tx, p.payment_id);
+            retry_other_parts_in_stars(tx, balance.payment_id);
         amount.parts -= part;
-        out.push_back({id, p.provider, {part, amount.currency}});
+        out.push_back({id, balance.provider, {part, amount.currency}});
     }
     tx.wake_after_commit(std::string(payments_topic));
     return out;
@@ -171,55 +172,60 @@ std::string order_audit_target(db::transaction& tx, const base::uuid& seller_id,
 void close_stuck_refund(
     db::transaction& tx, const site::actor& by, const locked_refund& held, std::string_view detail)
 {
-    const auto& r = held.refund;
-    tx.exec(update_sent_manually, r.refund_id, detail, transition_for(refund_trigger::returned).to);
-    post_to_ledger(tx, held.of, r.provider, refund_sent_entries(r.refund_id, r.amount));
-    notify_refund_completed(tx, r.refund_id, site::cause_of(by));
+    const auto& refund = held.refund;
+    tx.exec(update_sent_manually, refund.refund_id, detail, transition_for(refund_trigger::returned).to);
+    post_to_ledger(tx, held.of, refund.provider, refund_sent_entries(refund.refund_id, refund.amount));
+    notify_refund_completed(tx, refund.refund_id, site::cause_of(by));
 }
 
 } // namespace
 
-std::vector<refund> issue_refund(db::transaction& tx, const site::actor& by, const refund_decision& d)
+std::vector<refund> issue_refund(db::transaction& tx, const site::actor& by, const refund_decision& decision)
 {
-    const auto o = load_order_for_update(tx, d.order_id);
-    const auto there = refundable_balances(tx, o.order_id, d.amount.currency);
+    const auto order = load_order_for_update(tx, decision.order_id);
+    const auto there = refundable_balances(tx, order.order_id, decision.amount.currency);
     const auto limit = total_balance(there);
-    if (d.amount.parts > limit || d.amount.parts < 0 || (d.amount.parts == 0 && !d.closes)) {
-        const money left{limit, d.amount.currency};
+    if (decision.amount.parts > limit || decision.amount.parts < 0 ||
+        (decision.amount.parts == 0 && !decision.closes))
+    {
+        const money left{limit, decision.amount.currency};
         throw validation_error(
             "amount", say("You can refund up to {amount}."), {{"amount", format_money_neutral(left)}});
     }
-    if (d.amount.currency == currency::stars && d.amount.parts != 0 && d.amount.parts != limit)
+    if (decision.amount.currency == currency::stars && decision.amount.parts != 0 &&
+        decision.amount.parts != limit)
         throw validation_error("amount", say("Telegram refunds a payment in Stars only in full."));
-    const bool was_earned = o.state == order_state::paid || o.state == order_state::refunded;
-    for (const auto& r : create_refunds(tx, there, d.amount, by.name(), d.reason))
+    const bool was_earned = order.state == order_state::paid || order.state == order_state::refunded;
+    for (const auto& issued : create_refunds(tx, there, decision.amount, by.name(), decision.reason))
         if (was_earned)
-            post_to_ledger(
-                tx, {o.order_id, o.seller_id}, r.provider, refund_owed_entries(r.refund_id, r.amount));
-    const bool closes = d.closes || d.amount.parts == limit;
-    if (o.state == order_state::paid && closes)
-        revoke_order_access(tx, o.order_id, site::cause_of(by));
-    site::write_audit(tx, service, by, "order.refund", order_audit_target(tx, o.seller_id, o.number), nullptr,
-        {{"amount", to_decimal_string(d.amount)}, {"currency", to_string(d.amount.currency)},
-            {"revokes_access", closes}, {"reason", d.reason}});
-    return list_order_refunds(tx, o.order_id);
+            post_to_ledger(tx, {order.order_id, order.seller_id}, issued.provider,
+                refund_owed_entries(issued.refund_id, issued.amount));
+    const bool closes = decision.closes || decision.amount.parts == limit;
+    if (order.state == order_state::paid && closes)
+        revoke_order_access(tx, order.order_id, site::cause_of(by));
+    site::write_audit(tx, service, by, "order.refund", order_audit_target(tx, order.seller_id, order.number),
+        nullptr,
+        {{"amount", to_decimal_string(decision.amount)}, {"currency", to_string(decision.amount.currency)},
+            {"revokes_access", closes}, {"reason", decision.reason}});
+    return list_order_refunds(tx, order.order_id);
 }
 
-money refund_prorated_share(db::transaction& tx, const site::actor& by, const order& o, int quantity,
+money refund_prorated_share(db::transaction& tx, const site::actor& by, const order& order, int quantity,
     int percent, const std::string& reason)
 {
-    const auto there = refundable_balances(tx, o.order_id, o.total.currency);
+    const auto there = refundable_balances(tx, order.order_id, order.total.currency);
     auto share = prorate_amount(
-        {std::max<std::int64_t>(0, total_balance(there) - o.withheld_amount), o.total.currency}, quantity,
-        o.quantity - o.returned);
+        {std::max<std::int64_t>(0, total_balance(there) - order.withheld_amount), order.total.currency},
+        quantity, order.quantity - order.returned);
     if (const auto withheld_amount = share.parts * (100 - percent) / 100; withheld_amount > 0) {
         share.parts -= withheld_amount;
-        tx.exec(update_withheld, o.order_id, withheld_amount);
+        tx.exec(update_withheld, order.order_id, withheld_amount);
     }
-    for (const auto& r : create_refunds(tx, there, share, by.name(), reason)) {
-        post_to_ledger(tx, {o.order_id, o.seller_id}, r.provider, refund_owed_entries(r.refund_id, r.amount));
-        if (r.amount == share)
-            tx.exec(update_items, r.refund_id, quantity);
+    for (const auto& issued : create_refunds(tx, there, share, by.name(), reason)) {
+        post_to_ledger(tx, {order.order_id, order.seller_id}, issued.provider,
+            refund_owed_entries(issued.refund_id, issued.amount));
+        if (issued.amount == share)
+            tx.exec(update_items, issued.refund_id, quantity);
     }
     return share;
 }
@@ -231,9 +237,10 @@ void refund_surplus(
         tx, refundable_balances(tx, order_id, surplus.currency), surplus, std::string(service), reason);
 }
 
-money refundable_amount(db::transaction& tx, const order& o)
+money refundable_amount(db::transaction& tx, const order& order)
 {
-    return {total_balance(refundable_balances(tx, o.order_id, o.total.currency)), o.total.currency};
+    return {
+        total_balance(refundable_balances(tx, order.order_id, order.total.currency)), order.total.currency};
 }
 
 std::vector<refund> list_order_refunds(db::transaction& tx, const base::uuid& order_id)

@@ -47,12 +47,12 @@ struct refund_decision
 // Creates one refund for each payment that the amount draws on, the newest payment first. Returns all of the order's
 // refunds. Throws `request_error` naming "amount" if that exceeds what was paid and is not yet being refunded, or
 // is a part of a payment in Stars.
-std::vector<refund> issue_refund(db::transaction& tx, const site::actor& by, const refund_decision& d);
+std::vector<refund> issue_refund(db::transaction& tx, const site::actor& by, const refund_decision& decision);
 
 // Refunds the share of `quantity`, among the items that the locked, paid order still has, in the money that is neither
 // refunded, disputed nor withheld. Of that share `percent` is refunded, and the rest is withheld. Returns what is
 // refunded, which may be 0. refund_items() in storage/returned_item_refunds.cpp calls it.
-money refund_prorated_share(db::transaction& tx, const site::actor& by, const order& o, int quantity,
+money refund_prorated_share(db::transaction& tx, const site::actor& by, const order& order, int quantity,
     int percent, const std::string& reason);
 
 // Refunds surplus money automatically. settle_order() in storage/order_settlement.cpp calls it.
@@ -60,7 +60,7 @@ void refund_surplus(
     db::transaction& tx, const base::uuid& order_id, const money& surplus, const std::string& reason);
 
 // What issue_refund() accepts at most: the money that is neither refunded nor disputed.
-money refundable_amount(db::transaction& tx, const order& o);
+money refundable_amount(db::transaction& tx, const order& order);
 
 std::vector<refund> list_order_refunds(db::transaction& tx, const base::uuid& order_id); // the newest first
 
@@ -93,6 +93,6 @@ struct due_refund
 };
 std::vector<due_refund> claim_due_refunds(db::transaction& tx, const base::keyring& keys, int limit);
 extern const db::due_condition refund_is_due;
-void record_provider_response(db::transaction& tx, const due_refund& r, const refund_response& a);
+void record_provider_response(db::transaction& tx, const due_refund& due, const refund_response& response);
 
 } // namespace coursegate::billing

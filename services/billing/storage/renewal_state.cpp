@@ -64,18 +64,18 @@ period_usability judge_next_period(db::transaction& tx, const base::uuid& subscr
 
 renewal_state load_renewal_state(db::transaction& tx, const base::uuid& subscription_id)
 {
-    const auto r = tx.exec(select_renewal_state, subscription_id).at(0);
-    auto out = db::read<renewal_state>(r);
+    const auto row = tx.exec(select_renewal_state, subscription_id).at(0);
+    auto out = db::read<renewal_state>(row);
     out.is_buyer_paying = is_method_change_under_way(tx, subscription_id);
     out.period = judge_next_period(tx, subscription_id);
-    out.hold = db::get_optional<hold_reason>(r, "hold_reason");
-    out.lost_cancellation = db::get_optional<cancel_reason>(r, "pending_cancel_reason");
-    const auto charge = db::get_optional<payment_state>(r, "charge_state");
+    out.hold = db::get_optional<hold_reason>(row, "hold_reason");
+    out.lost_cancellation = db::get_optional<cancel_reason>(row, "pending_cancel_reason");
+    const auto charge = db::get_optional<payment_state>(row, "charge_state");
     if (charge == payment_state::cancelled || charge == payment_state::failed)
-        out.charge = classify_decline(db::get<std::string>(r, "charge_detail"));
+        out.charge = classify_decline(db::get<std::string>(row, "charge_detail"));
     else if (charge)
         out.charge = charge_status::pending;
-    else if (db::get<bool>(r, "has_missed_stars")) // only Telegram can try again
+    else if (db::get<bool>(row, "has_missed_stars")) // only Telegram can try again
         out.charge = charge_status::declined_for_good;
     return out;
 }

@@ -166,10 +166,10 @@ void hold_renewal(db::transaction& tx, const base::uuid& id, hold_reason why)
 // Telegram's charge pays the next period, or is refunded. One that is refunded already comes again after a restore.
 void assign_due_charge(db::transaction& tx, const base::uuid& id, untracked_payment& charge)
 {
-    auto s = load_renewal_state(tx, id);
-    s.charge = charge_status::none; // it was not missed after all
-    const auto why = reason_to_postpone(s);
-    if (why && why != s.hold)
+    auto state = load_renewal_state(tx, id);
+    state.charge = charge_status::none; // it was not missed after all
+    const auto why = reason_to_postpone(state);
+    if (why && why != state.hold)
         hold_renewal(tx, id, *why);
     if (why || !tx.exec(select_returned_charge, charge.provider_object_id).empty()) {
         const base::time_point next_charge = charge.paid_at.value() + star_period;
@@ -178,11 +178,13 @@ void assign_due_charge(db::transaction& tx, const base::uuid& id, untracked_paym
         charge.refund_reason = auto_refund_reason::unusable;
         return;
     }
-    tx.exec(update_schedule, id, std::max(start_after_outage(s), s.period.usable_from), s.renews_at);
+    tx.exec(
+        update_schedule, id, std::max(start_after_outage(state), state.period.usable_from), state.renews_at);
     charge.order_id = open_next_period(tx, id);
 }
 
-void carry_out(db::transaction& tx, const base::uuid& id, const renewal_state& s, const renewal_step& step)
+void carry_out(
+    db::transaction& tx, const base::uuid& id, const renewal_state& state, const renewal_step& step)
 {
     switch (step.action) {
     case renewal_action::wait:
@@ -197,17 +199,17 @@ void carry_out(db::transaction& tx, const base::uuid& id, const renewal_state& s
     case renewal_action::reschedule:
         tx.exec(update_resumed, id);
         tx.exec(update_schedule, id, step.at,
-            s.is_charged_by_provider ? s.renews_at : step.at - charge_lead_time);
-        if (step.at != s.next_period_at)
+            state.is_charged_by_provider ? state.renews_at : step.at - charge_lead_time);
+        if (step.at != state.next_period_at)
             close_unpaid_period(tx, id, order_trigger::timed_out);
         return;
     case renewal_action::make_up_outage:
         tx.exec(update_period_start, id, step.at);
-        if (s.charge != charge_status::none) // its order has the old dates
+        if (state.charge != charge_status::none) // its order has the old dates
             open_next_period(tx, id);
         return;
     case renewal_action::remind:
-        tx.exec(update_reminded, id, s.is_charged_by_provider ? s.renews_at : s.now + min_notice);
+        tx.exec(update_reminded, id, state.is_charged_by_provider ? state.renews_at : state.now + min_notice);
         notify_upcoming_renewal(tx, find_subscription(tx, id).value());
         return;
     case renewal_action::charge:
@@ -216,7 +218,7 @@ void carry_out(db::transaction& tx, const base::uuid& id, const renewal_state& s
     case renewal_action::begin_grace:
         open_next_period(tx, id);
         tx.exec(update_grace, id, grace_days);
-        notify_renewal_failed(tx, find_subscription(tx, id).value(), s.charge == charge_status::declined);
+        notify_renewal_failed(tx, find_subscription(tx, id).value(), state.charge == charge_status::declined);
         notify_staff_of_unknown_card(tx, id);
         return;
     case renewal_action::retry_charge:
@@ -224,7 +226,7 @@ void carry_out(db::transaction& tx, const base::uuid& id, const renewal_state& s
         [[fallthrough]];
     case renewal_action::use_grace_day:
         open_next_period(tx, id);
-        tx.exec(update_grace, id, s.grace_days_left - 1);
+        tx.exec(update_grace, id, state.grace_days_left - 1);
         return;
     case renewal_action::cancel:
         cancel_subscription(tx, id, step.reason);
@@ -282,22 +284,22 @@ void wake_subscription_of(db::transaction& tx, const base::uuid& order_id)
 void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription_id, untracked_payment charge,
     const events::cause& because)
 {
-    auto s = load_subscription_for_update(tx, subscription_id);
+    auto subscription = load_subscription_for_update(tx, subscription_id);
     if (!tx.exec(select_credited, charge.account_id, charge.provider_object_id).empty())
         return;
-    if (!s.is_cancelled()) { // we may have been down when the subscription should have ended
+    if (!subscription.is_cancelled()) { // we may have been down when the subscription should have ended
         follow_term_end(tx, subscription_id);
         const auto step = decide_renewal(load_renewal_state(tx, subscription_id));
         if (step.action == renewal_action::cancel && step.reason != cancel_reason::payment_failed)
             cancel_subscription(tx, subscription_id, step.reason, because);
-        s = find_subscription(tx, subscription_id).value();
+        subscription = find_subscription(tx, subscription_id).value();
     }
-    if (s.is_cancelled()) {
+    if (subscription.is_cancelled()) {
         charge.order_id = open_next_period(tx, subscription_id);
         const auto [from, to] = transition_for(order_trigger::cancelled);
         tx.exec(cancel_expired_period, charge.order_id, from, to);
     }
-    else if (charge.paid_at > s.renews_at - std::chrono::days(grace_days))
+    else if (charge.paid_at > subscription.renews_at - std::chrono::days(grace_days))
         assign_due_charge(tx, subscription_id, charge);
     credit_untracked_payment(tx, charge, because);
 }

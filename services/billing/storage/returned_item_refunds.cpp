@@ -39,24 +39,24 @@ constexpr db::statement select_due_percents{"billing.select_due_percents", R"(
 void refund_items(db::transaction& tx, const site::actor& by, const base::uuid& order_id, int quantity,
     const std::string& reason, int percent)
 {
-    const auto o = load_order_for_update(tx, order_id);
-    const int left = o.state == order_state::paid ? o.quantity - o.returned : 0;
+    const auto order = load_order_for_update(tx, order_id);
+    const int left = order.state == order_state::paid ? order.quantity - order.returned : 0;
     if (quantity < 1 || quantity > left)
         throw validation_error("unit_count", texts::say("Items that can still be refunded: {n}."),
             {{"n", std::to_string(left)}});
     const auto because = site::cause_of(by);
-    const auto amount = refund_prorated_share(tx, by, o, quantity, percent, reason);
+    const auto amount = refund_prorated_share(tx, by, order, quantity, percent, reason);
     const auto counted = tx.exec(count_returned, order_id, quantity);
     if (quantity == left)
         revoke_order_access(tx, order_id, because);
     else {
         std::vector<events::envelope> news;
         for (const auto course_id : db::get<std::vector<std::int64_t>>(counted[0], "courses"))
-            news.push_back(entitlement_changed_event(o.user_id, course_id, because));
+            news.push_back(entitlement_changed_event(order.user_id, course_id, because));
         outbox::add_envelopes(tx, news);
     }
     site::write_audit(tx, service, by, "order.return",
-        seller_audit_target(tx, o.seller_id, "order/" + std::to_string(o.number)), nullptr,
+        seller_audit_target(tx, order.seller_id, "order/" + std::to_string(order.number)), nullptr,
         {{"unit_count", quantity}, {"amount", to_decimal_string(amount)},
             {"currency", to_string(amount.currency)}, {"reason", reason}});
 }
@@ -78,16 +78,16 @@ std::vector<base::uuid> orders_with_due_returns(db::transaction& tx)
 
 void refund_returned_items(db::transaction& tx, const base::uuid& order_id)
 {
-    const auto o = load_order_for_update(tx, order_id);
-    for (const auto& r : tx.exec(select_due_return, order_id)) {
+    const auto order = load_order_for_update(tx, order_id);
+    for (const auto& row : tx.exec(select_due_return, order_id)) {
         site::actor by;
-        by.who = db::get<std::string>(r, "requested_by");
-        if (const auto quantity = db::get<int>(r, "unit_count"); quantity > 0)
-            for (const auto& some : tx.exec(select_due_percents, order_id, o.returned + 1, quantity))
+        by.who = db::get<std::string>(row, "requested_by");
+        if (const auto quantity = db::get<int>(row, "unit_count"); quantity > 0)
+            for (const auto& some : tx.exec(select_due_percents, order_id, order.returned + 1, quantity))
                 refund_items(
                     tx, by, order_id, db::get<int>(some, "unit_count"), "", db::get<int>(some, "percent"));
         else
-            add_refund_request(tx, o, db::get_optional<std::string>(r, "titles").value_or(o.title));
+            add_refund_request(tx, order, db::get_optional<std::string>(row, "titles").value_or(order.title));
     }
 }
 

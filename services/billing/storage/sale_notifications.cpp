@@ -99,14 +99,15 @@ std::vector<base::uuid> list_staff_to_notify(
 void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
 {
     const auto path = "/admin/sales/orders/" + base::to_string(order_id);
-    for (const auto& r : tx.exec(select_order_recipients, order_id)) {
+    for (const auto& row : tx.exec(select_order_recipients, order_id)) {
         events::notification_requested notification(events::sender::school(),
-            db::get<base::uuid>(r, "user_id"), "sale/" + base::to_string(order_id),
-            db::get<bool>(r, "is_test") ? say("Test order paid: {total}") : say("Order paid: {total}"),
+            db::get<base::uuid>(row, "user_id"), "sale/" + base::to_string(order_id),
+            db::get<bool>(row, "is_test") ? say("Test order paid: {total}") : say("Order paid: {total}"),
             say("“{title}”, order {number}"),
-            {{"total", format_total(r)},
-                {"title", title_with_quantity(db::get<std::string>(r, "title"), db::get<int>(r, "quantity"))},
-                {"number", std::to_string(db::get<std::int64_t>(r, "number"))}});
+            {{"total", format_total(row)},
+                {"title",
+                    title_with_quantity(db::get<std::string>(row, "title"), db::get<int>(row, "quantity"))},
+                {"number", std::to_string(db::get<std::int64_t>(row, "number"))}});
         notification.set_link(path, say("View order"));
         outbox::add(tx, "billing", notification, because);
     }
@@ -115,18 +116,18 @@ void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, cons
 void send_daily_sales_digests(db::transaction& tx)
 {
     tx.exec(delete_former_subscribers);
-    for (const auto& r : tx.exec(claim_due_digests)) {
-        const auto seller = base::to_string(db::get<base::uuid>(r, "seller_id"));
-        const bool is_free = db::get<std::int64_t>(r, "total") == 0;
-        const auto deduplication_key = "sales/" + seller + "/" + db::get<std::string>(r, "currency") + "/" +
-                                       base::to_iso8601(db::get<base::time_point>(r, "at"));
+    for (const auto& row : tx.exec(claim_due_digests)) {
+        const auto seller = base::to_string(db::get<base::uuid>(row, "seller_id"));
+        const bool is_free = db::get<std::int64_t>(row, "total") == 0;
+        const auto deduplication_key = "sales/" + seller + "/" + db::get<std::string>(row, "currency") + "/" +
+                                       base::to_iso8601(db::get<base::time_point>(row, "at"));
         events::notification_requested notification(events::sender::school(),
-            db::get<base::uuid>(r, "user_id"), deduplication_key,
+            db::get<base::uuid>(row, "user_id"), deduplication_key,
             is_free ? say("Free orders today: {orders}") : say("Sales today: {total}"),
             is_free ? say("Registrations and other free orders since yesterday evening.")
                     : say("Orders paid since yesterday evening: {orders}"),
-            {{"total", is_free ? "" : format_total(r)},
-                {"orders", std::to_string(db::get<int>(r, "orders"))}});
+            {{"total", is_free ? "" : format_total(row)},
+                {"orders", std::to_string(db::get<int>(row, "orders"))}});
         notification.set_link("/admin/sales?seller=" + seller, say("View sales"));
         outbox::add(tx, "billing", notification);
     }

@@ -82,25 +82,26 @@ order_source find_order_source(
     return rows.empty() ? order_source{tracking_tag, "", ""} : db::read<order_source>(rows[0]);
 }
 
-sales_figures load_sales_figures(
-    db::transaction& tx, const base::uuid& seller_id, currency c, const std::vector<base::time_point>& bounds)
+sales_figures load_sales_figures(db::transaction& tx, const base::uuid& seller_id, currency currency,
+    const std::vector<base::time_point>& bounds)
 {
-    const auto in = to_string(c);
+    const auto in = to_string(currency);
     const auto from = bounds.front(), to = bounds.back();
     sales_figures out;
     out.revenue_by_bar.resize(bounds.size() - 1);
-    for (const auto& r : tx.exec(select_sales_figures, seller_id, in, from, to,
+    for (const auto& row : tx.exec(select_sales_figures, seller_id, in, from, to,
              db::timestamp_array({bounds.begin(), bounds.end()})))
     {
-        const auto list = db::get<std::string>(r, "list");
-        const auto totals = db::read<sales_totals>(r);
+        const auto list = db::get<std::string>(row, "list");
+        const auto totals = db::read<sales_totals>(row);
         if (list == "bar")
-            out.revenue_by_bar.at(static_cast<std::size_t>(db::get<int>(r, "ordinal") - 1)) = totals.revenue;
+            out.revenue_by_bar.at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1)) =
+                totals.revenue;
         else if (list == "product")
             out.products.push_back(
-                {db::get<base::uuid>(r, "product_id"), db::get<std::string>(r, "title"), totals});
+                {db::get<base::uuid>(row, "product_id"), db::get<std::string>(row, "title"), totals});
         else if (list == "source")
-            out.sources.push_back({db::read<order_source>(r), totals});
+            out.sources.push_back({db::read<order_source>(row), totals});
         else
             out.totals = totals;
     }
@@ -113,9 +114,9 @@ sales_figures load_sales_figures(
 }
 
 recent_sales load_recent_sales(
-    db::transaction& tx, const base::uuid& seller_id, currency c, base::time_point midnight)
+    db::transaction& tx, const base::uuid& seller_id, currency currency, base::time_point midnight)
 {
-    return db::read<recent_sales>(tx.exec(select_recent_sales, seller_id, to_string(c), midnight)[0]);
+    return db::read<recent_sales>(tx.exec(select_recent_sales, seller_id, to_string(currency), midnight)[0]);
 }
 
 } // namespace coursegate::billing

@@ -68,7 +68,7 @@ struct sales_figures
     int placed_orders() const { return totals.orders + totals.refunded_orders + unpaid_orders; }
 };
 // `bounds` are those of a site::report_period. An order belongs to the time of its payment, or else of its placement.
-sales_figures load_sales_figures(db::transaction& tx, const base::uuid& seller_id, currency c,
+sales_figures load_sales_figures(db::transaction& tx, const base::uuid& seller_id, currency currency,
     const std::vector<base::time_point>& bounds);
 
 struct recent_sales
@@ -77,6 +77,6 @@ struct recent_sales
     bool has_sold = false;  // within 30 days
 };
 recent_sales load_recent_sales(
-    db::transaction& tx, const base::uuid& seller_id, currency c, base::time_point midnight);
+    db::transaction& tx, const base::uuid& seller_id, currency currency, base::time_point midnight);
 
 } // namespace coursegate::billing

@@ -53,35 +53,36 @@ currency read_currency(const pqxx::row& row)
     return parse_currency(db::get<std::string>(row, "currency")).value();
 }
 
-std::string currency_code_or_empty(const std::optional<currency>& c)
+std::string currency_code_or_empty(const std::optional<currency>& wanted)
 {
-    return c ? std::string(to_string(*c)) : std::string();
+    return wanted ? std::string(to_string(*wanted)) : std::string();
 }
 
 } // namespace
 
 std::vector<ledger_entry_view> list_ledger_entries(
-    db::transaction& tx, const entry_filter& f, std::optional<std::int64_t> below, int limit)
+    db::transaction& tx, const entry_filter& filter, std::optional<std::int64_t> below, int limit)
 {
     std::vector<ledger_entry_view> out;
-    for (const auto& r :
-        tx.exec(select_entries, f.seller_id, f.from, f.to, f.account, f.provider,
-            currency_code_or_empty(f.currency), f.product_id, f.order_id, below, limit, f.is_by_payment_date))
+    for (const auto& row : tx.exec(select_entries, filter.seller_id, filter.from, filter.to, filter.account,
+             filter.provider, currency_code_or_empty(filter.currency), filter.product_id, filter.order_id,
+             below, limit, filter.is_by_payment_date))
     {
-        auto one = db::read<ledger_entry_view>(r);
-        one.amount = {db::get<std::int64_t>(r, "amount"), read_currency(r)};
-        one.order_number = db::get<std::int64_t>(r, "number");
+        auto one = db::read<ledger_entry_view>(row);
+        one.amount = {db::get<std::int64_t>(row, "amount"), read_currency(row)};
+        one.order_number = db::get<std::int64_t>(row, "number");
         out.push_back(std::move(one));
     }
     return out;
 }
 
-std::vector<money> ledger_totals(db::transaction& tx, const entry_filter& f)
+std::vector<money> ledger_totals(db::transaction& tx, const entry_filter& filter)
 {
     std::vector<money> out;
-    for (const auto& r : tx.exec(select_sums, f.seller_id, f.from, f.to, f.account, f.provider,
-             currency_code_or_empty(f.currency), f.product_id, f.order_id, f.is_by_payment_date))
-        out.push_back({db::get<std::int64_t>(r, "amount"), read_currency(r)});
+    for (const auto& row : tx.exec(select_sums, filter.seller_id, filter.from, filter.to, filter.account,
+             filter.provider, currency_code_or_empty(filter.currency), filter.product_id, filter.order_id,
+             filter.is_by_payment_date))
+        out.push_back({db::get<std::int64_t>(row, "amount"), read_currency(row)});
     return out;
 }
 

@@ -45,9 +45,9 @@ struct ledger_entry_view
 };
 // The newest first; `below`: only entries with a smaller entry_id.
 std::vector<ledger_entry_view> list_ledger_entries(
-    db::transaction& tx, const entry_filter& f, std::optional<std::int64_t> below, int limit);
+    db::transaction& tx, const entry_filter& filter, std::optional<std::int64_t> below, int limit);
 // The sums of all matching entries, one for each currency.
-std::vector<money> ledger_totals(db::transaction& tx, const entry_filter& f);
+std::vector<money> ledger_totals(db::transaction& tx, const entry_filter& filter);
 
 // The currencies in which a seller earns, the most frequent first. Before the first sale, the currencies of
 // the seller's prices.

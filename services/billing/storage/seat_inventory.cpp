@@ -165,12 +165,13 @@ void schedule_closing_payments(db::transaction& tx, const std::vector<base::uuid
         tx.wake_after_commit(std::string(payments_topic));
 }
 
-void save_capacity(db::transaction& tx, const product& p)
+void save_capacity(db::transaction& tx, const product& product)
 {
-    if (p.capacity && (*p.capacity < 0 || *p.capacity > max_product_capacity))
+    if (product.capacity && (*product.capacity < 0 || *product.capacity > max_product_capacity))
         throw validation_error(
             "capacity", texts::say("Enter a number of seats from 0 to 10000, or leave it blank."));
-    if (tx.exec(update_seats, p.product_id, p.capacity, p.shares_capacity_with).affected_rows() == 0)
+    if (tx.exec(update_seats, product.product_id, product.capacity, product.shares_capacity_with)
+            .affected_rows() == 0)
         throw validation_error("shares_capacity_with",
             texts::say(
                 "You can share capacity only with another of your products that has its own seat limit and "

@@ -67,7 +67,7 @@ inline bool is_slow_payment_method(std::string_view provider)
 }
 
 // Saves `capacity` and `shares_capacity_with` of a stored product. Throws `request_error` naming either.
-void save_capacity(db::transaction& tx, const product& p);
+void save_capacity(db::transaction& tx, const product& product);
 
 // A product's stock as its seller reads it.
 struct stock_level

@@ -20,13 +20,13 @@ constexpr db::statement select_goods{"billing.select_goods", R"(
 std::vector<outlined_module> load_course_outline(db::transaction& tx, std::int64_t course_id)
 {
     std::vector<outlined_module> out;
-    for (const auto& l : courses::load_course_lessons(tx, course_id)) {
-        if (l.is_removed)
+    for (const auto& lesson : courses::load_course_lessons(tx, course_id)) {
+        if (lesson.is_removed)
             continue;
-        if (out.empty() || out.back().module_id != l.module_id)
-            out.push_back(
-                {l.module_id, l.module_title.empty() ? std::to_string(l.module_id) : l.module_title, {}});
-        out.back().lessons.push_back({l.id, l.name()});
+        if (out.empty() || out.back().module_id != lesson.module_id)
+            out.push_back({lesson.module_id,
+                lesson.module_title.empty() ? std::to_string(lesson.module_id) : lesson.module_title, {}});
+        out.back().lessons.push_back({lesson.id, lesson.name()});
     }
     return out;
 }

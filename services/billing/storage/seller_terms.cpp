@@ -44,37 +44,38 @@ constexpr db::statement select_needs_terms{"billing.select_needs_terms", R"(
     select from billing.sellers s where seller_id = $1 and needs_terms
       and not exists (select from billing.seller_terms t where t.seller_id = s.seller_id))"};
 
-void validate_refund_schedule(const seller_terms& t)
+void validate_refund_schedule(const seller_terms& terms)
 {
-    for (std::size_t i = 1; i < t.refund_tier_days.size(); ++i)
-        if (t.refund_tier_days[i] <= t.refund_tier_days[i - 1] ||
-            t.refund_tier_percents[i] >= t.refund_tier_percents[i - 1])
+    for (std::size_t i = 1; i < terms.refund_tier_days.size(); ++i)
+        if (terms.refund_tier_days[i] <= terms.refund_tier_days[i - 1] ||
+            terms.refund_tier_percents[i] >= terms.refund_tier_percents[i - 1])
             throw validation_error(
                 "scale", say("Each row must have more days and a lower percentage than the previous row."));
 }
 
-seller_terms validate_terms(seller_terms t)
+seller_terms validate_terms(seller_terms terms)
 {
-    if (t.kind != "company" && t.kind != "sole_proprietor" && t.kind != "self_employed" && t.kind != "person")
+    if (terms.kind != "company" && terms.kind != "sole_proprietor" && terms.kind != "self_employed" &&
+        terms.kind != "person")
         throw validation_error("kind", say("Select your business type."));
-    t.legal_name = validate_form_line(t.legal_name, "legal_name", 200);
-    if (t.legal_name.empty())
+    terms.legal_name = validate_form_line(terms.legal_name, "legal_name", 200);
+    if (terms.legal_name.empty())
         throw validation_error("legal_name", say("Enter your legal name."));
-    t.tax_number = validate_form_line(t.tax_number, "tax_number", 30);
-    const auto digits = std::ranges::count_if(t.tax_number, [](char c) { return c >= '0' && c <= '9'; });
-    if (digits < 5 && !(t.kind == "person" && t.tax_number.empty()))
+    terms.tax_number = validate_form_line(terms.tax_number, "tax_number", 30);
+    const auto digits = std::ranges::count_if(terms.tax_number, [](char c) { return c >= '0' && c <= '9'; });
+    if (digits < 5 && !(terms.kind == "person" && terms.tax_number.empty()))
         throw validation_error("tax_number", say("Enter your tax ID."));
-    t.offer = validate_markdown(t.offer, "offer", max_document_length);
-    if (t.offer.empty())
+    terms.offer = validate_markdown(terms.offer, "offer", max_document_length);
+    if (terms.offer.empty())
         throw validation_error("offer", say("Paste the text or a link to it."));
-    validate_refund_schedule(t);
-    t.refunds = validate_markdown(t.refunds, "refunds", max_document_length);
-    if (t.refunds.empty() && t.refund_tier_days.empty())
+    validate_refund_schedule(terms);
+    terms.refunds = validate_markdown(terms.refunds, "refunds", max_document_length);
+    if (terms.refunds.empty() && terms.refund_tier_days.empty())
         throw validation_error("refunds", say("Add a refund policy: a refund schedule, text or a link."));
-    t.privacy = validate_markdown(t.privacy, "privacy", max_document_length);
-    if (t.privacy.empty())
+    terms.privacy = validate_markdown(terms.privacy, "privacy", max_document_length);
+    if (terms.privacy.empty())
         throw validation_error("privacy", say("Paste the text or a link to it."));
-    return t;
+    return terms;
 }
 
 } // namespace
@@ -96,18 +97,18 @@ std::optional<seller_terms> find_seller_terms(
 void save_seller_terms(
     db::transaction& tx, const site::actor& by, const base::uuid& seller_id, seller_terms params)
 {
-    const auto t = validate_terms(std::move(params));
+    const auto terms = validate_terms(std::move(params));
     if (db::get<std::int64_t>(tx.exec(count_terms, seller_id)[0], "n") >= max_terms_updates_per_day)
         throw site::limit_reached("offer",
             {std::string(say("You can update your terms up to {max} times per day. Try again tomorrow.")),
                 {{"max", std::to_string(max_terms_updates_per_day)}}});
-    tx.exec(insert_terms, seller_id, t.kind, t.legal_name, t.tax_number, t.offer, t.refunds, t.privacy,
-        t.refund_tier_days, t.refund_tier_percents);
+    tx.exec(insert_terms, seller_id, terms.kind, terms.legal_name, terms.tax_number, terms.offer,
+        terms.refunds, terms.privacy, terms.refund_tier_days, terms.refund_tier_percents);
     sync_listings(tx); // some may have waited for the terms
     site::write_audit(tx, "billing", by, "seller.change", seller_audit_target(tx, seller_id, "seller"),
         nullptr,
-        {{"kind", t.kind}, {"legal_name", t.legal_name}, {"refund_tier_days", t.refund_tier_days},
-            {"refund_tier_percents", t.refund_tier_percents}});
+        {{"kind", terms.kind}, {"legal_name", terms.legal_name}, {"refund_tier_days", terms.refund_tier_days},
+            {"refund_tier_percents", terms.refund_tier_percents}});
 }
 
 bool needs_seller_terms(db::transaction& tx, const base::uuid& seller_id)

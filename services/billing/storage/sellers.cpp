@@ -61,32 +61,34 @@ constexpr db::statement select_school_name{
 std::vector<seller> read_sellers(const pqxx::result& rows)
 {
     std::vector<seller> out;
-    for (const auto& r : rows) {
-        const auto id = db::get<base::uuid>(r, "seller_id");
+    for (const auto& row : rows) {
+        const auto id = db::get<base::uuid>(row, "seller_id");
         if (out.empty() || out.back().seller_id != id)
-            out.push_back({id, db::get<std::string>(r, "name"), db::get<std::string>(r, "contact"), {}});
-        if (r["course_id"].is_null())
+            out.push_back({id, db::get<std::string>(row, "name"), db::get<std::string>(row, "contact"), {}});
+        if (row["course_id"].is_null())
             continue;
-        out.back().courses.push_back({db::get<std::int64_t>(r, "course_id"), db::get<std::string>(r, "title"),
-            db::get_optional<base::time_point>(r, "purchase_required_since"),
-            db::get<std::vector<std::int64_t>>(r, "free_lessons")});
+        out.back().courses.push_back(
+            {db::get<std::int64_t>(row, "course_id"), db::get<std::string>(row, "title"),
+                db::get_optional<base::time_point>(row, "purchase_required_since"),
+                db::get<std::vector<std::int64_t>>(row, "free_lessons")});
     }
     return out;
 }
 
-bool can_view_seller(const site::staff_rights& may, const seller& s)
+bool can_view_seller(const site::staff_rights& may, const seller& shop)
 {
-    if (s.courses.empty())
+    if (shop.courses.empty())
         return may.sees_all;
-    return std::ranges::all_of(s.courses, [&](const sold_course& c) { return may.can_view(c.course_id); });
+    return std::ranges::all_of(
+        shop.courses, [&](const sold_course& course) { return may.can_view(course.course_id); });
 }
 
-nlohmann::json seller_audit_json(const seller& s)
+nlohmann::json seller_audit_json(const seller& shop)
 {
     auto courses = nlohmann::json::array();
-    for (const auto& c : s.courses)
+    for (const auto& c : shop.courses)
         courses.push_back(c.course_id);
-    return {{"name", s.name}, {"contact", s.contact}, {"courses", courses}};
+    return {{"name", shop.name}, {"contact", shop.contact}, {"courses", courses}};
 }
 
 seller save_seller(db::transaction& tx, const site::staff_rights& may, const base::uuid& seller_id,
@@ -120,7 +122,7 @@ std::optional<seller> find_seller(db::transaction& tx, const base::uuid& seller_
 std::vector<seller> list_sellers(db::transaction& tx, const site::staff_rights& may)
 {
     auto out = read_sellers(tx.exec(select_sellers, nullptr));
-    std::erase_if(out, [&](const seller& s) { return !can_view_seller(may, s); });
+    std::erase_if(out, [&](const seller& shop) { return !can_view_seller(may, shop); });
     return out;
 }
 
@@ -135,7 +137,7 @@ seller load_visible_seller(db::transaction& tx, const site::staff_rights& may, c
 seller load_managed_seller(db::transaction& tx, const site::staff_rights& may, const base::uuid& seller_id)
 {
     auto found = load_visible_seller(tx, may, seller_id);
-    const auto is_own = [&](const sold_course& c) { return may.can_edit(c.course_id); };
+    const auto is_own = [&](const sold_course& course) { return may.can_edit(course.course_id); };
     if (found.courses.empty() ? !may.changes_all : !std::ranges::all_of(found.courses, is_own))
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "You have read-only access to this shop.", "seller");
@@ -193,10 +195,10 @@ void set_course_paywall(db::transaction& tx, const site::actor& by, const site::
         {{"for_buyers", was.purchase_required_since.has_value()}, {"free_lessons", was.free_lessons}},
         {{"for_buyers", yes},
             {"free_lessons", db::get<std::vector<std::int64_t>>(changed[0], "free_lessons")}});
-    events::access_rule_changed e;
-    e.course_id = e.scope_id = course_id;
-    e.scope = "course";
-    outbox::add(tx, "billing", e, site::cause_of(by));
+    events::access_rule_changed event;
+    event.course_id = event.scope_id = course_id;
+    event.scope = "course";
+    outbox::add(tx, "billing", event, site::cause_of(by));
 }
 
 } // namespace coursegate::billing

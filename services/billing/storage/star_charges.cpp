@@ -114,11 +114,11 @@ std::optional<star_invoice> find_star_invoice(db::transaction& tx, const base::u
 
 void request_star_invoice(db::transaction& tx, const std::string& bot, const payment_request& request)
 {
-    events::stars_invoice_requested e{
+    events::stars_invoice_requested event{
         request.payment_id, bot, title_with_quantity(request.title, request.quantity), request.amount.parts};
     if (request.saves_method)
-        e.is_subscription = true;
-    outbox::add(tx, "billing", e);
+        event.is_subscription = true;
+    outbox::add(tx, "billing", event);
 }
 
 std::optional<star_charge> find_star_charge(db::transaction& tx, const payment_request& request)
@@ -155,23 +155,23 @@ std::vector<star_charge> list_star_charges(
     return out;
 }
 
-void record_star_charge(db::transaction& tx, const events::stars_paid& e, const events::cause& because)
+void record_star_charge(db::transaction& tx, const events::stars_paid& event, const events::cause& because)
 {
-    const auto found = tx.exec(select_invoiced, e.payment_id, e.charge_id);
+    const auto found = tx.exec(select_invoiced, event.payment_id, event.charge_id);
     if (found.empty())
         return; // it is not paid, or reconciliation will find its invoice unknown
-    const auto r = found[0];
-    if (db::get<bool>(r, "is_first")) {
-        schedule_payment_poll(tx, e.payment_id);
+    const auto row = found[0];
+    if (db::get<bool>(row, "is_first")) {
+        schedule_payment_poll(tx, event.payment_id);
         return;
     }
-    untracked_payment charge{db::get<base::uuid>(r, "order_id"), db::get<base::uuid>(r, "account_id"),
-        e.charge_id, {db::get<std::int64_t>(r, "stars"), currency::stars},
-        db::get<base::time_point>(r, "paid_at")};
-    const bool is_renewal = db::get<bool>(r, "is_renewal");
-    if (db::get<bool>(r, "saves_method") && !is_renewal)
-        charge.saved_method = e.charge_id;
-    if (const auto subscription_id = db::get_optional<base::uuid>(r, "subscription_id");
+    untracked_payment charge{db::get<base::uuid>(row, "order_id"), db::get<base::uuid>(row, "account_id"),
+        event.charge_id, {db::get<std::int64_t>(row, "stars"), currency::stars},
+        db::get<base::time_point>(row, "paid_at")};
+    const bool is_renewal = db::get<bool>(row, "is_renewal");
+    if (db::get<bool>(row, "saves_method") && !is_renewal)
+        charge.saved_method = event.charge_id;
+    if (const auto subscription_id = db::get_optional<base::uuid>(row, "subscription_id");
         subscription_id && is_renewal)
         credit_provider_renewal(tx, *subscription_id, charge, because);
     else
@@ -194,11 +194,11 @@ void refund_unknown_star_charge(db::transaction& tx, const std::string& charge_i
 void schedule_stars_poll(db::transaction& tx, const base::uuid& payment_id)
 {
     schedule_payment_poll(tx, payment_id);
-    for (const auto& r : tx.exec(select_star_refunds, payment_id)) {
+    for (const auto& row : tx.exec(select_star_refunds, payment_id)) {
         webhook_event event;
-        event.provider_object_id = db::get<std::string>(r, "provider_object_id");
+        event.provider_object_id = db::get<std::string>(row, "provider_object_id");
         event.refund_id = event.provider_object_id;
-        schedule_payment_poll(tx, db::get<base::uuid>(r, "account_id"), event);
+        schedule_payment_poll(tx, db::get<base::uuid>(row, "account_id"), event);
     }
     for (const auto& r : tx.exec(select_cancelled_in_telegram, payment_id))
         cancel_subscription(tx, db::get<base::uuid>(r, "subscription_id"), cancel_reason::buyer);

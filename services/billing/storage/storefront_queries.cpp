@@ -140,17 +140,17 @@ constexpr db::statement select_subscription_prices{"billing.select_subscription_
 order_contents load_order_contents(db::transaction& tx, const base::uuid& order_id)
 {
     order_contents out;
-    for (const auto& r : tx.exec(select_order_contents, order_id)) {
-        if (db::get<bool>(r, "is_lessons")) {
-            out.lessons.push_back({.course_id = db::get<std::int64_t>(r, "course_id"),
-                .lesson_id = db::get<std::int64_t>(r, "lesson_id")});
+    for (const auto& row : tx.exec(select_order_contents, order_id)) {
+        if (db::get<bool>(row, "is_lessons")) {
+            out.lessons.push_back({.course_id = db::get<std::int64_t>(row, "course_id"),
+                .lesson_id = db::get<std::int64_t>(row, "lesson_id")});
             continue;
         }
         auto& item = out.goods.emplace_back();
-        item.part = db::get<std::string>(r, "title");
-        item.path = db::get<std::string>(r, "path");
-        item.action_label = db::get<std::string>(r, "action_label");
-        item.confirmation_path = db::get<std::string>(r, "confirmation_path");
+        item.part = db::get<std::string>(row, "title");
+        item.path = db::get<std::string>(row, "path");
+        item.action_label = db::get<std::string>(row, "action_label");
+        item.confirmation_path = db::get<std::string>(row, "confirmation_path");
     }
     return out;
 }
@@ -158,16 +158,16 @@ order_contents load_order_contents(db::transaction& tx, const base::uuid& order_
 std::vector<content_view> load_product_contents(db::transaction& tx, const std::vector<base::uuid>& products)
 {
     std::vector<content_view> out;
-    for (const auto& r : tx.exec(select_content_views, products)) {
-        auto p = db::read<content_view>(r);
-        if (const auto own = db::get_optional<base::uuid>(r, "picture_id"))
-            p.cover = "/shop/" + base::to_string(p.product_id) + "/pictures/" + base::to_string(*own);
-        else if (const auto image = db::get_optional<std::string>(r, "image_path"))
-            p.cover = *image;
-        else if (const auto cover = db::get_optional<base::uuid>(r, "cover_id"))
-            p.cover = "/covers/" + base::to_string(*cover);
-        p.part = db::get_optional<std::string>(r, "part").value_or("");
-        out.push_back(std::move(p));
+    for (const auto& row : tx.exec(select_content_views, products)) {
+        auto part = db::read<content_view>(row);
+        if (const auto own = db::get_optional<base::uuid>(row, "picture_id"))
+            part.cover = "/shop/" + base::to_string(part.product_id) + "/pictures/" + base::to_string(*own);
+        else if (const auto image = db::get_optional<std::string>(row, "image_path"))
+            part.cover = *image;
+        else if (const auto cover = db::get_optional<base::uuid>(row, "cover_id"))
+            part.cover = "/covers/" + base::to_string(*cover);
+        part.part = db::get_optional<std::string>(row, "part").value_or("");
+        out.push_back(std::move(part));
     }
     return out;
 }
@@ -181,13 +181,13 @@ std::vector<item_description> load_item_descriptions(
 std::vector<module_view> load_product_modules(db::transaction& tx, const base::uuid& product_id)
 {
     std::vector<module_view> out;
-    for (const auto& r : tx.exec(select_module_views, product_id)) {
-        auto& m = out.emplace_back();
-        m.title = db::get<std::string>(r, "title");
-        const auto titles = db::get<std::vector<std::string>>(r, "lessons");
-        const auto paths = db::get<std::vector<std::string>>(r, "free_paths");
+    for (const auto& row : tx.exec(select_module_views, product_id)) {
+        auto& course_module = out.emplace_back();
+        course_module.title = db::get<std::string>(row, "title");
+        const auto titles = db::get<std::vector<std::string>>(row, "lessons");
+        const auto paths = db::get<std::vector<std::string>>(row, "free_paths");
         for (std::size_t i = 0; i < titles.size(); ++i)
-            m.lessons.push_back({titles[i], paths.at(i)});
+            course_module.lessons.push_back({titles[i], paths.at(i)});
     }
     return out;
 }

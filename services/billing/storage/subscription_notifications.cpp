@@ -12,22 +12,25 @@ namespace {
 
 using texts::say;
 
-events::notification_requested subscription_notification(db::transaction& tx, const subscription& s,
-    const std::string& what, std::string_view heading, std::string_view text)
+events::notification_requested subscription_notification(db::transaction& tx,
+    const subscription& subscription, const std::string& what, std::string_view heading,
+    std::string_view text)
 {
-    events::notification_requested notification(events::sender::reply(), s.user_id,
-        "subscription/" + base::to_string(s.subscription_id) + "/" + what, heading, text,
-        {{"title", s.title}, {"amount", format_money_for_user(tx, s.user_id, s.amount)}});
+    events::notification_requested notification(events::sender::reply(), subscription.user_id,
+        "subscription/" + base::to_string(subscription.subscription_id) + "/" + what, heading, text,
+        {{"title", subscription.title},
+            {"amount", format_money_for_user(tx, subscription.user_id, subscription.amount)}});
     notification.topic = events::topics::purchases;
-    notification.course_id = s.course_id;
-    notification.set_link(path_of_subscription(s.subscription_id), say("Manage subscription"));
+    notification.course_id = subscription.course_id;
+    notification.set_link(path_of_subscription(subscription.subscription_id), say("Manage subscription"));
     return notification;
 }
 
 // A charge is announced again after a hold, even if its date has stayed.
-std::string schedule_key(const subscription& s)
+std::string schedule_key(const subscription& subscription)
 {
-    return base::to_iso8601(s.renews_at) + (s.held_at ? "/" + base::to_iso8601(*s.held_at) : "");
+    return base::to_iso8601(subscription.renews_at) +
+           (subscription.held_at ? "/" + base::to_iso8601(*subscription.held_at) : "");
 }
 
 std::string_view hold_cause(hold_reason why)
@@ -57,60 +60,64 @@ std::string path_of_subscription(const base::uuid& subscription_id)
     return "/purchases/" + base::to_string(subscription_id) + "/subscription";
 }
 
-void notify_upcoming_renewal(db::transaction& tx, const subscription& s)
+void notify_upcoming_renewal(db::transaction& tx, const subscription& subscription)
 {
-    auto n = subscription_notification(tx, s, "reminder/" + schedule_key(s), say("“{title}” renews soon"),
+    auto notification = subscription_notification(tx, subscription, "reminder/" + schedule_key(subscription),
+        say("“{title}” renews soon"),
         say("Next payment: {amount}, {when}. If you do not want to renew, cancel your subscription before then."));
-    n.times = {{"when", s.renews_at}};
-    n.until = s.renews_at;
-    outbox::add(tx, service, n);
+    notification.times = {{"when", subscription.renews_at}};
+    notification.until = subscription.renews_at;
+    outbox::add(tx, service, notification);
 }
 
-void notify_renewal_failed(db::transaction& tx, const subscription& s, bool will_retry)
+void notify_renewal_failed(db::transaction& tx, const subscription& subscription, bool will_retry)
 {
-    const auto order_id = base::to_string(s.unpaid_order_id.value());
-    auto n = subscription_notification(tx, s, "failed/" + order_id + "/" + schedule_key(s),
-        say("We could not renew “{title}”"),
+    const auto order_id = base::to_string(subscription.unpaid_order_id.value());
+    auto notification = subscription_notification(tx, subscription,
+        "failed/" + order_id + "/" + schedule_key(subscription), say("We could not renew “{title}”"),
         will_retry
             ? say("Your payment of {amount} did not go through. We will try again tomorrow, or you can pay another way. You keep your access until {when}.")
             : say("Your payment of {amount} did not go through. Pay by {when} to keep your access."));
-    n.times = {{"when", s.grace_ends_at.value()}};
-    n.set_link("/purchases/" + order_id, say("Pay now"));
-    outbox::add(tx, service, n);
+    notification.times = {{"when", subscription.grace_ends_at.value()}};
+    notification.set_link("/purchases/" + order_id, say("Pay now"));
+    outbox::add(tx, service, notification);
 }
 
-std::string hold_explanation(const subscription& s, const std::string& language)
+std::string hold_explanation(const subscription& subscription, const std::string& language)
 {
     static const texts::catalogue all;
-    std::string out(all.text(language, hold_cause(s.hold.value())));
-    if (s.hold != hold_reason::archived)
+    std::string out(all.text(language, hold_cause(subscription.hold.value())));
+    if (subscription.hold != hold_reason::archived)
         out.append(" ").append(all.text(language,
-            s.provider == "stars"
+            subscription.provider == "stars"
                 ? say("If Telegram charges you in the meantime, we will refund the Stars.")
                 : say("You will not be charged in the meantime, and we will notify you before payments resume.")));
     return out;
 }
 
-void notify_renewal_postponed(db::transaction& tx, const subscription& s)
+void notify_renewal_postponed(db::transaction& tx, const subscription& subscription)
 {
-    auto n = subscription_notification(tx, s, "postponed/" + schedule_key(s),
+    auto notification = subscription_notification(tx, subscription, "postponed/" + schedule_key(subscription),
         say("Renewal of “{title}” is on hold"), say("{why} You can cancel your subscription at any time."));
-    n.values["why"] = hold_explanation(s, locale_of_user(tx, s.user_id).language);
-    outbox::add(tx, service, n);
+    notification.values["why"] =
+        hold_explanation(subscription, locale_of_user(tx, subscription.user_id).language);
+    outbox::add(tx, service, notification);
 }
 
-void notify_subscription_cancelled(db::transaction& tx, const subscription& s, const events::cause& because)
+void notify_subscription_cancelled(
+    db::transaction& tx, const subscription& subscription, const events::cause& because)
 {
-    const bool has_access = s.paid_until > base::now() && !s.is_blocked;
-    auto n = subscription_notification(tx, s, "cancelled", say("Your subscription to “{title}” is cancelled"),
+    const bool has_access = subscription.paid_until > base::now() && !subscription.is_blocked;
+    auto notification = subscription_notification(tx, subscription, "cancelled",
+        say("Your subscription to “{title}” is cancelled"),
         has_access ? say("{why} You will not be charged again. You have access until {ends}.")
                    : say("{why} You will not be charged again."));
     static const texts::catalogue all;
-    n.values["why"] =
-        all.text(locale_of_user(tx, s.user_id).language, cancellation_explanation(s.reason.value()));
+    notification.values["why"] = all.text(locale_of_user(tx, subscription.user_id).language,
+        cancellation_explanation(subscription.reason.value()));
     if (has_access)
-        n.times = {{"ends", *s.paid_until}};
-    outbox::add(tx, service, n, because);
+        notification.times = {{"ends", *subscription.paid_until}};
+    outbox::add(tx, service, notification, because);
 }
 
 std::string_view cancellation_explanation(cancel_reason why)

@@ -14,16 +14,17 @@ namespace coursegate::billing {
 // "/purchases/<id>/subscription"
 std::string path_of_subscription(const base::uuid& subscription_id);
 
-void notify_upcoming_renewal(db::transaction& tx, const subscription& s);
-// `s` is past due.
-void notify_renewal_failed(db::transaction& tx, const subscription& s, bool will_retry);
-void notify_subscription_cancelled(db::transaction& tx, const subscription& s, const events::cause& because);
+void notify_upcoming_renewal(db::transaction& tx, const subscription& subscription);
+// `subscription` is past due.
+void notify_renewal_failed(db::transaction& tx, const subscription& subscription, bool will_retry);
+void notify_subscription_cancelled(
+    db::transaction& tx, const subscription& subscription, const events::cause& because);
 
 // A translatable sentence for the buyer.
 std::string_view cancellation_explanation(cancel_reason why);
 
 // Both need a subscription that is on hold.
-void notify_renewal_postponed(db::transaction& tx, const subscription& s);
-std::string hold_explanation(const subscription& s, const std::string& language);
+void notify_renewal_postponed(db::transaction& tx, const subscription& subscription);
+std::string hold_explanation(const subscription& subscription, const std::string& language);
 
 } // namespace coursegate::billing

@@ -101,11 +101,11 @@ constexpr db::statement sum_monthly_revenue{"billing.sum_monthly_revenue", R"(
 std::vector<subscription> read_subscriptions(const pqxx::result& rows)
 {
     std::vector<subscription> out;
-    for (const auto& r : rows) {
-        auto& one = out.emplace_back(db::read<subscription>(r));
-        one.amount = read_money(r, "amount", "currency").value();
-        one.reason = db::get_optional<cancel_reason>(r, "cancel_reason");
-        one.hold = db::get_optional<hold_reason>(r, "hold_reason");
+    for (const auto& row : rows) {
+        auto& one = out.emplace_back(db::read<subscription>(row));
+        one.amount = read_money(row, "amount", "currency").value();
+        one.reason = db::get_optional<cancel_reason>(row, "cancel_reason");
+        one.hold = db::get_optional<hold_reason>(row, "hold_reason");
     }
     return out;
 }
@@ -140,11 +140,11 @@ std::vector<std::string> list_renewing_providers(db::transaction& tx, const base
 std::optional<subscription> record_paid_period(
     db::transaction& tx, const base::uuid& order_id, const events::cause& because)
 {
-    const auto r = tx.exec(select_paid_period, order_id)[0];
-    const auto id = db::get<base::uuid>(r, "subscription_id");
-    const auto method = db::get_optional<base::uuid>(r, "payment_id");
-    const auto ends_at = db::get<base::time_point>(r, "ends_at");
-    const auto stars_paid_at = db::get_optional<base::time_point>(r, "stars_paid_at");
+    const auto row = tx.exec(select_paid_period, order_id)[0];
+    const auto id = db::get<base::uuid>(row, "subscription_id");
+    const auto method = db::get_optional<base::uuid>(row, "payment_id");
+    const auto ends_at = db::get<base::time_point>(row, "ends_at");
+    const auto stars_paid_at = db::get_optional<base::time_point>(row, "stars_paid_at");
     const base::time_point renews_at =
         stars_paid_at ? *stars_paid_at + star_period : ends_at - charge_lead_time;
     if (id == order_id) {
@@ -159,7 +159,7 @@ std::optional<subscription> record_paid_period(
         if (method)
             schedule_method_release(
                 tx, db::get<base::uuid>(tx.exec(select_method_payment, id)[0], "payment_id"));
-        tx.exec(update_period, id, db::get<int>(r, "period"), method, ends_at, renews_at);
+        tx.exec(update_period, id, db::get<int>(row, "period"), method, ends_at, renews_at);
     }
     set_extended_access(tx, id, ends_at + std::chrono::days(grace_days), because);
     if (method)
@@ -195,11 +195,11 @@ void close_unpaid_period(
 }
 
 void cancel_subscription_of(
-    db::transaction& tx, const order& o, cancel_reason why, const events::cause& because)
+    db::transaction& tx, const order& order, cancel_reason why, const events::cause& because)
 {
     // The first order of a deleted buyer, and with it the subscription, is purged before the later ones.
-    if (o.subscription_id && find_subscription(tx, *o.subscription_id))
-        cancel_subscription(tx, *o.subscription_id, why, because);
+    if (order.subscription_id && find_subscription(tx, *order.subscription_id))
+        cancel_subscription(tx, *order.subscription_id, why, because);
 }
 
 void cancel_subscription_as_seller(
@@ -223,9 +223,10 @@ void set_extended_access(db::transaction& tx, const base::uuid& subscription_id,
     outbox::add_envelopes(tx, news);
 }
 
-std::vector<subscription> search_subscriptions(db::transaction& tx, const subscription_search& s)
+std::vector<subscription> search_subscriptions(db::transaction& tx, const subscription_search& search)
 {
-    return read_subscriptions(tx.exec(select_seller_subscriptions, s.seller_id, s.group, s.skip, s.limit));
+    return read_subscriptions(
+        tx.exec(select_seller_subscriptions, search.seller_id, search.group, search.skip, search.limit));
 }
 
 subscription_totals load_subscription_totals(db::transaction& tx, const base::uuid& seller_id)

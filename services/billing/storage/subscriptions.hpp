@@ -74,7 +74,7 @@ bool cancel_subscription(db::transaction& tx, const base::uuid& subscription_id,
     const events::cause& because = {});
 // The same for the order's subscription, if it has one.
 void cancel_subscription_of(
-    db::transaction& tx, const order& o, cancel_reason why, const events::cause& because = {});
+    db::transaction& tx, const order& order, cancel_reason why, const events::cause& because = {});
 // The same with an entry in the audit log.
 void cancel_subscription_as_seller(
     db::transaction& tx, const site::actor& by, const base::uuid& subscription_id);
@@ -100,7 +100,7 @@ struct subscription_search
     int limit = 50;
 };
 // The latest cancellation or start first.
-std::vector<subscription> search_subscriptions(db::transaction& tx, const subscription_search& s);
+std::vector<subscription> search_subscriptions(db::transaction& tx, const subscription_search& search);
 
 struct subscription_totals
 {

@@ -24,9 +24,9 @@ void require_route_permission(const site::visitor& who, const seller& shop);
 seller load_authorized_shop(db::transaction& tx, const site::visitor& who, const base::uuid& seller_id);
 
 // Whether the visitor has `free_access` in every course of the product.
-bool can_grant_free_access(const site::visitor& who, const product& p);
+bool can_grant_free_access(const site::visitor& who, const product& product);
 // Both throw `request_error` (forbidden).
-void require_gift_permission(const site::visitor& who, const product& p);
+void require_gift_permission(const site::visitor& who, const product& product);
 void require_gift_permission(const site::visitor& who, std::int64_t course_id);
 
 // The shop's codes without those above 50 %, unless the visitor has `large_codes`: anyone who sees a code can share
@@ -34,18 +34,18 @@ void require_gift_permission(const site::visitor& who, std::int64_t course_id);
 std::vector<promo_code> visible_promo_codes(
     db::transaction& tx, const site::visitor& who, const seller& shop);
 // Empties the order's code for the same reason.
-void hide_large_discount_code(const site::visitor& who, const seller& shop, order& o);
+void hide_large_discount_code(const site::visitor& who, const seller& shop, order& order);
 
 // As save_promo_code() and save_product(), after the checks of the visitor's permissions. The checks lock the seller,
 // so that a code and a price that change at the same time are compared. They throw `request_error` naming "percent",
 // "less.amount" or "prices".
 void authorize_and_save_code(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const promo_code& c);
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const promo_code& code);
 void authorize_and_save_product(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const product& p);
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const product& product);
 
 // As issue_refund(). Returning almost all the money while the buyer keeps the goods needs `free_access`.
 void authorize_and_refund(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const refund_decision& d);
+    db::transaction& tx, const site::actor& by, const site::visitor& who, const refund_decision& decision);
 
 } // namespace coursegate::billing

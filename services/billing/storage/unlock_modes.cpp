@@ -56,11 +56,11 @@ std::vector<product_of_course> products_of_course(db::transaction& tx, std::int6
 void set_unlock_modes(db::transaction& tx, const site::actor& by, std::int64_t course_id,
     const std::vector<base::uuid>& on_progress)
 {
-    for (const auto& r : tx.exec(update_unlock_modes, course_id, on_progress)) {
-        const bool now = db::get<bool>(r, "on_progress");
+    for (const auto& row : tx.exec(update_unlock_modes, course_id, on_progress)) {
+        const bool now = db::get<bool>(row, "on_progress");
         site::write_audit(tx, "billing", by, "product.change",
             "course/" + std::to_string(course_id) + "/product/" +
-                base::to_string(db::get<base::uuid>(r, "product_id")),
+                base::to_string(db::get<base::uuid>(row, "product_id")),
             {{"unlock_mode", now ? "immediate" : "on_progress"}},
             {{"unlock_mode", now ? "on_progress" : "immediate"}});
     }

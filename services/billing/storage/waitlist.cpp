@@ -87,12 +87,12 @@ site::request_error waitlist_error(std::string_view slug, std::string_view why)
 
 void require_orderable(db::transaction& tx, const waitlist_input& params)
 {
-    order_input w;
-    w.product_id = params.product_id;
-    w.user_id = params.user_id;
-    w.currency = params.currency;
-    w.quantity = params.quantity;
-    const auto refusal = quote_order(tx, w).refusal;
+    order_input input;
+    input.product_id = params.product_id;
+    input.user_id = params.user_id;
+    input.currency = params.currency;
+    input.quantity = params.quantity;
+    const auto refusal = quote_order(tx, input).refusal;
     if (!refusal || refusal == order_error::sold_out)
         return;
     if (refusal == order_error::quantity_too_large)
@@ -164,10 +164,10 @@ void leave_waitlist(db::transaction& tx, const base::uuid& product_id, const bas
 std::vector<waitlist_member> list_waitlist_members(db::transaction& tx, const base::uuid& product_id)
 {
     std::vector<waitlist_member> out;
-    for (const auto& r : tx.exec(select_waitlist, product_id)) {
-        auto& person = out.emplace_back(db::read<waitlist_member>(r));
+    for (const auto& row : tx.exec(select_waitlist, product_id)) {
+        auto& person = out.emplace_back(db::read<waitlist_member>(row));
         person.email = site::display_email(person.email);
-        person.user_id = db::get<base::uuid>(r, "user_id");
+        person.user_id = db::get<base::uuid>(row, "user_id");
     }
     return out;
 }

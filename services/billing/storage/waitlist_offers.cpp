@@ -97,35 +97,37 @@ void remove_from_waitlist(db::transaction& tx, const pqxx::row& row, std::string
 bool requeue_lapsed_offers(db::transaction& tx)
 {
     const auto lapsed = tx.exec(requeue_lapsed);
-    for (const auto& r : lapsed) {
-        if (db::get<int>(r, "expired_offer_count") >= max_missed_offers) {
+    for (const auto& row : lapsed) {
+        if (db::get<int>(row, "expired_offer_count") >= max_missed_offers) {
             remove_from_waitlist(
-                tx, r, say("We offered you a seat for “{title}” twice, and both offers expired."));
+                tx, row, say("We offered you a seat for “{title}” twice, and both offers expired."));
             continue;
         }
-        auto n = waitlist_notification(r, "lapsed", say("Your waitlist offer has expired"),
+        auto notification = waitlist_notification(row, "lapsed", say("Your waitlist offer has expired"),
             say("You were moved to the end of the waitlist for “{title}”. You will get one more offer when "
                 "it is your turn."));
-        n.set_link("/shop/" + base::to_string(db::get<base::uuid>(r, "product_id")) + "/waitlist",
+        notification.set_link(
+            "/shop/" + base::to_string(db::get<base::uuid>(row, "product_id")) + "/waitlist",
             say("View waitlist"));
-        outbox::add(tx, service, n);
+        outbox::add(tx, service, notification);
     }
     return !lapsed.empty();
 }
 
-void notify_seat_offer(db::transaction& tx, const pqxx::row& row, const order& o, base::time_point until)
+void notify_seat_offer(db::transaction& tx, const pqxx::row& row, const order& order, base::time_point until)
 {
-    auto n = waitlist_notification(row, "offered", say("A seat is available for you: “{title}”"),
-        o.total.parts == 0
+    auto notification = waitlist_notification(row, "offered", say("A seat is available for you: “{title}”"),
+        order.total.parts == 0
             ? say("Your seat is reserved until {until}. Confirm it, or decline to pass it to the next person.")
             : say("Your order is reserved until {until}. Pay for it, or decline to pass it to the next "
                   "person."));
-    n.times = {{"until", until}};
-    n.time_zone = db::get_optional<std::string>(tx.exec(select_offer_zone, o.product_id)[0], "zone");
-    n.until = until;
-    n.urgent = true;
-    n.set_link("/purchases/" + base::to_string(o.order_id), say("View order"));
-    outbox::add(tx, service, n);
+    notification.times = {{"until", until}};
+    notification.time_zone =
+        db::get_optional<std::string>(tx.exec(select_offer_zone, order.product_id)[0], "zone");
+    notification.until = until;
+    notification.urgent = true;
+    notification.set_link("/purchases/" + base::to_string(order.order_id), say("View order"));
+    outbox::add(tx, service, notification);
 }
 
 void notify_waitlist_closed(db::transaction& tx, const pqxx::row& row)
@@ -141,37 +143,37 @@ bool offer_next_seat(db::transaction& tx)
     const auto due = tx.exec(select_first_due);
     if (due.empty())
         return false;
-    order_input w;
-    w.product_id = db::get<base::uuid>(due[0], "product_id");
-    w.user_id = db::get<base::uuid>(due[0], "user_id");
-    lock_buyer_and_orders(tx, w.user_id);
-    const auto locked = tx.exec(lock_due_entry, w.product_id, w.user_id);
+    order_input input;
+    input.product_id = db::get<base::uuid>(due[0], "product_id");
+    input.user_id = db::get<base::uuid>(due[0], "user_id");
+    lock_buyer_and_orders(tx, input.user_id);
+    const auto locked = tx.exec(lock_due_entry, input.product_id, input.user_id);
     if (locked.empty()) // another instance was quicker, or the person has left
         return true;
-    const auto r = locked[0];
-    w.order_id = base::new_uuid();
-    w.email = site::display_email(db::get<std::string>(r, "email"));
-    w.currency = parse_currency(db::get<std::string>(r, "priced_in")).value();
-    w.quantity = db::get<int>(r, "quantity");
-    w.tracking_tag = db::get<std::string>(r, "tracking_tag");
-    w.network = db::get_optional<std::string>(r, "network");
-    w.is_offer = true;
-    const auto placed = place_order(tx, w);
+    const auto row = locked[0];
+    input.order_id = base::new_uuid();
+    input.email = site::display_email(db::get<std::string>(row, "email"));
+    input.currency = parse_currency(db::get<std::string>(row, "priced_in")).value();
+    input.quantity = db::get<int>(row, "quantity");
+    input.tracking_tag = db::get<std::string>(row, "tracking_tag");
+    input.network = db::get_optional<std::string>(row, "network");
+    input.is_offer = true;
+    const auto placed = place_order(tx, input);
     if (placed.refusal == order_error::sold_out) // late money or a gift has just taken the seats
         return false;
     if (placed.refusal == order_error::not_on_sale)
     { // a listing has ended, and its product has not followed yet
-        leave_waitlist(tx, w.product_id, w.user_id);
-        notify_waitlist_closed(tx, r);
+        leave_waitlist(tx, input.product_id, input.user_id);
+        notify_waitlist_closed(tx, row);
         return true;
     }
     if (placed.refusal) {
-        remove_from_waitlist(tx, r, say("“{title}” is no longer available to you, or you already own it."));
+        remove_from_waitlist(tx, row, say("“{title}” is no longer available to you, or you already own it."));
         return true;
     }
-    const auto until = db::get<base::time_point>(r, "until");
-    tx.exec(update_entry_offer, w.product_id, w.user_id, w.order_id, until);
-    notify_seat_offer(tx, r, placed.order, until);
+    const auto until = db::get<base::time_point>(row, "until");
+    tx.exec(update_entry_offer, input.product_id, input.user_id, input.order_id, until);
+    notify_seat_offer(tx, row, placed.order, until);
     return true;
 }
 

@@ -36,24 +36,24 @@ public:
     {
         seller = base::new_uuid();
         product = base::new_uuid();
-        const auto s = base::to_string(seller);
-        const auto p = base::to_string(product);
+        const auto seller_text = base::to_string(seller);
+        const auto product_text = base::to_string(product);
         sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext)"
             " values (5, 'Course 5', 'admin', 'x', 'x');"
             "insert into billing.sellers (seller_id, name) values ('" +
-            s +
+            seller_text +
             "', 'School');"
             "insert into billing.seller_courses (course_id, seller_id) values (5, '" +
-            s +
+            seller_text +
             "');"
             "insert into billing.products (product_id, seller_id, title, term, state) values ('" +
-            p + "', '" + s +
+            product_text + "', '" + seller_text +
             "', 'Algebra', 'forever', 'on_sale');"
             "insert into billing.product_contents (product_id, course_id) values ('" +
-            p +
+            product_text +
             "', 5);"
             "insert into billing.prices (product_id, currency, amount) values ('" +
-            p + "', 'RUB', 150000), ('" + p + "', 'USDT', 20000000)");
+            product_text + "', 'RUB', 150000), ('" + product_text + "', 'USDT', 20000000)");
         clara.who = "user/" + base::to_string(base::new_uuid());
         testkit::run(loop, [this]() -> async::task<void> {
             co_await pool.start();
@@ -79,25 +79,27 @@ public:
 
     void connect_provider(const std::string& provider, nlohmann::json settings, const std::string& secret)
     {
-        account_input w;
-        w.seller_id = seller;
-        w.provider = provider;
-        w.settings = std::move(settings);
-        w.secret = base::secret(secret);
-        testkit::run(loop, [&]() -> async::task<void> { co_await money.verify_and_save_account(clara, w); });
+        account_input input;
+        input.seller_id = seller;
+        input.provider = provider;
+        input.settings = std::move(settings);
+        input.secret = base::secret(secret);
+        testkit::run(
+            loop, [&]() -> async::task<void> { co_await money.verify_and_save_account(clara, input); });
     }
 
     // The product also costs $20, at Stripe.
     void enable_stripe()
     {
         sql("insert into billing.prices select product_id, 'USD', 2000 from billing.products");
-        account_input w;
-        w.seller_id = seller;
-        w.provider = "stripe";
-        w.settings["receipts"] = "nobody";
-        w.secret = base::secret(fake_stripe::key);
-        w.webhook_secret = base::secret(fake_stripe::signing_secret);
-        testkit::run(loop, [&]() -> async::task<void> { co_await money.verify_and_save_account(clara, w); });
+        account_input input;
+        input.seller_id = seller;
+        input.provider = "stripe";
+        input.settings["receipts"] = "nobody";
+        input.secret = base::secret(fake_stripe::key);
+        input.webhook_secret = base::secret(fake_stripe::signing_secret);
+        testkit::run(
+            loop, [&]() -> async::task<void> { co_await money.verify_and_save_account(clara, input); });
     }
 
     template <class F>
@@ -107,36 +109,37 @@ public:
     }
 
     // Places an order for a new buyer; returns its id.
-    base::uuid add_order(currency c = currency::rub)
+    base::uuid add_order(currency currency = currency::rub)
     {
-        order_input w;
-        w.order_id = base::new_uuid();
-        w.product_id = product;
-        w.user_id = base::new_uuid();
-        w.email = "buyer@example.org";
-        w.currency = c;
-        sql("insert into accounts.users (id, email) values ('" + base::to_string(w.user_id) + "', '" +
-            base::to_string(w.user_id) + "@example.org')");
-        const auto placed = transact([&](db::transaction& tx) { return place_order(tx, w); });
+        order_input input;
+        input.order_id = base::new_uuid();
+        input.product_id = product;
+        input.user_id = base::new_uuid();
+        input.email = "buyer@example.org";
+        input.currency = currency;
+        sql("insert into accounts.users (id, email) values ('" + base::to_string(input.user_id) + "', '" +
+            base::to_string(input.user_id) + "@example.org')");
+        const auto placed = transact([&](db::transaction& tx) { return place_order(tx, input); });
         REQUIRE(!placed.refusal);
-        return w.order_id;
+        return input.order_id;
     }
 
     payment add_payment(const base::uuid& order_id, const std::string& method)
     {
         return transact([&](db::transaction& tx) { return find_or_create_payment(tx, order_id, method); });
     }
-    void poll_payment_once(const payment& p)
+    void poll_payment_once(const payment& payment)
     {
-        testkit::run(loop, [&]() -> async::task<void> { co_await money.poll_payment_now(p.payment_id); });
+        testkit::run(
+            loop, [&]() -> async::task<void> { co_await money.poll_payment_now(payment.payment_id); });
     }
     // Creates a payment and calls the provider; returns the provider's id.
     std::string begin_payment(const base::uuid& order_id, const std::string& method)
     {
-        const auto p = add_payment(order_id, method);
-        poll_payment_once(p);
+        const auto started = add_payment(order_id, method);
+        poll_payment_once(started);
         return query_value("select provider_object_id from billing.payments where payment_id = '" +
-                           base::to_string(p.payment_id) + "'");
+                           base::to_string(started.payment_id) + "'");
     }
 
     // Polls all pending payments once, whether or not they are due.
@@ -195,14 +198,14 @@ public:
                            account + "' and currency = '" + code + "'");
     }
     // The response's status.
-    int post_webhook(const std::string& provider, const fake_providers::webhook& n)
+    int post_webhook(const std::string& provider, const fake_providers::webhook& webhook)
     {
         auto& path = webhook_paths_[provider];
         if (path.empty())
             path = "/billing/webhooks/" + provider + "/" +
                    query_value("select webhook_token from billing.provider_accounts where provider = '" +
                                provider + "'");
-        return gateway.call({}, "POST", path, n.body, n.headers).status;
+        return gateway.call({}, "POST", path, webhook.body, webhook.headers).status;
     }
 
     boost::asio::io_context loop;

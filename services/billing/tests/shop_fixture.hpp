@@ -108,17 +108,17 @@ public:
     order_input make_order_input(
         const base::uuid& buyer, const std::string& product, const std::string& code = "") const
     {
-        order_input w;
-        w.order_id = base::new_uuid();
-        w.product_id = products.at(product);
-        w.user_id = buyer;
-        w.email = "buyer@example.org";
-        w.code = code;
-        return w;
+        order_input input;
+        input.order_id = base::new_uuid();
+        input.product_id = products.at(product);
+        input.user_id = buyer;
+        input.email = "buyer@example.org";
+        input.code = code;
+        return input;
     }
-    placed_order try_place_order(const order_input& w)
+    placed_order try_place_order(const order_input& input)
     {
-        return transact([&](db::transaction& tx) { return place_order(tx, w); });
+        return transact([&](db::transaction& tx) { return place_order(tx, input); });
     }
     order place_order_or_throw(
         const base::uuid& buyer, const std::string& product, const std::string& code = "")
@@ -132,20 +132,20 @@ public:
     // Credits a payment of any amount. The same `object` is the same payment.
     void credit_test_payment(const base::uuid& order_id, std::int64_t parts, const std::string& object)
     {
-        const untracked_payment f{order_id, account, object, {parts, currency::rub}};
-        transact([&](db::transaction& tx) { credit_untracked_payment(tx, f); });
+        const untracked_payment untracked{order_id, account, object, {parts, currency::rub}};
+        transact([&](db::transaction& tx) { credit_untracked_payment(tx, untracked); });
     }
     // Pays it once, in full.
-    void pay_in_full(const order& o)
+    void pay_in_full(const order& order)
     {
-        credit_test_payment(o.order_id, o.total.parts, uuid_text(o.order_id));
+        credit_test_payment(order.order_id, order.total.parts, uuid_text(order.order_id));
     }
 
-    order reload_order(const order& o)
+    order reload_order(const order& order)
     {
-        return transact([&](db::transaction& tx) { return find_order(tx, o.order_id).value(); });
+        return transact([&](db::transaction& tx) { return find_order(tx, order.order_id).value(); });
     }
-    order_state current_order_state(const order& o) { return reload_order(o).state; }
+    order_state current_order_state(const order& order) { return reload_order(order).state; }
 
     // Moves all timestamps back by `interval`.
     void advance_time(const std::string& interval)

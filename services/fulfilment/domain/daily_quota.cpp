@@ -16,7 +16,7 @@ struct purchase_chain
 
     base::time_point since() const { return parts.front().since; }
     base::time_point until() const { return parts.back().until.value_or(end_of_time); }
-    bool is_active_at(base::time_point t) const { return since() <= t && t < until(); }
+    bool is_active_at(base::time_point time) const { return since() <= time && time < until(); }
 };
 
 std::vector<purchase_chain> chain_purchases(std::vector<purchase> bought)
@@ -24,46 +24,46 @@ std::vector<purchase_chain> chain_purchases(std::vector<purchase> bought)
     std::stable_sort(
         bought.begin(), bought.end(), [](const purchase& a, const purchase& b) { return a.since < b.since; });
     std::vector<purchase_chain> out;
-    for (auto& p : bought) {
-        const auto before = std::find_if(
-            out.begin(), out.end(), [&](const purchase_chain& r) { return r.until() == p.since; });
+    for (auto& bought_package : bought) {
+        const auto before = std::find_if(out.begin(), out.end(),
+            [&](const purchase_chain& chain) { return chain.until() == bought_package.since; });
         if (before == out.end())
-            out.emplace_back().parts.push_back(std::move(p));
+            out.emplace_back().parts.push_back(std::move(bought_package));
         else
-            before->parts.push_back(std::move(p));
+            before->parts.push_back(std::move(bought_package));
     }
     return out;
 }
 
 // Rounds to whole days, so that a purchase of 30 days has 30 even if clocks change.
-std::int64_t length_in_days(const purchase_chain& r)
+std::int64_t length_in_days(const purchase_chain& chain)
 {
     constexpr std::chrono::hours day{24};
-    return std::max<std::int64_t>(1, (r.until() - r.since() + day / 2) / day);
+    return std::max<std::int64_t>(1, (chain.until() - chain.since() + day / 2) / day);
 }
 
-int total_units_left(const purchase_chain& r, int submissions_per_day)
+int total_units_left(const purchase_chain& chain, int submissions_per_day)
 {
-    if (r.until() == end_of_time)
+    if (chain.until() == end_of_time)
         return std::numeric_limits<int>::max();
-    std::int64_t left = length_in_days(r) * submissions_per_day;
-    for (const auto& p : r.parts)
+    std::int64_t left = length_in_days(chain) * submissions_per_day;
+    for (const auto& p : chain.parts)
         left -= p.used;
     return static_cast<int>(std::clamp<std::int64_t>(left, 0, std::numeric_limits<int>::max()));
 }
 
-int daily_units_left(const purchase_chain& r, int submissions_per_day)
+int daily_units_left(const purchase_chain& chain, int submissions_per_day)
 {
     int left = submissions_per_day;
-    for (const auto& p : r.parts)
+    for (const auto& p : chain.parts)
         left -= p.used_that_day;
-    return std::clamp(left, 0, total_units_left(r, submissions_per_day));
+    return std::clamp(left, 0, total_units_left(chain, submissions_per_day));
 }
 
-const purchase& purchase_at(const purchase_chain& r, base::time_point t)
+const purchase& purchase_at(const purchase_chain& chain, base::time_point time)
 {
-    return *std::find_if(
-        r.parts.begin(), r.parts.end(), [&](const purchase& p) { return t < p.until.value_or(end_of_time); });
+    return *std::find_if(chain.parts.begin(), chain.parts.end(),
+        [&](const purchase& p) { return time < p.until.value_or(end_of_time); });
 }
 
 } // namespace
@@ -87,23 +87,23 @@ quota compute_quota(
     auto ends_first = end_of_time;
     auto again = end_of_time;
     auto ends_last = base::time_point::min();
-    for (const auto& r : chain_purchases(std::move(bought))) {
-        if (r.until() <= now)
+    for (const auto& chain : chain_purchases(std::move(bought))) {
+        if (chain.until() <= now)
             continue;
-        ends_last = std::max(ends_last, r.until());
-        if (!r.is_active_at(now)) {
-            again = std::min(again, r.since());
+        ends_last = std::max(ends_last, chain.until());
+        if (!chain.is_active_at(now)) {
+            again = std::min(again, chain.since());
             continue;
         }
         out.a_day += submissions_per_day;
-        const auto left = daily_units_left(r, submissions_per_day);
-        const auto& running = purchase_at(r, now);
+        const auto left = daily_units_left(chain, submissions_per_day);
+        const auto& running = purchase_at(chain, now);
         const auto ends = running.until.value_or(end_of_time);
         if (left > 0 && (!out.next_order_id || ends < ends_first)) {
             out.next_order_id = running.order_id;
             ends_first = ends;
         }
-        if (left == 0 && total_units_left(r, submissions_per_day) > 0 && day.ends_at < r.until())
+        if (left == 0 && total_units_left(chain, submissions_per_day) > 0 && day.ends_at < chain.until())
             again = std::min(again, day.ends_at);
         out.left += left;
     }
@@ -114,18 +114,18 @@ quota compute_quota(
     return out;
 }
 
-quota cap_by_attempts_left(quota q, int attempts_left, const buyer_day& day)
+quota cap_by_attempts_left(quota quota, int attempts_left, const buyer_day& day)
 {
-    if (q.left == 0)
-        return q;
-    q.left = std::clamp(attempts_left, 0, q.left);
-    if (q.left == 0) {
-        q.is_out_of_attempts = true;
-        q.next_order_id.reset();
-        if (!q.until || day.ends_at < *q.until)
-            q.next_submission_at = day.ends_at;
+    if (quota.left == 0)
+        return quota;
+    quota.left = std::clamp(attempts_left, 0, quota.left);
+    if (quota.left == 0) {
+        quota.is_out_of_attempts = true;
+        quota.next_order_id.reset();
+        if (!quota.until || day.ends_at < *quota.until)
+            quota.next_submission_at = day.ends_at;
     }
-    return q;
+    return quota;
 }
 
 } // namespace coursegate::fulfilment

@@ -52,7 +52,7 @@ struct quota
 quota compute_quota(
     std::vector<purchase> bought, int submissions_per_day, base::time_point now, const buyer_day& day);
 
-// Lowers `q` to the attempts that the buyer has left on `day`.
-quota cap_by_attempts_left(quota q, int attempts_left, const buyer_day& day);
+// Lowers `quota` to the attempts that the buyer has left on `day`.
+quota cap_by_attempts_left(quota quota, int attempts_left, const buyer_day& day);
 
 } // namespace coursegate::fulfilment

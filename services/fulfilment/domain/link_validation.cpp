@@ -107,114 +107,121 @@ bool is_number(std::string_view text)
 
 // Each function returns the normalized URL, or an empty string if the URL is not that platform's.
 
-std::string normalize_telegram_url(const parsed_url& a)
+std::string normalize_telegram_url(const parsed_url& url)
 {
-    if (a.host != "t.me" && a.host != "telegram.me")
+    if (url.host != "t.me" && url.host != "telegram.me")
         return {};
-    const auto& s = a.segments;
+    const auto& segments = url.segments;
     const std::string home = "https://t.me/";
-    if (s.size() == 1 && s[0].starts_with('+') && has_valid_chars_and_length(s[0].substr(1), "_-", 8, 64))
-        return home + s[0];
-    if (s.size() == 2 && s[0] == "joinchat" && has_valid_chars_and_length(s[1], "_-", 8, 64))
-        return home + "+" + s[1];
-    if (s.size() == 3 && s[0] == "c" && is_number(s[1]) && is_number(s[2]))
-        return home + "c/" + s[1] + "/" + s[2];
-    const bool has_name = !s.empty() && has_valid_chars_and_length(s[0], "_", 4, 32) &&
-                          std::isalpha(static_cast<unsigned char>(s[0][0]));
-    if (has_name && s.size() == 1)
-        return home + s[0];
-    if (has_name && s.size() == 2 && is_number(s[1]))
-        return home + s[0] + "/" + s[1];
+    if (segments.size() == 1 && segments[0].starts_with('+') &&
+        has_valid_chars_and_length(segments[0].substr(1), "_-", 8, 64))
+        return home + segments[0];
+    if (segments.size() == 2 && segments[0] == "joinchat" &&
+        has_valid_chars_and_length(segments[1], "_-", 8, 64))
+        return home + "+" + segments[1];
+    if (segments.size() == 3 && segments[0] == "c" && is_number(segments[1]) && is_number(segments[2]))
+        return home + "c/" + segments[1] + "/" + segments[2];
+    const bool has_name = !segments.empty() && has_valid_chars_and_length(segments[0], "_", 4, 32) &&
+                          std::isalpha(static_cast<unsigned char>(segments[0][0]));
+    if (has_name && segments.size() == 1)
+        return home + segments[0];
+    if (has_name && segments.size() == 2 && is_number(segments[1]))
+        return home + segments[0] + "/" + segments[1];
     return {};
 }
 
-std::string normalize_youtube_url(const parsed_url& a)
+std::string normalize_youtube_url(const parsed_url& url)
 {
     const std::string home = "https://www.youtube.com/";
     const auto is_video = [](std::string_view id) { return has_valid_chars_and_length(id, "_-", 11, 11); };
-    const auto& s = a.segments;
-    if (a.host == "youtu.be")
-        return s.size() == 1 && is_video(s[0]) ? home + "watch?v=" + s[0] : std::string();
-    if ((a.host != "youtube.com" && a.host != "music.youtube.com") || s.empty())
+    const auto& segments = url.segments;
+    if (url.host == "youtu.be")
+        return segments.size() == 1 && is_video(segments[0]) ? home + "watch?v=" + segments[0]
+                                                             : std::string();
+    if ((url.host != "youtube.com" && url.host != "music.youtube.com") || segments.empty())
         return {};
-    if (const auto id = query_value(a.query, "v"); s.size() == 1 && s[0] == "watch" && is_video(id))
+    if (const auto id = query_value(url.query, "v");
+        segments.size() == 1 && segments[0] == "watch" && is_video(id))
         return home + "watch?v=" + id;
-    if (const auto id = query_value(a.query, "list");
-        s.size() == 1 && s[0] == "playlist" && has_valid_chars_and_length(id, "_-", 10, 64))
+    if (const auto id = query_value(url.query, "list");
+        segments.size() == 1 && segments[0] == "playlist" && has_valid_chars_and_length(id, "_-", 10, 64))
         return home + "playlist?list=" + id;
-    if (s.size() == 2 && (s[0] == "shorts" || s[0] == "live") && is_video(s[1]))
-        return home + s[0] + "/" + s[1];
-    if (s.size() == 2 && s[0] == "channel" && has_valid_chars_and_length(s[1], "_-", 24, 24))
-        return home + "channel/" + s[1];
-    if (s[0].starts_with('@') && s[0].size() > 3 && s[0].size() < 100)
-        return home + s[0];
+    if (segments.size() == 2 && (segments[0] == "shorts" || segments[0] == "live") && is_video(segments[1]))
+        return home + segments[0] + "/" + segments[1];
+    if (segments.size() == 2 && segments[0] == "channel" &&
+        has_valid_chars_and_length(segments[1], "_-", 24, 24))
+        return home + "channel/" + segments[1];
+    if (segments[0].starts_with('@') && segments[0].size() > 3 && segments[0].size() < 100)
+        return home + segments[0];
     return {};
 }
 
-std::string normalize_instagram_url(const parsed_url& a)
+std::string normalize_instagram_url(const parsed_url& url)
 {
-    if (a.host != "instagram.com")
+    if (url.host != "instagram.com")
         return {};
     const std::string home = "https://www.instagram.com/";
-    const auto& s = a.segments;
-    if (s.size() == 2 && (s[0] == "p" || s[0] == "reel" || s[0] == "tv") &&
-        has_valid_chars_and_length(s[1], "_-", 5, 40))
-        return home + s[0] + "/" + s[1] + "/";
-    return s.size() == 1 && has_valid_chars_and_length(s[0], "_.", 1, 30) ? home + s[0] + "/" : std::string();
+    const auto& segments = url.segments;
+    if (segments.size() == 2 && (segments[0] == "p" || segments[0] == "reel" || segments[0] == "tv") &&
+        has_valid_chars_and_length(segments[1], "_-", 5, 40))
+        return home + segments[0] + "/" + segments[1] + "/";
+    return segments.size() == 1 && has_valid_chars_and_length(segments[0], "_.", 1, 30)
+               ? home + segments[0] + "/"
+               : std::string();
 }
 
-std::string normalize_tiktok_url(const parsed_url& a)
+std::string normalize_tiktok_url(const parsed_url& url)
 {
-    const auto& s = a.segments;
-    if ((a.host == "vm.tiktok.com" || a.host == "vt.tiktok.com") && s.size() == 1 &&
-        has_valid_chars_and_length(s[0], "", 5, 20))
-        return "https://" + a.host + "/" + s[0] + "/";
-    if (a.host != "tiktok.com" || s.empty() || !s[0].starts_with('@') ||
-        !has_valid_chars_and_length(s[0].substr(1), "_.", 2, 24))
+    const auto& segments = url.segments;
+    if ((url.host == "vm.tiktok.com" || url.host == "vt.tiktok.com") && segments.size() == 1 &&
+        has_valid_chars_and_length(segments[0], "", 5, 20))
+        return "https://" + url.host + "/" + segments[0] + "/";
+    if (url.host != "tiktok.com" || segments.empty() || !segments[0].starts_with('@') ||
+        !has_valid_chars_and_length(segments[0].substr(1), "_.", 2, 24))
         return {};
-    const auto person = "https://www.tiktok.com/" + s[0];
-    if (s.size() == 1)
+    const auto person = "https://www.tiktok.com/" + segments[0];
+    if (segments.size() == 1)
         return person;
-    const bool is_post =
-        s.size() == 3 && (s[1] == "video" || s[1] == "photo") && has_valid_chars_and_length(s[2], "", 10, 25);
-    return is_post ? person + "/" + s[1] + "/" + s[2] : std::string();
+    const bool is_post = segments.size() == 3 && (segments[1] == "video" || segments[1] == "photo") &&
+                         has_valid_chars_and_length(segments[2], "", 10, 25);
+    return is_post ? person + "/" + segments[1] + "/" + segments[2] : std::string();
 }
 
-std::string normalize_github_url(const parsed_url& a)
+std::string normalize_github_url(const parsed_url& url)
 {
-    const bool is_there = a.host == "github.com" || a.host == "gist.github.com";
-    if (!is_there || a.segments.empty() || !has_valid_chars_and_length(a.segments[0], "-", 1, 39))
+    const bool is_there = url.host == "github.com" || url.host == "gist.github.com";
+    if (!is_there || url.segments.empty() || !has_valid_chars_and_length(url.segments[0], "-", 1, 39))
         return {};
-    return "https://" + a.host + a.rest;
+    return "https://" + url.host + url.rest;
 }
 
-std::string normalize_generic_url(const parsed_url& a)
+std::string normalize_generic_url(const parsed_url& url)
 {
-    return a.scheme + "://" + a.host + a.rest;
+    return url.scheme + "://" + url.host + url.rest;
 }
 
-std::string normalize_url(link_type k, const parsed_url& a)
+std::string normalize_url(link_type type, const parsed_url& url)
 {
-    switch (k) {
+    switch (type) {
     case link_type::telegram:
-        return normalize_telegram_url(a);
+        return normalize_telegram_url(url);
     case link_type::youtube:
-        return normalize_youtube_url(a);
+        return normalize_youtube_url(url);
     case link_type::instagram:
-        return normalize_instagram_url(a);
+        return normalize_instagram_url(url);
     case link_type::tiktok:
-        return normalize_tiktok_url(a);
+        return normalize_tiktok_url(url);
     case link_type::github:
-        return normalize_github_url(a);
+        return normalize_github_url(url);
     case link_type::any:
-        return normalize_generic_url(a);
+        return normalize_generic_url(url);
     }
     return {};
 }
 
-std::string_view example_link(link_type k)
+std::string_view example_link(link_type type)
 {
-    switch (k) {
+    switch (type) {
     case link_type::telegram:
         return "t.me/channel/15";
     case link_type::youtube:
@@ -233,9 +240,9 @@ std::string_view example_link(link_type k)
 
 } // namespace
 
-std::string_view to_string(link_type k)
+std::string_view to_string(link_type type)
 {
-    return link_type_names.name_of(k);
+    return link_type_names.name_of(type);
 }
 
 std::optional<link_type> parse_link_type(std::string_view word)

@@ -19,7 +19,7 @@ enum class link_type
 };
 
 // "t.me", "youtube", …: as the database and the API have them.
-std::string_view to_string(link_type k);
+std::string_view to_string(link_type type);
 std::optional<link_type> parse_link_type(std::string_view word);
 // Throws `request_error` naming `field`.
 link_type validate_link_type(std::string_view word, const std::string& field);

@@ -28,10 +28,11 @@ std::vector<std::string> validate_lines(std::vector<std::string> lines, const st
     return lines;
 }
 
-std::chrono::seconds validate_duration(std::chrono::seconds t, const std::string& field,
+std::chrono::seconds validate_duration(std::chrono::seconds duration, const std::string& field,
     std::chrono::seconds min_value, std::chrono::seconds max_value)
 {
-    return std::chrono::seconds(site::validate_range(t.count(), field, min_value.count(), max_value.count()));
+    return std::chrono::seconds(
+        site::validate_range(duration.count(), field, min_value.count(), max_value.count()));
 }
 
 site::request_error missing_field_error(const std::string& field)
@@ -44,68 +45,70 @@ site::request_error missing_field_error(const std::string& field)
 
 } // namespace
 
-std::string_view file_too_large_text(const package& p)
+std::string_view file_too_large_text(const package& package)
 {
-    return p.link_types.empty() ? say("The file is larger than 5 MB. Compress it or upload only part of it.")
-                                : say("The file is larger than 5 MB. Compress it, or send a link.");
+    return package.link_types.empty()
+               ? say("The file is larger than 5 MB. Compress it or upload only part of it.")
+               : say("The file is larger than 5 MB. Compress it, or send a link.");
 }
 
-package validate_input(package p)
+package validate_input(package package)
 {
-    site::validate_id(p.course_id, "course_id");
-    p.title = site::validate_line(p.title, "title", 100, 1);
-    p.description = validate_multiline_text(p.description, "description", 1000);
-    p.category = site::validate_line(p.category, "category", 50);
-    site::validate_range(p.submissions_per_day, "submissions_per_day", 1, 1000);
-    p.features = validate_lines(std::move(p.features), "features");
-    p.size_limits = validate_lines(std::move(p.size_limits), "size_limits");
-    if (p.fields.size() > max_lines)
+    site::validate_id(package.course_id, "course_id");
+    package.title = site::validate_line(package.title, "title", 100, 1);
+    package.description = validate_multiline_text(package.description, "description", 1000);
+    package.category = site::validate_line(package.category, "category", 50);
+    site::validate_range(package.submissions_per_day, "submissions_per_day", 1, 1000);
+    package.features = validate_lines(std::move(package.features), "features");
+    package.size_limits = validate_lines(std::move(package.size_limits), "size_limits");
+    if (package.fields.size() > max_lines)
         throw site::validation_error("fields", texts::say("A package can have up to 20 fields."));
     std::set<std::string> names;
-    for (std::size_t i = 0; i < p.fields.size(); ++i) {
+    for (std::size_t i = 0; i < package.fields.size(); ++i) {
         const auto field = "fields[" + std::to_string(i) + "].name";
-        p.fields[i].name = site::validate_line(p.fields[i].name, field, 50, 1);
-        if (!names.insert(p.fields[i].name).second)
+        package.fields[i].name = site::validate_line(package.fields[i].name, field, 50, 1);
+        if (!names.insert(package.fields[i].name).second)
             throw site::validation_error(field, texts::say("Field names must be unique."));
     }
-    validate_duration(p.lease, "lease_seconds", 5s, 7 * 24h);
-    site::validate_range(p.max_attempts, "max_attempts", 1, 100);
-    validate_duration(p.retry_delay, "retry_seconds", 0s, 24h);
-    if (p.due)
-        validate_duration(*p.due, "turnaround_seconds", 1min, 365 * 24h);
-    return p;
+    validate_duration(package.lease, "lease_seconds", 5s, 7 * 24h);
+    site::validate_range(package.max_attempts, "max_attempts", 1, 100);
+    validate_duration(package.retry_delay, "retry_seconds", 0s, 24h);
+    if (package.due)
+        validate_duration(*package.due, "turnaround_seconds", 1min, 365 * 24h);
+    return package;
 }
 
-submission validate_input(submission w, const package& p)
+submission validate_input(submission content, const package& package)
 {
-    w.address = p.link_types.empty() || w.address.empty() ? std::string()
-                                                          : validate_link(w.address, p.link_types, "address");
-    if (!p.accepts_file)
-        w.file_name.clear();
-    if (w.file_name.empty())
-        w.file.clear();
-    w.file_name = site::validate_line(w.file_name, "file", 200);
-    if (w.file.size() > max_file_bytes)
-        throw site::invalid("file", input::error_message{std::string(file_too_large_text(p)), {}});
-    const bool wants_something = !p.link_types.empty() || p.accepts_file;
-    if (wants_something && !w.reply_to && w.address.empty() && w.file_name.empty())
-        throw missing_field_error(p.link_types.empty() ? "file" : "address");
-    w.comment = validate_multiline_text(w.comment, "comment", 2000);
-    if (w.reply_to && w.comment.empty())
+    content.address = package.link_types.empty() || content.address.empty()
+                          ? std::string()
+                          : validate_link(content.address, package.link_types, "address");
+    if (!package.accepts_file)
+        content.file_name.clear();
+    if (content.file_name.empty())
+        content.file.clear();
+    content.file_name = site::validate_line(content.file_name, "file", 200);
+    if (content.file.size() > max_file_bytes)
+        throw site::invalid("file", input::error_message{std::string(file_too_large_text(package)), {}});
+    const bool wants_something = !package.link_types.empty() || package.accepts_file;
+    if (wants_something && !content.reply_to && content.address.empty() && content.file_name.empty())
+        throw missing_field_error(package.link_types.empty() ? "file" : "address");
+    content.comment = validate_multiline_text(content.comment, "comment", 2000);
+    if (content.reply_to && content.comment.empty())
         throw missing_field_error("comment");
-    for (const auto& [name, text] : w.fields)
-        if (std::none_of(p.fields.begin(), p.fields.end(),
+    for (const auto& [name, text] : content.fields)
+        if (std::none_of(package.fields.begin(), package.fields.end(),
                 [&name = name](const custom_field& f) { return f.name == name; }))
             throw site::request_error(site::error_kind::invalid, site::slug::unknown_field,
                 "Unknown field for this package.", name);
-    for (const auto& f : p.fields) {
-        auto& text = w.fields[f.name];
-        text = site::validate_line(text, f.name, 500);
-        if (text.empty() && f.is_required)
-            throw missing_field_error(f.name);
+    for (const auto& field : package.fields) {
+        auto& text = content.fields[field.name];
+        text = site::validate_line(text, field.name, 500);
+        if (text.empty() && field.is_required)
+            throw missing_field_error(field.name);
     }
-    std::erase_if(w.fields, [](const auto& one) { return one.second.empty(); });
-    return w;
+    std::erase_if(content.fields, [](const auto& one) { return one.second.empty(); });
+    return content;
 }
 
 } // namespace coursegate::fulfilment

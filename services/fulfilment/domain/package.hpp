@@ -47,7 +47,7 @@ struct package
 
 // Returns the package with its texts cleaned. Throws `request_error` naming the field as the API does: "title",
 // "fields[1].name".
-package validate_input(package p);
+package validate_input(package package);
 
 // What a buyer submits for one unit.
 struct submission
@@ -62,11 +62,11 @@ struct submission
         reply_to{}; // the task whose feedback the buyer replies to; then a comment is enough
 };
 inline constexpr std::size_t max_file_bytes = 5 * 1024 * 1024;
-// The catalogue text that the buyer of `p` sees for a larger file.
-std::string_view file_too_large_text(const package& p);
+// The catalogue text that the buyer of `package` sees for a larger file.
+std::string_view file_too_large_text(const package& package);
 
 // Validates and cleans the input against the package's rules. Throws `request_error` naming "address", "words",
 // "file", or an extra field by its name.
-submission validate_input(submission w, const package& p);
+submission validate_input(submission content, const package& package);
 
 } // namespace coursegate::fulfilment

@@ -9,40 +9,40 @@ constexpr std::chrono::seconds max_retry_delay = std::chrono::hours(24);
 
 } // namespace
 
-std::optional<task_state> next_state(task_state s, task_trigger n)
+std::optional<task_state> next_state(task_state state, task_trigger trigger)
 {
     using enum task_state;
-    switch (n) {
+    switch (trigger) {
     case task_trigger::leased:
-        if (s == waiting)
+        if (state == waiting)
             return leased;
         break;
     case task_trigger::extended:
-        if (s == leased)
+        if (state == leased)
             return leased;
         break;
     case task_trigger::done:
-        if (s == leased)
+        if (state == leased)
             return done;
         break;
     case task_trigger::attempt_failed:
-        if (s == leased)
+        if (state == leased)
             return waiting;
         break;
     case task_trigger::abandoned:
-        if (s == leased)
+        if (state == leased)
             return failed;
         break;
     case task_trigger::cancelled:
-        if (s == waiting || s == leased || s == failed)
+        if (state == waiting || state == leased || state == failed)
             return cancelled;
         break;
     case task_trigger::resumed:
-        if (s == waiting || s == failed)
+        if (state == waiting || state == failed)
             return leased;
         break;
     case task_trigger::requeued:
-        if (s == failed)
+        if (state == failed)
             return waiting;
         break;
     }

@@ -41,11 +41,11 @@ enum class task_trigger
 };
 
 // The new state; nothing if the transition is not allowed.
-std::optional<task_state> next_state(task_state s, task_trigger n);
+std::optional<task_state> next_state(task_state state, task_trigger trigger);
 
-inline bool has_ended(task_state s)
+inline bool has_ended(task_state state)
 {
-    switch (s) {
+    switch (state) {
     case task_state::waiting:
     case task_state::leased:
         return false;

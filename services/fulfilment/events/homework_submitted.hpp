@@ -20,14 +20,14 @@ struct homework_submitted
 
     // "user/<uuid>"
     std::string subject() const { return events::subject_of_user(user_id); }
-    void list(auto& m)
+    void list(auto& fields)
     {
-        m.uuid("task_id", task_id);
-        m.id("number", number);
-        m.uuid("package_id", package_id);
-        m.text("title", title);
-        m.uuid("user_id", user_id);
-        m.id("course_id", course_id);
+        fields.uuid("task_id", task_id);
+        fields.id("number", number);
+        fields.uuid("package_id", package_id);
+        fields.text("title", title);
+        fields.uuid("user_id", user_id);
+        fields.id("course_id", course_id);
     }
 };
 

@@ -72,10 +72,10 @@ async::task<std::vector<task>> task_queue::wait_and_lease_tasks(
     }
 }
 
-async::task<report_result> task_queue::submit_report(lease_report r)
+async::task<report_result> task_queue::submit_report(lease_report report)
 {
     co_return co_await db_.transact(
-        [&](db::transaction& tx) { return fulfilment::apply_worker_report(tx, r); });
+        [&](db::transaction& tx) { return fulfilment::apply_worker_report(tx, report); });
 }
 
 async::task<std::chrono::microseconds> task_queue::sweep_expired_leases()

@@ -33,7 +33,7 @@ public:
     async::task<std::vector<task>> wait_and_lease_tasks(
         lease_filter what, lease_request params, std::chrono::seconds wait);
 
-    async::task<report_result> submit_report(lease_report r);
+    async::task<report_result> submit_report(lease_report report);
 
     void wake_waiting_workers(); // there may be work (NOTIFY)
 

@@ -51,49 +51,52 @@ constexpr db::statement update_result{"fulfilment.update_result",
 constexpr db::statement delete_cancelled_file{
     "fulfilment.delete_cancelled_file", "delete from fulfilment.files where task_id = $1"};
 
-events::notification_requested task_notification(const locked_task& t, const lease_end& e,
+events::notification_requested task_notification(const locked_task& task, const lease_end& ending,
     const std::string& what, std::string_view heading, std::string_view text, const char* place)
 {
-    events::notification_requested out(events::sender::reply(), t.user_id,
-        "task/" + base::to_string(t.task_id) + "/" + what, heading, text, {{"title", t.title}});
+    events::notification_requested out(events::sender::reply(), task.user_id,
+        "task/" + base::to_string(task.task_id) + "/" + what, heading, text, {{"title", task.title}});
     out.topic = "homework";
-    if (!e.message.empty())
-        out.values.emplace(place, truncate_text(site::markdown_to_text(e.message), max_quote_length));
-    out.set_link(path_of_own_task(t.task_id), say("View"));
-    out.course_id = t.course_id;
+    if (!ending.message.empty())
+        out.values.emplace(place, truncate_text(site::markdown_to_text(ending.message), max_quote_length));
+    out.set_link(path_of_own_task(task.task_id), say("View"));
+    out.course_id = task.course_id;
     return out;
 }
 
-std::vector<events::envelope> lease_end_events(const locked_task& t, const lease_end& e, task_state now)
+std::vector<events::envelope> lease_end_events(
+    const locked_task& task, const lease_end& ending, task_state now)
 {
     std::vector<events::envelope> news;
-    const auto because = site::cause_of(e.by);
+    const auto because = site::cause_of(ending.by);
     if (now == task_state::done) {
         task_completed done;
-        done.task_id = t.task_id;
-        done.number = t.number;
-        done.package_id = t.package_id;
-        done.title = t.title;
-        done.user_id = t.user_id;
-        done.course_id = t.course_id;
-        if (!e.message.empty())
-            done.result = e.message;
+        done.task_id = task.task_id;
+        done.number = task.number;
+        done.package_id = task.package_id;
+        done.title = task.title;
+        done.user_id = task.user_id;
+        done.course_id = task.course_id;
+        if (!ending.message.empty())
+            done.result = ending.message;
         news.push_back(events::wrap(service, done, because));
-        const auto text =
-            e.message.empty() ? say("Open your submission to read the feedback.") : say("Feedback: {answer}");
+        const auto text = ending.message.empty() ? say("Open your submission to read the feedback.")
+                                                 : say("Feedback: {answer}");
         news.push_back(events::wrap(service,
-            task_notification(t, e, "done", say("“{title}”: review complete"), text, "answer"), because));
+            task_notification(task, ending, "done", say("“{title}”: review complete"), text, "answer"),
+            because));
     }
     else if (now == task_state::failed)
         news.push_back(events::wrap(service,
-            task_notification(t, e, "failed/" + std::to_string(t.token), say("“{title}”: review delayed"),
-                e.message.empty() ? say("The course author will look into it.")
-                                  : say("The course author will look into it. Reason: {reason}"),
+            task_notification(task, ending, "failed/" + std::to_string(task.token),
+                say("“{title}”: review delayed"),
+                ending.message.empty() ? say("The course author will look into it.")
+                                       : say("The course author will look into it. Reason: {reason}"),
                 "reason"),
             because));
-    else if (now == task_state::cancelled && !e.message.empty())
+    else if (now == task_state::cancelled && !ending.message.empty())
         news.push_back(events::wrap(service,
-            task_notification(t, e, "cancelled", say("“{title}”: submission cancelled"),
+            task_notification(task, ending, "cancelled", say("“{title}”: submission cancelled"),
                 say("Reason: {reason}. This submission does not count toward your daily limit."), "reason"),
             because));
     return news;
@@ -112,31 +115,32 @@ std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task
     return t;
 }
 
-task_trigger trigger_on_failure(const locked_task& t)
+task_trigger trigger_on_failure(const locked_task& task)
 {
-    return t.failed_attempt_count + 1 < t.max_attempts ? task_trigger::attempt_failed
-                                                       : task_trigger::abandoned;
+    return task.failed_attempt_count + 1 < task.max_attempts ? task_trigger::attempt_failed
+                                                             : task_trigger::abandoned;
 }
 
-task_trigger trigger_on_expiry(const locked_task& t)
+task_trigger trigger_on_expiry(const locked_task& task)
 {
-    return t.is_started ? trigger_on_failure(t) : task_trigger::attempt_failed;
+    return task.is_started ? trigger_on_failure(task) : task_trigger::attempt_failed;
 }
 
-void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e)
+void end_lease(db::transaction& tx, const locked_task& task, const lease_end& ending)
 {
-    const auto now = next_state(t.state, e.trigger).value();
-    const bool was_a_try = e.outcome == "failed" || (e.outcome == "expired" && t.is_started);
-    const auto failed_attempt_count = t.failed_attempt_count + (was_a_try ? 1 : 0);
-    const bool rests_first = now == task_state::waiting && e.outcome == "failed";
+    const auto now = next_state(task.state, ending.trigger).value();
+    const bool was_a_try = ending.outcome == "failed" || (ending.outcome == "expired" && task.is_started);
+    const auto failed_attempt_count = task.failed_attempt_count + (was_a_try ? 1 : 0);
+    const bool rests_first = now == task_state::waiting && ending.outcome == "failed";
     const auto rest =
-        rests_first ? retry_delay_after(failed_attempt_count, std::chrono::seconds(t.retry_seconds)).count()
-                    : 0;
-    tx.exec_deferred(write_end, t.task_id, now, failed_attempt_count, rest, e.outcome, e.message,
-        t.state == task_state::leased);
+        rests_first
+            ? retry_delay_after(failed_attempt_count, std::chrono::seconds(task.retry_seconds)).count()
+            : 0;
+    tx.exec_deferred(write_end, task.task_id, now, failed_attempt_count, rest, ending.outcome, ending.message,
+        task.state == task_state::leased);
     if (now == task_state::cancelled)
-        tx.exec_deferred(delete_cancelled_file, t.task_id);
-    outbox::add_envelopes(tx, lease_end_events(t, e, now));
+        tx.exec_deferred(delete_cancelled_file, task.task_id);
+    outbox::add_envelopes(tx, lease_end_events(task, ending, now));
     if (now == task_state::waiting)
         wake_workers(tx);
 }
@@ -144,12 +148,12 @@ void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e)
 bool try_cancel_task(
     db::transaction& tx, const site::actor& by, const base::uuid& task_id, const std::string& reason)
 {
-    const auto t = lock_task(tx, task_id);
-    if (!t || !next_state(t->state, task_trigger::cancelled))
+    const auto task = lock_task(tx, task_id);
+    if (!task || !next_state(task->state, task_trigger::cancelled))
         return false;
-    end_lease(tx, *t, {task_trigger::cancelled, "cancelled", reason, by});
-    site::write_audit(tx, service, by, "task.cancel", task_audit_target(t->course_id, t->number),
-        {{"state", base::name_of(t->state)}}, {{"state", base::name_of(task_state::cancelled)}});
+    end_lease(tx, *task, {task_trigger::cancelled, "cancelled", reason, by});
+    site::write_audit(tx, service, by, "task.cancel", task_audit_target(task->course_id, task->number),
+        {{"state", base::name_of(task->state)}}, {{"state", base::name_of(task_state::cancelled)}});
     return true;
 }
 

@@ -52,12 +52,12 @@ struct lease_end
     site::actor by{};
 };
 // Updates the task, records the lease's outcome, and publishes the event and the buyer's notification.
-void end_lease(db::transaction& tx, const locked_task& t, const lease_end& e);
+void end_lease(db::transaction& tx, const locked_task& task, const lease_end& ending);
 
 // Both return attempt_failed, or abandoned if that was the last attempt. An expired lease does not count if the worker
 // had not begun the task.
-task_trigger trigger_on_failure(const locked_task& t);
-task_trigger trigger_on_expiry(const locked_task& t);
+task_trigger trigger_on_failure(const locked_task& task);
+task_trigger trigger_on_expiry(const locked_task& task);
 
 // Both return false if next_state() does not allow cancelling. cancel_queued_task is for the buyer: it cancels only a
 // waiting task, and notifies nobody.

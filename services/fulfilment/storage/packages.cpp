@@ -52,41 +52,43 @@ constexpr db::statement upsert_package{"fulfilment.upsert_package", R"(
       lease_seconds = excluded.lease_seconds, max_attempts = excluded.max_attempts, retry_seconds = excluded.retry_seconds,
       turnaround_seconds = excluded.turnaround_seconds)"};
 
-nlohmann::json custom_fields_json(const package& p)
+nlohmann::json custom_fields_json(const package& package)
 {
     auto out = nlohmann::json::array();
-    for (const auto& f : p.fields)
+    for (const auto& f : package.fields)
         out.push_back({{"name", f.name}, {"required", f.is_required}});
     return out;
 }
 
-std::vector<std::string> link_type_strings(const package& p)
+std::vector<std::string> link_type_strings(const package& package)
 {
     std::vector<std::string> out;
-    for (const auto kind : p.link_types)
+    for (const auto kind : package.link_types)
         out.emplace_back(to_string(kind));
     return out;
 }
 
 // The package as the audit log shows it.
-nlohmann::json package_audit_json(const package& p)
+nlohmann::json package_audit_json(const package& package)
 {
-    nlohmann::json out{{"title", p.title}, {"description", p.description}, {"category", p.category},
-        {"submissions_per_day", p.submissions_per_day}, {"features", p.features},
-        {"size_limits", p.size_limits}, {"link_types", link_type_strings(p)},
-        {"accepts_file", p.accepts_file}, {"fields", custom_fields_json(p)},
-        {"lease_seconds", p.lease.count()}, {"max_attempts", p.max_attempts},
-        {"retry_seconds", p.retry_delay.count()}};
-    out["turnaround_seconds"] = p.due ? nlohmann::json(p.due->count()) : nlohmann::json();
+    nlohmann::json out{{"title", package.title}, {"description", package.description},
+        {"category", package.category}, {"submissions_per_day", package.submissions_per_day},
+        {"features", package.features}, {"size_limits", package.size_limits},
+        {"link_types", link_type_strings(package)}, {"accepts_file", package.accepts_file},
+        {"fields", custom_fields_json(package)}, {"lease_seconds", package.lease.count()},
+        {"max_attempts", package.max_attempts}, {"retry_seconds", package.retry_delay.count()}};
+    out["turnaround_seconds"] = package.due ? nlohmann::json(package.due->count()) : nlohmann::json();
     return out;
 }
 
-void require_sold_quota_kept(db::transaction& tx, const package& before, const package& p)
+void require_sold_quota_kept(db::transaction& tx, const package& before, const package& package)
 {
-    if (p.course_id != before.course_id)
+    if (package.course_id != before.course_id)
         throw site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "A package cannot be moved to another course.", "course_id");
-    if (p.submissions_per_day < before.submissions_per_day && !tx.exec(select_bought, p.package_id).empty()) {
+    if (package.submissions_per_day < before.submissions_per_day &&
+        !tx.exec(select_bought, package.package_id).empty())
+    {
         auto no = site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "This package has already been sold with a higher daily limit. "
             "To lower the limit, create a new package.",
@@ -134,39 +136,42 @@ std::optional<package> find_package(db::transaction& tx, const base::uuid& packa
 package save_package(db::transaction& tx, const site::actor& by, const site::visitor& who, package wanted)
 {
     const auto may = site::rights_of(who);
-    auto p = validate_input(std::move(wanted));
-    site::require_can_edit(may, p.course_id, "course_id");
-    if (tx.exec(select_course, p.course_id).empty())
+    auto validated = validate_input(std::move(wanted));
+    site::require_can_edit(may, validated.course_id, "course_id");
+    if (tx.exec(select_course, validated.course_id).empty())
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
-            "Course " + std::to_string(p.course_id) + " is not connected.", "course_id");
-    site::lock_item_id(tx, p.package_id);
-    const auto found = tx.exec(lock_package, p.package_id);
+            "Course " + std::to_string(validated.course_id) + " is not connected.", "course_id");
+    site::lock_item_id(tx, validated.package_id);
+    const auto found = tx.exec(lock_package, validated.package_id);
     nlohmann::json before;
     if (!found.empty()) {
         const auto old = read_package(found[0]);
         site::require_can_edit(may, old.course_id, "course_id");
-        require_sold_quota_kept(tx, old, p);
-        if (p.submissions_per_day > old.submissions_per_day &&
-            !tx.exec(select_free_package, p.package_id).empty())
-            site::require_free_access(who, p.course_id, "submissions_per_day");
+        require_sold_quota_kept(tx, old, validated);
+        if (validated.submissions_per_day > old.submissions_per_day &&
+            !tx.exec(select_free_package, validated.package_id).empty())
+            site::require_free_access(who, validated.course_id, "submissions_per_day");
         before = package_audit_json(old);
     }
-    else if (db::get<std::int64_t>(tx.exec(count_packages, p.course_id)[0], "packages") >= max_packages)
+    else if (db::get<std::int64_t>(tx.exec(count_packages, validated.course_id)[0], "packages") >=
+             max_packages)
         throw site::limit_reached("course_id",
             {std::string(texts::say("A course can have up to {max} packages. Edit one you no longer sell.")),
                 {{"max", std::to_string(max_packages)}}});
     if (found.empty())
-        site::claim_item_id(tx, p.package_id, "package_id");
-    const auto after = package_audit_json(p);
+        site::claim_item_id(tx, validated.package_id, "package_id");
+    const auto after = package_audit_json(validated);
     if (before == after)
-        return p;
-    const auto due = p.due ? std::optional(p.due->count()) : std::nullopt;
-    tx.exec(upsert_package, p.package_id, p.course_id, p.title, p.description, p.category,
-        p.submissions_per_day, p.features, p.size_limits, link_type_strings(p), p.accepts_file,
-        custom_fields_json(p).dump(), p.lease.count(), p.max_attempts, p.retry_delay.count(), due);
+        return validated;
+    const auto due = validated.due ? std::optional(validated.due->count()) : std::nullopt;
+    tx.exec(upsert_package, validated.package_id, validated.course_id, validated.title, validated.description,
+        validated.category, validated.submissions_per_day, validated.features, validated.size_limits,
+        link_type_strings(validated), validated.accepts_file, custom_fields_json(validated).dump(),
+        validated.lease.count(), validated.max_attempts, validated.retry_delay.count(), due);
     site::write_audit(tx, service, by, found.empty() ? "package.create" : "package.change",
-        "course/" + std::to_string(p.course_id) + "/package/" + base::to_string(p.package_id), before, after);
-    return p;
+        "course/" + std::to_string(validated.course_id) + "/package/" + base::to_string(validated.package_id),
+        before, after);
+    return validated;
 }
 
 } // namespace coursegate::fulfilment

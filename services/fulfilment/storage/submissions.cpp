@@ -64,10 +64,10 @@ std::optional<buyer_day> read_quota_day(const pqxx::result& found)
 
 buyer_day quota_day_at(base::time_point now, const buyer& who, const std::optional<buyer_day>& last)
 {
-    site::reader r;
-    r.time_zone = who.time_zone;
-    const buyer_day today{site::format_iso_date(now, r), site::recent_day_starts(now, 1, r).back()};
-    const auto last_here = last ? site::parse_day_range(last->date, r) : std::nullopt;
+    site::reader reader;
+    reader.time_zone = who.time_zone;
+    const buyer_day today{site::format_iso_date(now, reader), site::recent_day_starts(now, 1, reader).back()};
+    const auto last_here = last ? site::parse_day_range(last->date, reader) : std::nullopt;
     return current_quota_day(now, last, today, last_here ? last_here->to : today.ends_at);
 }
 
@@ -75,10 +75,10 @@ std::vector<purchase> load_purchases(
     db::transaction& tx, const buyer& who, const base::uuid& package_id, const buyer_day& day)
 {
     std::vector<purchase> out;
-    for (const auto& r : tx.exec(select_purchases, who.user_id, package_id, day.date))
-        out.push_back({db::get<base::uuid>(r, "order_id"), db::get<base::time_point>(r, "since"),
-            db::get_optional<base::time_point>(r, "until"), db::get<int>(r, "that_day"),
-            db::get<int>(r, "in_all")});
+    for (const auto& row : tx.exec(select_purchases, who.user_id, package_id, day.date))
+        out.push_back({db::get<base::uuid>(row, "order_id"), db::get<base::time_point>(row, "since"),
+            db::get_optional<base::time_point>(row, "until"), db::get<int>(row, "that_day"),
+            db::get<int>(row, "in_all")});
     return out;
 }
 
@@ -89,14 +89,15 @@ site::request_error package_not_owned()
 
 // What the buyer is shown: no unit is left once the attempts are used up.
 quota effective_quota(
-    db::transaction& tx, const buyer& who, const package& p, const buyer_day& day, const quota& q)
+    db::transaction& tx, const buyer& who, const package& package, const buyer_day& day, const quota& quota)
 {
-    if (q.left == 0)
-        return q;
+    if (quota.left == 0)
+        return quota;
     const auto failed_attempt_count = db::get<std::int64_t>(
-        tx.exec(count_tries, who.user_id, p.package_id, day.date)[0], "failed_attempt_count");
-    return cap_by_attempts_left(q,
-        static_cast<int>(attempts_per_unit * std::max(q.a_day, p.submissions_per_day) - failed_attempt_count),
+        tx.exec(count_tries, who.user_id, package.package_id, day.date)[0], "failed_attempt_count");
+    return cap_by_attempts_left(quota,
+        static_cast<int>(
+            attempts_per_unit * std::max(quota.a_day, package.submissions_per_day) - failed_attempt_count),
         day);
 }
 
@@ -118,16 +119,16 @@ void check_attempt_limit(db::transaction& tx, const buyer& who, const base::uuid
     throw no;
 }
 
-void publish_homework_submitted(db::transaction& tx, const site::actor& by, const task& t)
+void publish_homework_submitted(db::transaction& tx, const site::actor& by, const task& task)
 {
-    homework_submitted e;
-    e.task_id = t.task_id;
-    e.number = t.number;
-    e.package_id = t.package_id;
-    e.title = t.title;
-    e.user_id = t.user_id;
-    e.course_id = t.course_id;
-    outbox::add(tx, service, e, site::cause_of(by));
+    homework_submitted event;
+    event.task_id = task.task_id;
+    event.number = task.number;
+    event.package_id = task.package_id;
+    event.title = task.title;
+    event.user_id = task.user_id;
+    event.course_id = task.course_id;
+    outbox::add(tx, service, event, site::cause_of(by));
 }
 
 } // namespace
@@ -135,16 +136,16 @@ void publish_homework_submitted(db::transaction& tx, const site::actor& by, cons
 std::optional<owned_package> find_owned_package(
     db::transaction& tx, const buyer& who, const base::uuid& package_id, base::time_point now)
 {
-    auto p = find_package(tx, package_id);
-    if (!p)
+    auto package = find_package(tx, package_id);
+    if (!package)
         return std::nullopt;
     const auto day = quota_day_at(now, who, read_quota_day(tx.exec(select_day, who.user_id, package_id)));
     auto bought = load_purchases(tx, who, package_id, day);
     if (bought.empty())
         return std::nullopt;
-    const auto left =
-        effective_quota(tx, who, *p, day, compute_quota(std::move(bought), p->submissions_per_day, now, day));
-    return owned_package{std::move(*p), left};
+    const auto left = effective_quota(
+        tx, who, *package, day, compute_quota(std::move(bought), package->submissions_per_day, now, day));
+    return owned_package{std::move(*package), left};
 }
 
 std::vector<owned_package> list_owned_packages(db::transaction& tx, const buyer& who, base::time_point now)
@@ -153,7 +154,9 @@ std::vector<owned_package> list_owned_packages(db::transaction& tx, const buyer&
     for (const auto& r : tx.exec(select_items, who.user_id, now))
         if (auto one = find_owned_package(tx, who, db::get<base::uuid>(r, "item_id"), now))
             out.push_back(std::move(*one));
-    const auto end = [](const owned_package& h) { return h.left.until.value_or(base::time_point::max()); };
+    const auto end = [](const owned_package& owned) {
+        return owned.left.until.value_or(base::time_point::max());
+    };
     std::sort(out.begin(), out.end(), [&](const owned_package& a, const owned_package& b) {
         return std::make_pair(end(a), a.what.package_id) < std::make_pair(end(b), b.what.package_id);
     });
@@ -163,46 +166,50 @@ std::vector<owned_package> list_owned_packages(db::transaction& tx, const buyer&
 submission_result create_submission(db::transaction& tx, const site::actor& by, const buyer& who,
     const submission_input& params, const storage_limits& limits, base::time_point now)
 {
-    const auto p = find_package(tx, params.package_id);
-    if (!p)
+    const auto package = find_package(tx, params.package_id);
+    if (!package)
         throw package_not_owned();
-    const auto content = validate_input(params.content, *p);
-    const auto last = read_quota_day(tx.exec(lock_day, who.user_id, p->package_id));
+    const auto content = validate_input(params.content, *package);
+    const auto last = read_quota_day(tx.exec(lock_day, who.user_id, package->package_id));
     const auto day = quota_day_at(now, who, last);
-    const auto bought = load_purchases(tx, who, p->package_id, day);
+    const auto bought = load_purchases(tx, who, package->package_id, day);
     if (bought.empty())
         throw package_not_owned();
 
     submission_result out;
-    out.left = compute_quota(bought, p->submissions_per_day, now, day);
+    out.left = compute_quota(bought, package->submissions_per_day, now, day);
     bool is_new = false;
     if (out.left.next_order_id) {
-        const auto due = p->due ? std::optional(static_cast<double>(p->due->count())) : std::nullopt;
+        const auto due =
+            package->due ? std::optional(static_cast<double>(package->due->count())) : std::nullopt;
         is_new =
-            !tx.exec(insert_task, params.task_id, p->package_id, *out.left.next_order_id, who.user_id,
+            !tx.exec(insert_task, params.task_id, package->package_id, *out.left.next_order_id, who.user_id,
                    day.date, content.address, content.comment, nlohmann::json(content.fields).dump(), due)
                  .empty();
     }
     if (is_new) {
-        check_attempt_limit(tx, who, p->package_id, day, std::max(out.left.a_day, p->submissions_per_day));
+        check_attempt_limit(
+            tx, who, package->package_id, day, std::max(out.left.a_day, package->submissions_per_day));
         // Asked before the insert too: a file that is rolled back has been written to the disk all the same.
-        require_storage_quota(tx, limits, who.user_id, p->package_id, std::ssize(content.file));
-        save_task_topic(tx, params.task_id, who.user_id, *p, content);
+        require_storage_quota(tx, limits, who.user_id, package->package_id, std::ssize(content.file));
+        save_task_topic(tx, params.task_id, who.user_id, *package, content);
         if (!content.file_name.empty()) {
             tx.exec(insert_file, params.task_id, content.file_name, db::bytea_param(content.file));
-            recheck_storage_quota(tx, limits, who.user_id, p->package_id);
+            recheck_storage_quota(tx, limits, who.user_id, package->package_id);
         }
         if (!last || last->date != day.date || last->ends_at != day.ends_at)
-            tx.exec(update_day, who.user_id, p->package_id, day.date, day.ends_at);
-        out.left = effective_quota(tx, who, *p, day,
-            compute_quota(load_purchases(tx, who, p->package_id, day), p->submissions_per_day, now, day));
+            tx.exec(update_day, who.user_id, package->package_id, day.date, day.ends_at);
+        out.left = effective_quota(tx, who, *package, day,
+            compute_quota(
+                load_purchases(tx, who, package->package_id, day), package->submissions_per_day, now, day));
     }
     out.created = find_own_task(tx, who.user_id, params.task_id);
     if (is_new) {
         publish_homework_submitted(tx, by, *out.created);
         wake_workers(tx);
     }
-    else if (out.created ? out.created->package_id != p->package_id : out.left.next_order_id.has_value())
+    else if (out.created ? out.created->package_id != package->package_id
+                         : out.left.next_order_id.has_value())
         throw site::request_error(site::error_kind::conflict, site::slug::duplicate,
             "This task_id belongs to another task.", "task_id");
     return out;

@@ -65,57 +65,61 @@ constexpr db::statement select_expired{"fulfilment.select_expired", R"(
 constexpr db::statement select_next_expiry{"fulfilment.select_next_expiry",
     "select min(leased_until) as at from fulfilment.tasks where state = 'leased'"};
 
-std::string lease_outcome_name(report_kind w)
+std::string lease_outcome_name(report_kind kind)
 {
-    return w == report_kind::done ? "done" : "failed";
+    return kind == report_kind::done ? "done" : "failed";
 }
 
-task_trigger trigger_for_report(const lease_report& r, const locked_task& t)
+task_trigger trigger_for_report(const lease_report& report, const locked_task& task)
 {
-    switch (r.kind) {
+    switch (report.kind) {
     case report_kind::extended:
         return task_trigger::extended;
     case report_kind::done:
         return task_trigger::done;
     case report_kind::failed:
-        return trigger_on_failure(t);
+        return trigger_on_failure(task);
     case report_kind::failed_permanently:
         break;
     }
     return task_trigger::abandoned;
 }
 
-bool can_access_task(const lease_report& r, const locked_task& t)
+bool can_access_task(const lease_report& report, const locked_task& task)
 {
-    return !r.courses || std::find(r.courses->begin(), r.courses->end(), t.course_id) != r.courses->end();
+    return !report.courses ||
+           std::find(report.courses->begin(), report.courses->end(), task.course_id) != report.courses->end();
 }
 
-bool reporter_holds_lease(const lease_report& r, const locked_task& t)
+bool reporter_holds_lease(const lease_report& report, const locked_task& task)
 {
-    return t.state == task_state::leased && t.token == r.token && t.worker_id == r.worker_id;
+    return task.state == task_state::leased && task.token == report.token &&
+           task.worker_id == report.worker_id;
 }
 
 // Finished work is taken after its lease has run out, as long as no later lease exists. The task's row is
 // locked, so either this result or a later lease wins, never both.
-void resume_for_late_result(db::transaction& tx, const lease_report& r, locked_task& t)
+void resume_for_late_result(db::transaction& tx, const lease_report& report, locked_task& task)
 {
-    const auto resumed = next_state(t.state, task_trigger::resumed);
-    if (r.kind == report_kind::done && resumed && t.token == r.token &&
-        tx.exec(resume_lease, r.token, r.task_id, r.worker_id).affected_rows() > 0)
-        t.state = *resumed;
+    const auto resumed = next_state(task.state, task_trigger::resumed);
+    if (report.kind == report_kind::done && resumed && task.token == report.token &&
+        tx.exec(resume_lease, report.token, report.task_id, report.worker_id).affected_rows() > 0)
+        task.state = *resumed;
 }
 
 // A report that finds no lease either repeats the report that ended the lease, or is rejected.
-report_outcome handle_late_report(db::transaction& tx, const lease_report& r, const locked_task& t)
+report_outcome handle_late_report(db::transaction& tx, const lease_report& report, const locked_task& task)
 {
-    if (r.kind != report_kind::extended &&
-        !tx.exec(select_same_end, r.token, r.task_id, r.worker_id, lease_outcome_name(r.kind), r.message)
+    if (report.kind != report_kind::extended &&
+        !tx.exec(select_same_end, report.token, report.task_id, report.worker_id,
+               lease_outcome_name(report.kind), report.message)
             .empty())
         return report_outcome::repeated;
-    site::write_audit(tx, service, r.by, "task.reject_result", task_audit_target(t.course_id, t.number),
-        {{"state", base::name_of(t.state)}, {"token", t.token}},
-        {{"result", lease_outcome_name(r.kind)}, {"token", r.token}});
-    return has_ended(t.state) ? report_outcome::ended : report_outcome::lost;
+    site::write_audit(tx, service, report.by, "task.reject_result",
+        task_audit_target(task.course_id, task.number),
+        {{"state", base::name_of(task.state)}, {"token", task.token}},
+        {{"result", lease_outcome_name(report.kind)}, {"token", report.token}});
+    return has_ended(task.state) ? report_outcome::ended : report_outcome::lost;
 }
 
 std::optional<base::time_point> read_time(const pqxx::result& rows)
@@ -148,13 +152,13 @@ worker worker_of(const site::visitor& who, const std::string& name)
 std::vector<task> lease_tasks(db::transaction& tx, const lease_filter& what, const lease_request& params)
 {
     std::vector<task> out;
-    for (const auto& p :
+    for (const auto& candidate :
         tx.exec(select_packages_with_work, what.courses, what.package_id, what.category, what.task_id))
     {
         const auto capacity = params.max_tasks - std::ssize(out);
         if (capacity <= 0)
             break;
-        for (const auto& r : tx.exec(claim_tasks, db::get<base::uuid>(p, "package_id"), capacity,
+        for (const auto& r : tx.exec(claim_tasks, db::get<base::uuid>(candidate, "package_id"), capacity,
                  params.who.worker_id, params.is_started, what.task_id))
             out.push_back(read_task(r));
     }
@@ -167,21 +171,21 @@ std::optional<base::time_point> next_retry_time(db::transaction& tx)
     return read_time(tx.exec(select_next_free));
 }
 
-report_result apply_worker_report(db::transaction& tx, const lease_report& r)
+report_result apply_worker_report(db::transaction& tx, const lease_report& report)
 {
-    auto t = lock_task(tx, r.task_id);
-    if (!t || !can_access_task(r, *t))
+    auto task = lock_task(tx, report.task_id);
+    if (!task || !can_access_task(report, *task))
         return {};
-    resume_for_late_result(tx, r, *t);
-    if (!reporter_holds_lease(r, *t))
-        return {handle_late_report(tx, r, *t), t->state};
-    const auto news = trigger_for_report(r, *t);
-    report_result out{report_outcome::accepted, next_state(t->state, news).value()};
+    resume_for_late_result(tx, report, *task);
+    if (!reporter_holds_lease(report, *task))
+        return {handle_late_report(tx, report, *task), task->state};
+    const auto news = trigger_for_report(report, *task);
+    report_result out{report_outcome::accepted, next_state(task->state, news).value()};
     if (news == task_trigger::extended)
-        out.leased_until = read_time(tx.exec(extend_lease, r.task_id));
+        out.leased_until = read_time(tx.exec(extend_lease, report.task_id));
     else
-        end_lease(tx, *t, {news, lease_outcome_name(r.kind), r.message, r.by});
-    record_worker_seen(tx, {r.worker_id, {}, {}});
+        end_lease(tx, *task, {news, lease_outcome_name(report.kind), report.message, report.by});
+    record_worker_seen(tx, {report.worker_id, {}, {}});
     return out;
 }
 

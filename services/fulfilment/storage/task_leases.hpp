@@ -87,7 +87,7 @@ struct report_result
 };
 // Applies a worker's report. A result is accepted after its lease has run out, too, unless the task has been leased
 // again or cancelled since. A report that is rejected as `lost` or `ended` is written to the audit log.
-report_result apply_worker_report(db::transaction& tx, const lease_report& r);
+report_result apply_worker_report(db::transaction& tx, const lease_report& report);
 
 // Reclaims at most `limit` expired leases; returns how many.
 int reclaim_expired_leases(db::transaction& tx, int limit);

@@ -41,17 +41,17 @@ task load_reviewed_task(
 }
 
 void save_task_topic(db::transaction& tx, const base::uuid& task_id, const base::uuid& user_id,
-    const package& p, const submission& content)
+    const package& package, const submission& content)
 {
     if (content.reply_to) {
-        const auto earlier = load_reviewed_task(tx, user_id, p.package_id, *content.reply_to);
+        const auto earlier = load_reviewed_task(tx, user_id, package.package_id, *content.reply_to);
         tx.exec(
             insert_topic, task_id, earlier.lesson_id, earlier.lesson_title.value_or(""), content.reply_to);
         if (content.address.empty() && content.file_name.empty())
             tx.exec(update_address, task_id, earlier.address);
     }
     else if (content.lesson_id) {
-        const auto all = lessons_of(tx, p.course_id);
+        const auto all = lessons_of(tx, package.course_id);
         const auto found = std::ranges::find(all, *content.lesson_id, &course_lesson::lesson_id);
         if (found == all.end())
             throw site::invalid(

@@ -25,6 +25,6 @@ task load_reviewed_task(
 // to the lesson of the earlier task, and has its link unless it brings a link or a file. Throws `request_error`
 // (invalid_value) naming "lesson_id" or "reply_to".
 void save_task_topic(db::transaction& tx, const base::uuid& task_id, const base::uuid& user_id,
-    const package& p, const submission& content);
+    const package& package, const submission& content);
 
 } // namespace coursegate::fulfilment

@@ -161,10 +161,10 @@ void cancel_own_task(
 }
 
 std::vector<task> list_tasks(
-    db::transaction& tx, const site::staff_rights& may, const task_filter& f, int limit)
+    db::transaction& tx, const site::staff_rights& may, const task_filter& filter, int limit)
 {
-    return read_tasks(tx.exec(select_tasks, may.viewable_courses(), f.package_id, f.course_id, f.state,
-        f.worker_id, f.user_id, f.only_late, f.before, limit));
+    return read_tasks(tx.exec(select_tasks, may.viewable_courses(), filter.package_id, filter.course_id,
+        filter.state, filter.worker_id, filter.user_id, filter.only_late, filter.before, limit));
 }
 
 task load_visible_task(db::transaction& tx, const site::staff_rights& may, const base::uuid& task_id)
@@ -184,15 +184,15 @@ void requeue_task(
     db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& task_id)
 {
     load_editable_task(tx, may, task_id);
-    const auto t = lock_task(tx, task_id).value();
-    if (!next_state(t.state, task_trigger::requeued))
+    const auto locked = lock_task(tx, task_id).value();
+    if (!next_state(locked.state, task_trigger::requeued))
         throw request_error(error_kind::conflict, slug::task_state,
             "Only a failed task can be returned to the queue.", "task_id");
     tx.exec(update_requeued, task_id);
     tx.exec(clear_early_reasons, task_id);
     wake_workers(tx);
-    site::write_audit(tx, service, by, "task.requeue", task_audit_target(t.course_id, t.number),
-        {{"state", base::name_of(t.state)}}, {{"state", base::name_of(task_state::waiting)}});
+    site::write_audit(tx, service, by, "task.requeue", task_audit_target(locked.course_id, locked.number),
+        {{"state", base::name_of(locked.state)}}, {{"state", base::name_of(task_state::waiting)}});
 }
 
 void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_rights& may,

@@ -85,7 +85,7 @@ struct task_filter
 };
 // The tasks of the courses that the staff member sees, the newest first.
 std::vector<task> list_tasks(
-    db::transaction& tx, const site::staff_rights& may, const task_filter& f, int limit);
+    db::transaction& tx, const site::staff_rights& may, const task_filter& filter, int limit);
 
 // Throws `request_error` (not_found), also for a task of a course that the staff member may not see.
 task load_visible_task(db::transaction& tx, const site::staff_rights& may, const base::uuid& task_id);

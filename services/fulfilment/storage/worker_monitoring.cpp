@@ -96,23 +96,23 @@ void record_worker_seen(db::transaction& tx, const worker& seen)
 
 int flag_unresponsive_workers(db::transaction& tx)
 {
-    for (const auto& w : tx.exec(mark_silent)) {
-        const auto id = db::get<base::uuid>(w, "worker_id");
-        const auto last_seen = db::get<base::time_point>(w, "last_seen_at");
-        auto name = db::get<std::string>(w, "name");
+    for (const auto& silent_worker : tx.exec(mark_silent)) {
+        const auto id = db::get<base::uuid>(silent_worker, "worker_id");
+        const auto last_seen = db::get<base::time_point>(silent_worker, "last_seen_at");
+        auto name = db::get<std::string>(silent_worker, "name");
         if (name.empty())
             name = base::to_string(id).substr(0, 8);
-        for (const auto& r : tx.exec(select_alert_recipients, id, last_seen)) {
+        for (const auto& row : tx.exec(select_alert_recipients, id, last_seen)) {
             events::notification_requested notification(events::sender::school(),
-                db::get<base::uuid>(r, "user_id"),
+                db::get<base::uuid>(row, "user_id"),
                 "worker/" + base::to_string(id) + "/silent/" + base::to_iso8601(last_seen),
                 say("Reviewer not responding: {worker}"),
                 say("Last seen {when}. Their submissions are now available to other reviewers."),
                 {{"worker", name}});
-            notification.about_user_id = db::get_optional<base::uuid>(w, "user_id");
+            notification.about_user_id = db::get_optional<base::uuid>(silent_worker, "user_id");
             notification.times = {{"when", last_seen}};
             notification.set_link(path_of_tasks(), say("View submissions"));
-            notification.course_id = db::get<std::int64_t>(r, "course_id");
+            notification.course_id = db::get<std::int64_t>(row, "course_id");
             outbox::add(tx, service, notification);
         }
     }
@@ -121,14 +121,14 @@ int flag_unresponsive_workers(db::transaction& tx)
 
 void notify_pending_reviews(db::transaction& tx)
 {
-    for (const auto& r : tx.exec(claim_review_reminders)) {
-        const auto course_id = db::get<std::int64_t>(r, "course_id");
+    for (const auto& row : tx.exec(claim_review_reminders)) {
+        const auto course_id = db::get<std::int64_t>(row, "course_id");
         events::notification_requested notification(events::sender::school(),
-            db::get<base::uuid>(r, "user_id"),
+            db::get<base::uuid>(row, "user_id"),
             "work/" + std::to_string(course_id) + "/" +
-                base::to_iso8601(db::get<base::time_point>(r, "notified_at")),
+                base::to_iso8601(db::get<base::time_point>(row, "notified_at")),
             say("Homework is awaiting review"), say("“{course}”: {n} awaiting review"),
-            {{"course", db::get<std::string>(r, "title")}, {"n", std::to_string(db::get<int>(r, "n"))}});
+            {{"course", db::get<std::string>(row, "title")}, {"n", std::to_string(db::get<int>(row, "n"))}});
         notification.set_link(path_of_tasks(), say("View submissions"));
         notification.course_id = course_id;
         outbox::add(tx, service, notification);

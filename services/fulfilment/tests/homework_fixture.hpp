@@ -84,9 +84,9 @@ public:
         return out;
     }
     submission_result submit_homework(const buyer& who) { return submit_homework(who, make_submission()); }
-    submission_result submit_homework(const buyer& who, const submission_input& w)
+    submission_result submit_homework(const buyer& who, const submission_input& input)
     {
-        return transact([&](db::transaction& tx) { return create_submission(tx, test_actor(), who, w); });
+        return transact([&](db::transaction& tx) { return create_submission(tx, test_actor(), who, input); });
     }
     // For a new buyer with a large enough quota.
     void add_tasks(int count)
@@ -104,15 +104,15 @@ public:
         return transact([&](db::transaction& tx) { return lease_tasks(tx, {}, {who, limit}); });
     }
     report_result send_report(
-        const worker& who, const task& t, report_kind word, const std::string& message = "")
+        const worker& who, const task& task, report_kind word, const std::string& message = "")
     {
-        const lease_report r{t.task_id, t.token, who.worker_id, {}, word, message, test_actor()};
-        return transact([&](db::transaction& tx) { return apply_worker_report(tx, r); });
+        const lease_report report{task.task_id, task.token, who.worker_id, {}, word, message, test_actor()};
+        return transact([&](db::transaction& tx) { return apply_worker_report(tx, report); });
     }
-    task reload_task(const task& t)
+    task reload_task(const task& task)
     {
         return transact(
-            [&](db::transaction& tx) { return load_visible_task(tx, site::all_rights(), t.task_id); });
+            [&](db::transaction& tx) { return load_visible_task(tx, site::all_rights(), task.task_id); });
     }
     int expire_leases()
     {

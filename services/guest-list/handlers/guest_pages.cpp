@@ -55,25 +55,27 @@ async::task<http::response> render_guests_page(
         {"form_first", found.empty() || !error.empty()}};
     data.update(site::json_of(entered));
     // An export would omit pending and expired invitations.
-    const auto is_omitted = [](const guest& g) { return !g.user_id || (g.until && *g.until <= base::now()); };
+    const auto is_omitted = [](const guest& guest) {
+        return !guest.user_id || (guest.until && *guest.until <= base::now());
+    };
     if (!actions.is_null() && std::ranges::any_of(found, is_omitted))
         actions["can_download"] = false;
     data["audience_actions"] = actions;
     data["any_links"] = !made.empty();
-    for (const auto& l : made)
-        data["links"].push_back({{"link_id", base::to_string(l.link_id)}, {"link_name", l.name},
-            {"course_title", site::find_course_title(known, l.course_id)}, {"use_count", l.use_count},
-            {"usage_limit", l.usage_limit}, {"link_is_" + std::string(base::name_of(l.state)), true}});
+    for (const auto& link : made)
+        data["links"].push_back({{"link_id", base::to_string(link.link_id)}, {"link_name", link.name},
+            {"course_title", site::find_course_title(known, link.course_id)}, {"use_count", link.use_count},
+            {"usage_limit", link.usage_limit}, {"link_is_" + std::string(base::name_of(link.state)), true}});
     for (const auto& c : active)
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},
             {"chosen", entered.course == std::to_string(c.course_id)}});
-    for (const auto& g : found) {
-        data["guests"].push_back(
-            {{"email", g.email}, {"who", g.email}, {"guest_id", base::to_string(g.guest_id)},
-                {"course_title", site::find_course_title(known, g.course_id)}, {"waits", !g.has_account},
-                {"until", g.until ? tr.format_last_day(*g.until) : std::string()},
-                {"over", g.until && *g.until <= base::now()}, {"is_closed", g.is_closed}});
-        contacts.add_to(data["guests"].back(), g.user_id);
+    for (const auto& guest : found) {
+        data["guests"].push_back({{"email", guest.email}, {"who", guest.email},
+            {"guest_id", base::to_string(guest.guest_id)},
+            {"course_title", site::find_course_title(known, guest.course_id)}, {"waits", !guest.has_account},
+            {"until", guest.until ? tr.format_last_day(*guest.until) : std::string()},
+            {"over", guest.until && *guest.until <= base::now()}, {"is_closed", guest.is_closed}});
+        contacts.add_to(data["guests"].back(), guest.user_id);
         removal.add_to(data["guests"].back(), path);
     }
     auto part = pages.render_content("guests", data, reader_of(who));
@@ -91,12 +93,12 @@ async::task<http::response> invite_form(
     const auto by = who.as_actor(request);
     guest made;
     const auto error = co_await catch_form_error_text(pages, who, db.transact([&](db::transaction& tx) {
-        invitation i;
-        i.course_id = site::validate_stepik_id(entered.course, "course");
-        i.email = site::validate_email(entered.email, "email");
-        i.until = parse_end_date(entered.until, who);
-        require_can_edit(who, i.course_id);
-        made = invite_guest(tx, by, i);
+        invitation invitation;
+        invitation.course_id = site::validate_stepik_id(entered.course, "course");
+        invitation.email = site::validate_email(entered.email, "email");
+        invitation.until = parse_end_date(entered.until, who);
+        require_can_edit(who, invitation.course_id);
+        made = invite_guest(tx, by, invitation);
     }));
     if (!error.empty())
         co_return co_await render_guests_page(db, pages, who, entered, error);

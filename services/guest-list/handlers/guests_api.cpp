@@ -26,15 +26,15 @@ async::task<http::response> invite_guest_route(
     db::pool& db, const invite_urls& addresses, http::request& request, const visitor& who)
 {
     site::body_reader body(request);
-    invitation i;
-    i.course_id = site::validate_id(body.integer("course_id"), "course_id");
-    i.email = site::validate_email(body.text("email"), "email");
-    i.until = body.optional_text("until", site::validate_time);
+    invitation invitation;
+    invitation.course_id = site::validate_id(body.integer("course_id"), "course_id");
+    invitation.email = site::validate_email(body.text("email"), "email");
+    invitation.until = body.optional_text("until", site::validate_time);
     body.reject_unread_fields();
-    site::require_can_edit(rights_of(who), i.course_id, "course_id");
+    site::require_can_edit(rights_of(who), invitation.course_id, "course_id");
     const auto by = who.as_actor(request);
     co_return co_await site::idempotent_write(db, addresses.keys, request, by, [&](db::transaction& tx) {
-        const auto made = invite_guest(tx, by, i);
+        const auto made = invite_guest(tx, by, invitation);
         auto out = json_of(made);
         if (!made.has_account)
             out["url"] = addresses.url_of({true, made.guest_id});

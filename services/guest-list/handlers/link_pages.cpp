@@ -76,10 +76,10 @@ async::task<http::response> new_link_page(const link_context& ctx, http::request
 // A crash before COMMIT makes no link. After COMMIT, the form that is sent again leads to the same link.
 async::task<http::response> new_link_form(const link_context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, f);
-    const auto entered = site::read_fields<link_input>(f, {"name", "expires", "until"});
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(who, request, form);
+    const auto entered = site::read_fields<link_input>(form, {"name", "expires", "until"});
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string link_id;
     const auto error =
@@ -106,16 +106,16 @@ async::task<http::response> new_link_form(const link_context& ctx, http::request
 }
 
 nlohmann::json guest_row_json(
-    const site::page_translator& tr, const link_guest& g, const site::contact_links& contacts)
+    const site::page_translator& tr, const link_guest& guest, const site::contact_links& contacts)
 {
-    const auto email = g.email.value_or("");
-    nlohmann::json out{{"guest_id", base::to_string(g.guest_id)}, {"day", tr.format_day(g.arrived_at)},
-        {"is_" + std::string(base::name_of(g.state)), true},
-        {"who", !g.name.empty()  ? g.name
-                : !email.empty() ? email
-                                 : tr.text(say("Unnamed guest"))},
-        {"email", g.name.empty() ? std::string() : email}};
-    contacts.add_to(out, g.user_id, out["who"]);
+    const auto email = guest.email.value_or("");
+    nlohmann::json out{{"guest_id", base::to_string(guest.guest_id)},
+        {"day", tr.format_day(guest.arrived_at)}, {"is_" + std::string(base::name_of(guest.state)), true},
+        {"who", !guest.name.empty() ? guest.name
+                : !email.empty()    ? email
+                                    : tr.text(say("Unnamed guest"))},
+        {"email", guest.name.empty() ? std::string() : email}};
+    contacts.add_to(out, guest.user_id, out["who"]);
     return out;
 }
 
@@ -123,12 +123,12 @@ async::task<http::response> link_page(const link_context& ctx, http::request& re
 {
     const invitation_ref to{false, site::path_uuid(request, "id")};
     const auto permissions = rights_of(who);
-    guest_link l;
+    guest_link link;
     std::vector<link_guest> session;
     site::contact_links contacts;
     guest_removal removal;
     const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
-        l = require_visible_link(tx, permissions, to.id);
+        link = require_visible_link(tx, permissions, to.id);
         session = list_link_guests(tx, to.id);
         contacts = {tx, who, session, &link_guest::user_id, site::right::free_access};
         removal = {tx, session};
@@ -136,13 +136,14 @@ async::task<http::response> link_page(const link_context& ctx, http::request& re
     });
 
     const site::page_translator tr(ctx.pages, who);
-    const bool changes = permissions.can_edit(l.course_id);
-    nlohmann::json data{{"link_name", l.name}, {"course_title", card.course}, {"use_count", l.use_count},
-        {"usage_limit", l.usage_limit}, {"expires", format_end_date(tr, l.expires_at)},
-        {"until", format_end_date(tr, l.until)}, {"link_is_" + std::string(base::name_of(l.state)), true},
+    const bool changes = permissions.can_edit(link.course_id);
+    nlohmann::json data{{"link_name", link.name}, {"course_title", card.course},
+        {"use_count", link.use_count}, {"usage_limit", link.usage_limit},
+        {"expires", format_end_date(tr, link.expires_at)}, {"until", format_end_date(tr, link.until)},
+        {"link_is_" + std::string(base::name_of(link.state)), true},
         {"path", link_page_path(base::to_string(to.id))}, {"changes", changes},
-        {"may_close", changes && l.state == link_state::open}, {"none", session.empty()}};
-    if (changes && l.state == link_state::open)
+        {"may_close", changes && link.state == link_state::open}, {"none", session.empty()}};
+    if (changes && link.state == link_state::open)
         data["to_send"] = share_message_json(ctx, tr, to, card);
     for (const auto& g : session)
         removal.add_to(data["guests"].emplace_back(guest_row_json(tr, g, contacts)),
@@ -156,23 +157,23 @@ async::task<http::response> email_invitation_page(
 {
     const invitation_ref to{true, site::path_uuid(request, "id")};
     const auto permissions = rights_of(who);
-    guest g;
+    guest guest;
     std::string holder;
     site::contact_links contacts;
     auto status = email_status::unasked;
     const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
-        g = require_visible_guest(tx, permissions, to.id);
+        guest = require_visible_guest(tx, permissions, to.id);
         holder = guest_account_label(tx, to.id);
-        contacts = {tx, who, std::vector{g}, &guest::user_id, site::right::free_access};
+        contacts = {tx, who, std::vector{guest}, &guest::user_id, site::right::free_access};
         status = invitation_email_status(tx, to.id);
         return load_invitation_card(tx, to, {}).value();
     });
 
     const site::page_translator tr(ctx.pages, who);
-    nlohmann::json data{{"email", g.email}, {"course_title", card.course},
-        {"until", format_end_date(tr, g.until)}, {"is_" + std::string(base::name_of(card.state)), true}};
-    contacts.add_to(data, g.user_id, holder);
-    if (card.state == invitation_state::open && permissions.can_edit(g.course_id)) {
+    nlohmann::json data{{"email", guest.email}, {"course_title", card.course},
+        {"until", format_end_date(tr, guest.until)}, {"is_" + std::string(base::name_of(card.state)), true}};
+    contacts.add_to(data, guest.user_id, holder);
+    if (card.state == invitation_state::open && permissions.can_edit(guest.course_id)) {
         data["to_send"] = share_message_json(ctx, tr, to, card);
         if (ctx.can_send_email)
             data["letter"] = {

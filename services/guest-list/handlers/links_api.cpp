@@ -14,12 +14,13 @@ namespace {
 using site::visitor;
 
 // The URL grants access, so it is omitted for read-only staff.
-nlohmann::json link_json(const link_context& ctx, const site::staff_rights& permissions, const guest_link& l)
+nlohmann::json link_json(
+    const link_context& ctx, const site::staff_rights& permissions, const guest_link& link)
 {
-    auto out = site::json_of(l);
+    auto out = site::json_of(link);
     out["url"] = nullptr;
-    if (permissions.can_edit(l.course_id))
-        out["url"] = ctx.urls.url_of({false, l.link_id});
+    if (permissions.can_edit(link.course_id))
+        out["url"] = ctx.urls.url_of({false, link.link_id});
     return out;
 }
 

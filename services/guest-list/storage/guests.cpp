@@ -121,9 +121,9 @@ guest read_guest(const pqxx::row& row)
     return out;
 }
 
-std::string audit_target(const guest& g)
+std::string audit_target(const guest& guest)
 {
-    return "course/" + std::to_string(g.course_id) + "/guest/" + base::to_string(g.guest_id);
+    return "course/" + std::to_string(guest.course_id) + "/guest/" + base::to_string(guest.guest_id);
 }
 
 // What the audit log keeps of a guest. It stores no email address, because the log outlives deleted accounts and no
@@ -136,10 +136,10 @@ nlohmann::json guest_audit_json(const std::optional<base::uuid>& user_id)
 void publish_entitlement_change(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, const events::cause& because)
 {
-    events::entitlement_changed e;
-    e.user_id = user_id;
-    e.course_id = course_id;
-    outbox::add(tx, service, e, because);
+    events::entitlement_changed event;
+    event.user_id = user_id;
+    event.course_id = course_id;
+    outbox::add(tx, service, event, because);
 }
 
 // A person gets one notification for each course, however often the invitation is made, changed or revoked.
@@ -182,14 +182,14 @@ std::optional<base::uuid> match_invitations(
     db::transaction& tx, const std::optional<base::uuid>& user_id, const std::optional<base::uuid>& guest_id)
 {
     std::optional<base::uuid> out;
-    for (const auto& r : tx.exec(match_guests, user_id, guest_id)) {
-        const auto whose = db::get<base::uuid>(r, "user_id");
-        const auto course_id = db::get<std::int64_t>(r, "course_id");
-        if (db::get<bool>(r, "opens")) {
+    for (const auto& row : tx.exec(match_guests, user_id, guest_id)) {
+        const auto whose = db::get<base::uuid>(row, "user_id");
+        const auto course_id = db::get<std::int64_t>(row, "course_id");
+        if (db::get<bool>(row, "opens")) {
             notify_access_granted(tx, whose, course_id);
             out = whose;
         }
-        else if (db::get<bool>(r, "may_accept"))
+        else if (db::get<bool>(row, "may_accept"))
             notify_pending_invitation(tx, whose, course_id);
     }
     return out;
@@ -206,10 +206,10 @@ void require_own_invitation(db::transaction& tx, const base::uuid& user_id, cons
 void record_acceptance(
     db::transaction& tx, const site::actor& by, const base::uuid& user_id, const pqxx::result& accepted)
 {
-    for (const auto& g : db::read_all<guest>(accepted)) {
+    for (const auto& invitee : db::read_all<guest>(accepted)) {
         site::write_audit(
-            tx, service, by, "guest.accept", audit_target(g), nullptr, guest_audit_json(user_id));
-        publish_entitlement_change(tx, user_id, g.course_id, site::cause_of(by));
+            tx, service, by, "guest.accept", audit_target(invitee), nullptr, guest_audit_json(user_id));
+        publish_entitlement_change(tx, user_id, invitee.course_id, site::cause_of(by));
     }
 }
 
@@ -245,17 +245,19 @@ email_status invitation_email_status(db::transaction& tx, const base::uuid& gues
         .value_or(email_status::unasked);
 }
 
-guest invite_guest(db::transaction& tx, const site::actor& by, const invitation& i)
+guest invite_guest(db::transaction& tx, const site::actor& by, const invitation& invitation)
 {
-    if (tx.exec(select_title, i.course_id).empty())
+    if (tx.exec(select_title, invitation.course_id).empty())
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
-            "Course " + std::to_string(i.course_id) + " is not connected.", "course");
-    if (db::get<std::int64_t>(tx.exec(count_guests, i.course_id, i.email)[0], "n") >= max_guests)
+            "Course " + std::to_string(invitation.course_id) + " is not connected.", "course");
+    if (db::get<std::int64_t>(tx.exec(count_guests, invitation.course_id, invitation.email)[0], "n") >=
+        max_guests)
         throw site::limit_reached(
             "email", {std::string(texts::say(
                           "A course can have up to {max} guests. Remove guests who no longer need access.")),
                          {{"max", std::to_string(max_guests)}}});
-    const auto row = tx.exec(upsert_guest, base::new_uuid(), i.course_id, i.email, i.until, by.who)[0];
+    const auto row = tx.exec(
+        upsert_guest, base::new_uuid(), invitation.course_id, invitation.email, invitation.until, by.who)[0];
     auto out = db::read<guest>(row);
     auto account = db::get_optional<base::uuid>(row, "user_id");
     if (account)
@@ -276,23 +278,23 @@ void remove_guest(db::transaction& tx, const site::actor& by, const site::staff_
     const auto found = tx.exec(select_guest, guest_id);
     if (found.empty() || !permissions.can_view(db::get<std::int64_t>(found[0], "course_id")))
         throw site::not_found("Guest not found.", "id");
-    const auto g = db::read<guest>(found[0]);
-    site::require_can_edit(permissions, g.course_id);
+    const auto invitee = db::read<guest>(found[0]);
+    site::require_can_edit(permissions, invitee.course_id);
     tx.exec(delete_guest, guest_id);
-    site::write_audit(tx, service, by, "guest.remove", audit_target(g),
+    site::write_audit(tx, service, by, "guest.remove", audit_target(invitee),
         guest_audit_json(db::get_optional<base::uuid>(found[0], "user_id")), nullptr);
-    if (g.has_account)
+    if (invitee.has_account)
         publish_entitlement_change(
-            tx, db::get<base::uuid>(found[0], "user_id"), g.course_id, site::cause_of(by));
+            tx, db::get<base::uuid>(found[0], "user_id"), invitee.course_id, site::cause_of(by));
 }
 
 std::vector<own_invitation> list_user_invitations(db::transaction& tx, const base::uuid& user_id)
 {
     std::vector<own_invitation> out;
-    for (const auto& r : tx.exec(select_own, user_id))
-        out.push_back({db::get<base::uuid>(r, "guest_id"),
-            course_title_or_id(db::get<std::int64_t>(r, "course_id"), db::get<std::string>(r, "title")),
-            db::get_optional<base::time_point>(r, "until"), db::get<bool>(r, "waits")});
+    for (const auto& row : tx.exec(select_own, user_id))
+        out.push_back({db::get<base::uuid>(row, "guest_id"),
+            course_title_or_id(db::get<std::int64_t>(row, "course_id"), db::get<std::string>(row, "title")),
+            db::get_optional<base::time_point>(row, "until"), db::get<bool>(row, "waits")});
     return out;
 }
 
@@ -315,16 +317,18 @@ void decline_invitation(
     if (decline_link_access(tx, by, user_id, guest_id))
         return;
     require_own_invitation(tx, user_id, guest_id);
-    const auto g = db::read<guest>(tx.exec(delete_own, guest_id)[0]);
-    if (!g.has_account) { // the course's authors read this row, and the user has never joined their course
+    const auto invitee = db::read<guest>(tx.exec(delete_own, guest_id)[0]);
+    if (!invitee.has_account)
+    { // the course's authors read this row, and the user has never joined their course
         site::actor nobody;
         nobody.who = service;
         site::write_audit(
-            tx, service, nobody, "guest.decline", audit_target(g), guest_audit_json({}), nullptr);
+            tx, service, nobody, "guest.decline", audit_target(invitee), guest_audit_json({}), nullptr);
         return;
     }
-    site::write_audit(tx, service, by, "guest.decline", audit_target(g), guest_audit_json(user_id), nullptr);
-    publish_entitlement_change(tx, user_id, g.course_id, site::cause_of(by));
+    site::write_audit(
+        tx, service, by, "guest.decline", audit_target(invitee), guest_audit_json(user_id), nullptr);
+    publish_entitlement_change(tx, user_id, invitee.course_id, site::cause_of(by));
 }
 
 void match_user_invitations(db::transaction& tx, const base::uuid& user_id)

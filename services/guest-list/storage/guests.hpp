@@ -58,7 +58,7 @@ struct invitation
     std::optional<base::time_point> until{};
 };
 // If the address is already invited, updates the end. Throws `request_error` (course_not_found) naming "course".
-guest invite_guest(db::transaction& tx, const site::actor& by, const invitation& i);
+guest invite_guest(db::transaction& tx, const site::actor& by, const invitation& invitation);
 
 // Throws `request_error`: not_found, also for a guest of a course that the staff member may not see; forbidden if the
 // staff member has read-only access.

@@ -89,18 +89,18 @@ constexpr db::statement delete_retained_removals{"guests.delete_retained_removal
     delete from guests.link_guests
     where user_id in (select user_id from accounts.v_closed_accounts where ended_at < now() - interval '1 year'))"};
 
-std::string link_audit_target(const guest_link& l)
+std::string link_audit_target(const guest_link& link)
 {
-    return "course/" + std::to_string(l.course_id) + "/guest-link/" + base::to_string(l.link_id);
+    return "course/" + std::to_string(link.course_id) + "/guest-link/" + base::to_string(link.link_id);
 }
 
 void publish_link_entitlement(
     db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, const events::cause& because)
 {
-    events::entitlement_changed e;
-    e.user_id = user_id;
-    e.course_id = course_id;
-    outbox::add(tx, publisher, e, because);
+    events::entitlement_changed event;
+    event.user_id = user_id;
+    event.course_id = course_id;
+    outbox::add(tx, publisher, event, because);
 }
 
 // Records that a guest joined or left.
@@ -166,20 +166,20 @@ guest_link create_link(
 void disable_link(db::transaction& tx, const site::actor& by, const site::staff_rights& permissions,
     const base::uuid& link_id)
 {
-    const auto l = require_visible_link(tx, permissions, link_id);
-    site::require_can_edit(permissions, l.course_id);
+    const auto link = require_visible_link(tx, permissions, link_id);
+    site::require_can_edit(permissions, link.course_id);
     if (tx.exec(update_closed, link_id).affected_rows() > 0)
-        site::write_audit(tx, publisher, by, "guest.close_link", link_audit_target(l),
-            {{"state", base::name_of(l.state)}}, {{"state", base::name_of(link_state::closed)}});
+        site::write_audit(tx, publisher, by, "guest.close_link", link_audit_target(link),
+            {{"state", base::name_of(link.state)}}, {{"state", base::name_of(link_state::closed)}});
 }
 
 void remove_link_guest(db::transaction& tx, const site::actor& by, const site::staff_rights& permissions,
     const base::uuid& link_id, const base::uuid& guest_id)
 {
-    const auto l = require_visible_link(tx, permissions, link_id);
-    site::require_can_edit(permissions, l.course_id);
+    const auto link = require_visible_link(tx, permissions, link_id);
+    site::require_can_edit(permissions, link.course_id);
     if (const auto user_id = db::get_first<base::uuid>(tx.exec(update_removed, link_id, guest_id), "user_id"))
-        record_guest_change(tx, by, "guest.remove", l.course_id, guest_id, *user_id);
+        record_guest_change(tx, by, "guest.remove", link.course_id, guest_id, *user_id);
     else if (tx.exec(select_link_guest, link_id, guest_id).empty())
         throw site::not_found("Guest not found.", "guest");
 }

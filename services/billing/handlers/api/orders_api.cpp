@@ -16,34 +16,34 @@
 
 namespace coursegate::billing {
 
-nlohmann::json json_of(const payment& p)
+nlohmann::json json_of(const payment& payment)
 {
-    return {{"payment_id", json_of(p.payment_id)}, {"provider", p.provider}, {"amount", json_of(p.amount)},
-        {"state", json_of(p.state)}, {"created_at", json_of(p.created_at)},
-        {"succeeded_at", json_of(p.succeeded_at)}};
+    return {{"payment_id", json_of(payment.payment_id)}, {"provider", payment.provider},
+        {"amount", json_of(payment.amount)}, {"state", json_of(payment.state)},
+        {"created_at", json_of(payment.created_at)}, {"succeeded_at", json_of(payment.succeeded_at)}};
 }
 
-nlohmann::json json_of(const refund& r)
+nlohmann::json json_of(const refund& refund)
 {
-    return {{"refund_id", json_of(r.refund_id)}, {"payment_id", json_of(r.payment_id)},
-        {"amount", json_of(r.amount)}, {"state", json_of(r.state)}, {"reason", r.reason},
-        {"created_at", json_of(r.decided_at)}, {"refunded_at", json_of(r.returned_at)}};
+    return {{"refund_id", json_of(refund.refund_id)}, {"payment_id", json_of(refund.payment_id)},
+        {"amount", json_of(refund.amount)}, {"state", json_of(refund.state)}, {"reason", refund.reason},
+        {"created_at", json_of(refund.decided_at)}, {"refunded_at", json_of(refund.returned_at)}};
 }
 
-nlohmann::json json_of(const ledger_entry_view& e)
+nlohmann::json json_of(const ledger_entry_view& entry)
 {
-    return {{"entry_id", e.entry_id}, {"transaction_key", e.transaction_key}, {"account", e.account},
-        {"provider", json_or_null(e.provider)}, {"amount", json_of(e.amount)},
-        {"order_id", json_of(e.order_id)}, {"at", json_of(e.at)}};
+    return {{"entry_id", entry.entry_id}, {"transaction_key", entry.transaction_key},
+        {"account", entry.account}, {"provider", json_or_null(entry.provider)},
+        {"amount", json_of(entry.amount)}, {"order_id", json_of(entry.order_id)}, {"at", json_of(entry.at)}};
 }
 
 namespace {
 
-nlohmann::json order_details_json(db::transaction& tx, const order& o)
+nlohmann::json order_details_json(db::transaction& tx, const order& order)
 {
-    auto out = json_of(o);
-    out["payments"] = json_of(list_order_payments(tx, o.order_id));
-    out["refunds"] = json_of(list_order_refunds(tx, o.order_id));
+    auto out = json_of(order);
+    out["payments"] = json_of(list_order_payments(tx, order.order_id));
+    out["refunds"] = json_of(list_order_refunds(tx, order.order_id));
     return out;
 }
 
@@ -63,17 +63,17 @@ async::task<http::response> list_orders_route(const context& ctx, http::request&
 {
     site::query_reader query(request);
     const auto asked = query.text("seller_id");
-    order_search s;
-    s.text = query.text("q").value_or("");
-    s.state = query.choice<order_state>("state");
-    s.below = query.number("cursor").value_or(0);
+    order_search search;
+    search.text = query.text("q").value_or("");
+    search.state = query.choice<order_state>("state");
+    search.below = query.number("cursor").value_or(0);
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    s.limit = limit + 1;
+    search.limit = limit + 1;
     const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto shop = resolve_seller(tx, who, asked);
-        s.seller_id = shop.seller_id;
-        auto out = search_orders(tx, s);
+        search.seller_id = shop.seller_id;
+        auto out = search_orders(tx, search);
         for (auto& o : out)
             hide_large_discount_code(who, shop, o);
         return out;
@@ -106,11 +106,11 @@ async::task<http::response> gift_product_route(const context& ctx, http::request
         co_return http::response::error(
             429, std::string(site::slug::too_many_requests), gift_lookup_limit_error().message(), "email");
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto p = find_product(tx, gift.product_id);
-        if (!p)
+        const auto product = find_product(tx, gift.product_id);
+        if (!product)
             throw site::not_found("Product not found.", "product_id");
-        load_authorized_shop(tx, who, p->seller_id);
-        require_gift_permission(who, *p);
+        load_authorized_shop(tx, who, product->seller_id);
+        require_gift_permission(who, *product);
         return site::json_response(201, order_details_json(tx, gift_product(tx, by, gift)));
     });
 }
@@ -129,11 +129,11 @@ async::task<http::response> refund_order_route(const context& ctx, http::request
         throw site::invalid("unit_count", "Items are refunded pro rata. Omit amount and revokes_access.");
     const auto by = who.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto o = load_visible_order(tx, who, id);
-        load_authorized_shop(tx, who, o.seller_id);
+        const auto order = load_visible_order(tx, who, id);
+        load_authorized_shop(tx, who, order.seller_id);
         if (quantity)
             refund_items_as_staff(tx, by, id, *quantity, reason);
-        else if (const auto m = parse_money(amount, o.total.currency))
+        else if (const auto m = parse_money(amount, order.total.currency))
             authorize_and_refund(tx, by, who, {id, *m, closes.value_or(m->parts == 0), reason});
         else
             throw site::invalid("amount", "Enter an amount such as 1500 or 1500.50.");
@@ -145,9 +145,9 @@ async::task<http::response> list_ledger_route(const context& ctx, http::request&
 {
     site::query_reader query(request);
     const auto asked = query.text("seller_id");
-    entry_filter f;
-    f.from = query.text("from", site::validate_time).value_or(f.from);
-    f.to = query.text("to", site::validate_time).value_or(f.to);
+    entry_filter filter;
+    filter.from = query.text("from", site::validate_time).value_or(filter.from);
+    filter.to = query.text("to", site::validate_time).value_or(filter.to);
     const auto below = query.number("cursor");
     const auto limit = query.limit(100, 500);
     query.reject_unread_fields();
@@ -155,8 +155,8 @@ async::task<http::response> list_ledger_route(const context& ctx, http::request&
         const auto shop = resolve_seller(tx, who, asked);
         if (!site::rights_of(who).sees_all)
             require_route_permission(who, shop);
-        f.seller_id = shop.seller_id;
-        return list_ledger_entries(tx, f, below, limit + 1);
+        filter.seller_id = shop.seller_id;
+        return list_ledger_entries(tx, filter, below, limit + 1);
     });
     co_return http::response::json(
         200, site::list_response("entries", found, limit, &ledger_entry_view::entry_id));

@@ -36,13 +36,13 @@ product parse_product_body(site::body_reader& body)
     out.shares_capacity_with = body.optional_text("shares_capacity_with", site::validate_uuid);
     out.state = body.optional_choice<product_state>("state").value_or(product_state::draft);
     for (auto& one : body.objects("contents", max_contents)) {
-        content c;
-        c.course_id = one.integer("course_id");
-        c.module_id = one.optional_integer("module_id").value_or(0);
-        c.lesson_id = one.optional_integer("lesson_id").value_or(0);
-        c.item_id = one.optional_text("item_id", site::validate_uuid).value_or(base::uuid{});
+        content entry;
+        entry.course_id = one.integer("course_id");
+        entry.module_id = one.optional_integer("module_id").value_or(0);
+        entry.lesson_id = one.optional_integer("lesson_id").value_or(0);
+        entry.item_id = one.optional_text("item_id", site::validate_uuid).value_or(base::uuid{});
         one.reject_unread_fields();
-        out.contents.push_back(c);
+        out.contents.push_back(entry);
     }
     for (auto& one : body.objects("prices", max_prices)) {
         out.prices.push_back(parse_money_body(one));
@@ -72,10 +72,10 @@ promo_code parse_promo_code_body(site::body_reader& body)
     return out;
 }
 
-nlohmann::json versioned_product_json(db::transaction& tx, const product& p)
+nlohmann::json versioned_product_json(db::transaction& tx, const product& product)
 {
-    auto out = json_of(p);
-    out["terms_version"] = load_terms_version(tx, p.product_id);
+    auto out = json_of(product);
+    out["terms_version"] = load_terms_version(tx, product.product_id);
     return out;
 }
 
@@ -139,10 +139,10 @@ async::task<http::response> put_promo_code_route(
     params.code_id = id;
     const auto by = who.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        auto c = params;
-        c.seller_id = resolve_seller(tx, who, asked).seller_id;
-        authorize_and_save_code(tx, by, who, c);
-        return site::json_response(200, json_of(*find_promo_code(tx, c.seller_id, c.code)));
+        auto code = params;
+        code.seller_id = resolve_seller(tx, who, asked).seller_id;
+        authorize_and_save_code(tx, by, who, code);
+        return site::json_response(200, json_of(*find_promo_code(tx, code.seller_id, code.code)));
     });
 }
 

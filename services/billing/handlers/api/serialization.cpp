@@ -7,34 +7,37 @@
 
 namespace coursegate::billing {
 
-nlohmann::json json_of(const product& p)
+nlohmann::json json_of(const product& product)
 {
-    auto out = site::json_of(p);
-    out.update({{"term", json_of(p.term)}, {"days", json_or_null(p.days)}, {"prices", json_of(p.prices)}});
-    out["unlock_mode"] = json_of(p.opens);
+    auto out = site::json_of(product);
+    out.update({{"term", json_of(product.term)}, {"days", json_or_null(product.days)},
+        {"prices", json_of(product.prices)}});
+    out["unlock_mode"] = json_of(product.opens);
     out["contents"] = nlohmann::json::array();
-    for (const auto& c : p.contents)
+    for (const auto& c : product.contents)
         out["contents"].push_back({{"course_id", c.course_id}, {"module_id", json_or_null(c.module_id)},
             {"lesson_id", json_or_null(c.lesson_id)}, {"item_id", json_or_null(c.item_id)}});
     return out;
 }
 
-nlohmann::json json_of(const promo_code& c)
+nlohmann::json json_of(const promo_code& code)
 {
-    auto out = site::json_of(c);
-    out.update({{"percent", json_or_null(c.percent)}, {"amount_off", json_of(c.amount_off)}});
+    auto out = site::json_of(code);
+    out.update({{"percent", json_or_null(code.percent)}, {"amount_off", json_of(code.amount_off)}});
     return out;
 }
 
-nlohmann::json json_of(const order& o)
+nlohmann::json json_of(const order& order)
 {
-    return {{"order_id", json_of(o.order_id)}, {"number", o.number}, {"seller_id", json_of(o.seller_id)},
-        {"product_id", json_of(o.product_id)}, {"user_id", json_of(o.user_id)}, {"email", o.email},
-        {"title", o.title}, {"total", json_of(o.total)}, {"code", json_or_null(o.code)},
-        {"state", json_of(o.state)}, {"is_complimentary", o.is_complimentary}, {"is_test", o.is_test},
-        {"created_at", json_of(o.created_at)}, {"paid_at", json_of(o.paid_at)},
-        {"ends_at", json_of(o.ends_at)}, {"unlock_mode", json_of(o.opens)}, {"quantity", o.quantity},
-        {"returned", o.returned}, {"tracking_tag", json_or_null(o.tracking_tag)}};
+    return {{"order_id", json_of(order.order_id)}, {"number", order.number},
+        {"seller_id", json_of(order.seller_id)}, {"product_id", json_of(order.product_id)},
+        {"user_id", json_of(order.user_id)}, {"email", order.email}, {"title", order.title},
+        {"total", json_of(order.total)}, {"code", json_or_null(order.code)}, {"state", json_of(order.state)},
+        {"is_complimentary", order.is_complimentary}, {"is_test", order.is_test},
+        {"created_at", json_of(order.created_at)}, {"paid_at", json_of(order.paid_at)},
+        {"ends_at", json_of(order.ends_at)}, {"unlock_mode", json_of(order.opens)},
+        {"quantity", order.quantity}, {"returned", order.returned},
+        {"tracking_tag", json_or_null(order.tracking_tag)}};
 }
 
 money parse_money_body(site::body_reader& body)

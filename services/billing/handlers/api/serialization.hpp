@@ -22,9 +22,9 @@ BOOST_DESCRIBE_STRUCT(seller, (), (seller_id, name, contact, courses))
 
 using site::json_of;
 using site::json_or_null;
-nlohmann::json json_of(const product& p);
-nlohmann::json json_of(const promo_code& c);
-nlohmann::json json_of(const order& o);
+nlohmann::json json_of(const product& product);
+nlohmann::json json_of(const promo_code& code);
+nlohmann::json json_of(const order& order);
 
 // Throws `request_error` naming the amount's or the currency's field.
 money parse_money_body(site::body_reader& body);

@@ -60,32 +60,32 @@ struct product_list_view
     std::set<std::pair<base::uuid, std::string>> subscription_prices;
 };
 
-std::string listing_page_path(const product& p, const checkout_fields& entered)
+std::string listing_page_path(const product& product, const checkout_fields& entered)
 {
-    return p.listing_path + source_tag_query(entered);
+    return product.listing_path + source_tag_query(entered);
 }
 
 // Of the products that one page sells, such as an event's ticket types, keeps the cheapest that has a seat left.
 void keep_cheapest_per_page(product_list_view& shelf, const visitor& who)
 {
-    const auto rank = [&](const product& p) {
-        const auto* price = preferred_price(p.prices, who);
-        return std::pair(
-            p.seats_left == 0 && !shelf.reserved.contains(p.product_id), price ? price->parts : 0);
+    const auto rank = [&](const product& product) {
+        const auto* price = preferred_price(product.prices, who);
+        return std::pair(product.seats_left == 0 && !shelf.reserved.contains(product.product_id),
+            price ? price->parts : 0);
     };
     std::vector<product> kept;
-    for (auto& p : shelf.products) {
-        const auto other = p.listing_title.empty()
+    for (auto& product : shelf.products) {
+        const auto other = product.listing_title.empty()
                                ? kept.end()
-                               : std::ranges::find(kept, p.listing_path, &product::listing_path);
+                               : std::ranges::find(kept, product.listing_path, &product::listing_path);
         if (other == kept.end()) {
-            kept.push_back(std::move(p));
+            kept.push_back(std::move(product));
             continue;
         }
-        if (other->prices != p.prices)
-            shelf.with_other_prices.insert(p.listing_path);
-        if (rank(p) < rank(*other))
-            *other = std::move(p);
+        if (other->prices != product.prices)
+            shelf.with_other_prices.insert(product.listing_path);
+        if (rank(product) < rank(*other))
+            *other = std::move(product);
     }
     shelf.products = std::move(kept);
 }
@@ -96,16 +96,16 @@ product_list_view load_product_list(db::transaction& tx, std::int64_t course_id,
     product_list_view out;
     out.products = list_products_on_sale(tx, course_id);
     if (!seller_id.is_nil())
-        std::erase_if(out.products, [&](const product& p) { return p.seller_id != seller_id; });
+        std::erase_if(out.products, [&](const product& product) { return product.seller_id != seller_id; });
     const auto opening =
         lesson_id == 0 ? std::set<base::uuid>() : products_with_lesson(tx, course_id, lesson_id);
-    const auto opens_it = [&](const product& p) { return opening.contains(p.product_id); };
+    const auto opens_it = [&](const product& product) { return opening.contains(product.product_id); };
     if (std::ranges::any_of(out.products, opens_it)) // else show the course's other products
         std::erase_if(out.products, std::not_fn(opens_it));
-    for (const auto& p : out.products)
-        if (p.seats_left == 0 && !who.user_id.is_nil() &&
-            find_seat_reservation(tx, p.product_id, who.user_id))
-            out.reserved.insert(p.product_id);
+    for (const auto& product : out.products)
+        if (product.seats_left == 0 && !who.user_id.is_nil() &&
+            find_seat_reservation(tx, product.product_id, who.user_id))
+            out.reserved.insert(product.product_id);
     keep_cheapest_per_page(out, who);
     std::vector<base::uuid> ids;
     for (const auto& p : out.products)
@@ -116,26 +116,27 @@ product_list_view load_product_list(db::transaction& tx, std::int64_t course_id,
         out.owned = owned_products(tx, who.user_id);
         out.redundant = redundant_products(tx, who.user_id);
     }
-    for (const auto& p : out.products)
-        if (!out.sellers.contains(p.seller_id))
-            if (auto s = find_seller(tx, p.seller_id))
-                out.sellers[p.seller_id] = {std::move(*s), find_seller_terms(tx, p.seller_id)};
+    for (const auto& product : out.products)
+        if (!out.sellers.contains(product.seller_id))
+            if (auto s = find_seller(tx, product.seller_id))
+                out.sellers[product.seller_id] = {std::move(*s), find_seller_terms(tx, product.seller_id)};
     return out;
 }
 
 // 0 unless the product is one whole course and nothing else.
-std::int64_t sole_course_of(const product_list_view& shelf, const product& p)
+std::int64_t sole_course_of(const product_list_view& shelf, const product& product)
 {
-    const auto first = std::ranges::find(shelf.parts, p.product_id, &content_view::product_id);
-    return p.contents.size() == 1 && first != shelf.parts.end() && first->part.empty() && first->lessons > 0
+    const auto first = std::ranges::find(shelf.parts, product.product_id, &content_view::product_id);
+    return product.contents.size() == 1 && first != shelf.parts.end() && first->part.empty() &&
+                   first->lessons > 0
                ? first->course_id
                : 0;
 }
 
-bool has_videos_or_goods(const product_list_view& shelf, const product& p)
+bool has_videos_or_goods(const product_list_view& shelf, const product& product)
 {
     return std::ranges::any_of(shelf.parts, [&](const content_view& part) {
-        return part.product_id == p.product_id && (part.videos > 0 || !part.path.empty());
+        return part.product_id == product.product_id && (part.videos > 0 || !part.path.empty());
     });
 }
 
@@ -144,26 +145,27 @@ nlohmann::json product_list_json(const site::page_translator& tr, const product_
 {
     nlohmann::json data{{"none", shelf.products.empty()}, {"products", nlohmann::json::array()},
         {"heading", tr.text(say("Catalog"))}};
-    for (const auto& p : shelf.products) {
-        auto card = product_card_json(tr, p, shelf.parts, who);
-        card["path"] = checkout_path(p.product_id, entered);
-        if (const auto course_id = sole_course_of(shelf, p); course_id != 0)
+    for (const auto& product : shelf.products) {
+        auto card = product_card_json(tr, product, shelf.parts, who);
+        card["path"] = checkout_path(product.product_id, entered);
+        if (const auto course_id = sole_course_of(shelf, product); course_id != 0)
             card["course_id"] = course_id;
-        const auto* price = preferred_price(p.prices, who);
+        const auto* price = preferred_price(product.prices, who);
         if (price &&
-            shelf.subscription_prices.contains({p.product_id, std::string(to_string(price->currency))}))
-            card.update({{"price", format_recurring_price(tr, *price, base::name_of(p.term))},
+            shelf.subscription_prices.contains({product.product_id, std::string(to_string(price->currency))}))
+            card.update({{"price", format_recurring_price(tr, *price, base::name_of(product.term))},
                 {"term", tr.text(say("Subscription"))}});
-        if (shelf.reserved.contains(p.product_id))
+        if (shelf.reserved.contains(product.product_id))
             card["seats_left"] = tr.text(say("Seat reserved"));
-        card["is_bought"] = shelf.owned.contains(p.product_id);
-        card["is_owned"] = shelf.owned.contains(p.product_id) || shelf.redundant.contains(p.product_id);
-        if (!p.listing_title.empty())
-            card.update({{"path", listing_page_path(p, entered)}, {"title", p.listing_title},
-                {"is_least", shelf.with_other_prices.contains(p.listing_path)}});
-        const auto first = std::ranges::find(shelf.parts, p.product_id, &content_view::product_id);
+        card["is_bought"] = shelf.owned.contains(product.product_id);
+        card["is_owned"] =
+            shelf.owned.contains(product.product_id) || shelf.redundant.contains(product.product_id);
+        if (!product.listing_title.empty())
+            card.update({{"path", listing_page_path(product, entered)}, {"title", product.listing_title},
+                {"is_least", shelf.with_other_prices.contains(product.listing_path)}});
+        const auto first = std::ranges::find(shelf.parts, product.product_id, &content_view::product_id);
         card["goods_path"] =
-            p.listing_path.empty() && first != shelf.parts.end() ? first->path : p.listing_path;
+            product.listing_path.empty() && first != shelf.parts.end() ? first->path : product.listing_path;
         data["products"].push_back(std::move(card));
     }
     data.update(catalog_sections_json(tr, data["products"]));
@@ -178,7 +180,8 @@ async::task<http::response> render_home_page_shop(const context& ctx, const visi
     landing_content story;
     const auto shelf = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = load_product_list(tx, 0, 0, who);
-        std::erase_if(out.products, [&](const product& p) { return !has_videos_or_goods(out, p); });
+        std::erase_if(
+            out.products, [&](const product& product) { return !has_videos_or_goods(out, product); });
         for (std::size_t i = 0; i < std::min<std::size_t>(out.products.size(), 3); ++i) {
             story = load_landing_content(tx, out.products[i].product_id);
             if (!story.free_lesson.empty() || !story.texts.trailer.empty())
@@ -198,57 +201,60 @@ async::task<http::response> render_home_page_shop(const context& ctx, const visi
 
 // ---- One product ----
 
-bool can_view_drafts(const visitor& who, const product& p)
+bool can_view_drafts(const visitor& who, const product& product)
 {
     const auto may = site::rights_of(who, site::right::sales);
-    return std::ranges::any_of(p.contents, [&](const content& c) { return may.can_view(c.course_id); });
+    return std::ranges::any_of(
+        product.contents, [&](const content& entry) { return may.can_view(entry.course_id); });
 }
 
 // Each price as the visitor would pay it. A code for a fixed amount leaves only the price in its currency.
 std::vector<money> quoted_prices(
-    db::transaction& tx, product_view& v, const checkout_fields& entered, const visitor& who)
+    db::transaction& tx, product_view& view, const checkout_fields& entered, const visitor& who)
 {
-    const bool tries_code = !entered.code.empty() && !who.user_id.is_nil() && !v.what.is_free() &&
+    const bool tries_code = !entered.code.empty() && !who.user_id.is_nil() && !view.what.is_free() &&
                             !(entered.refusal && is_promo_code_error(*entered.refusal));
     std::vector<money> with_code;
-    for (const auto& price : v.what.prices) {
-        order_input w;
-        w.quantity = v.quantity;
-        w.product_id = v.what.product_id;
-        w.user_id = who.user_id;
-        w.currency = price.currency;
-        w.code = tries_code ? entered.code : std::string();
-        const auto q = quote_order(tx, w);
-        v.is_off_sale = q.refusal == order_error::not_on_sale;
-        v.is_owned = v.is_owned || q.refusal == order_error::bought_already;
-        if (q.refusal && (is_promo_code_error(*q.refusal) || q.refusal == order_error::blocked))
-            v.refusal = q.refusal;
-        else if (!q.refusal && tries_code) {
-            with_code.push_back(q.total);
-            v.has_code = true;
-            v.is_code_for_one = q.is_code_for_one;
+    for (const auto& price : view.what.prices) {
+        order_input input;
+        input.quantity = view.quantity;
+        input.product_id = view.what.product_id;
+        input.user_id = who.user_id;
+        input.currency = price.currency;
+        input.code = tries_code ? entered.code : std::string();
+        const auto quoted = quote_order(tx, input);
+        view.is_off_sale = quoted.refusal == order_error::not_on_sale;
+        view.is_owned = view.is_owned || quoted.refusal == order_error::bought_already;
+        if (quoted.refusal &&
+            (is_promo_code_error(*quoted.refusal) || quoted.refusal == order_error::blocked))
+            view.refusal = quoted.refusal;
+        else if (!quoted.refusal && tries_code) {
+            with_code.push_back(quoted.total);
+            view.has_code = true;
+            view.is_code_for_one = quoted.is_code_for_one;
         }
     }
-    if (v.has_code && v.refusal == order_error::code_not_for_this) // only in another currency
-        v.refusal = entered.refusal;
-    if (v.has_code && v.refusal == order_error::price_changed) // the page shows the code's discount instead
-        v.refusal.reset();
-    return v.has_code ? with_code : v.what.prices;
+    if (view.has_code && view.refusal == order_error::code_not_for_this) // only in another currency
+        view.refusal = entered.refusal;
+    if (view.has_code &&
+        view.refusal == order_error::price_changed) // the page shows the code's discount instead
+        view.refusal.reset();
+    return view.has_code ? with_code : view.what.prices;
 }
 
 // What the buyer has entered as a custom amount. Throws `request_error` naming "amount" if no payment method accepts
 // it.
 money parse_custom_amount(db::transaction& tx, const base::uuid& seller_id, const std::string& entered,
-    currency c, const visitor& who)
+    currency currency, const visitor& who)
 {
-    const auto amount = site::parse_money_input(entered, c, "amount").amount;
-    const auto options = list_payment_methods(tx, seller_id, who.user_id, c);
-    if (options.empty() || (is_in_mini_app(who) && c != currency::stars))
+    const auto amount = site::parse_money_input(entered, currency, "amount").amount;
+    const auto options = list_payment_methods(tx, seller_id, who.user_id, currency);
+    if (options.empty() || (is_in_mini_app(who) && currency != currency::stars))
         throw site::validation_error("amount", say("The seller does not accept this payment method."));
-    const amount_limits widest{{1, c}, max_custom_amount(c)};
+    const amount_limits widest{{1, currency}, max_custom_amount(currency)};
     amount_limits all{widest.max_amount, widest.min_amount};
     for (const auto& method : options) {
-        const auto limits = payment_limits_of(method, c).value_or(widest);
+        const auto limits = payment_limits_of(method, currency).value_or(widest);
         all.min_amount.parts = std::min(all.min_amount.parts, limits.min_amount.parts);
         all.max_amount.parts = std::max(all.max_amount.parts, limits.max_amount.parts);
     }
@@ -261,30 +267,31 @@ money parse_custom_amount(db::transaction& tx, const base::uuid& seller_id, cons
 
 // Without a currency the buyer goes to the page that lists the product, as for a product that is off sale.
 void load_custom_amount(
-    db::transaction& tx, product_view& v, const checkout_fields& entered, const visitor& who)
+    db::transaction& tx, product_view& view, const checkout_fields& entered, const visitor& who)
 {
-    const auto c = parse_currency(entered.currency);
-    v.is_off_sale = !c || !v.what.is_purchasable();
-    if (v.is_off_sale)
+    const auto chosen_currency = parse_currency(entered.currency);
+    view.is_off_sale = !chosen_currency || !view.what.is_purchasable();
+    if (view.is_off_sale)
         return;
     try {
-        v.what.prices = {parse_custom_amount(tx, v.what.seller_id, entered.amount, *c, who)};
+        view.what.prices = {
+            parse_custom_amount(tx, view.what.seller_id, entered.amount, *chosen_currency, who)};
     }
     catch (const site::request_error& no) {
-        v.amount_error = no;
+        view.amount_error = no;
     }
-    v.payment_options = list_payment_options(tx, v.what.seller_id, v.what.prices, who, false);
+    view.payment_options = list_payment_options(tx, view.what.seller_id, view.what.prices, who, false);
 }
 
-void load_renewal_options(db::transaction& tx, product_view& v, const visitor& who)
+void load_renewal_options(db::transaction& tx, product_view& view, const visitor& who)
 {
-    v.renewing_providers = list_renewing_providers(tx, v.what.seller_id);
-    v.first_term_end = end_of_new_term(tx, who.user_id, v.what.product_id);
-    for (auto& s : list_buyer_subscriptions(tx, who.user_id))
-        if (s.product_id == v.what.product_id)
-            v.subscribed = std::move(s);
-        else if (would_replace_subscription(tx, v.what.product_id, s.subscription_id))
-            v.replaced_titles.push_back(s.title);
+    view.renewing_providers = list_renewing_providers(tx, view.what.seller_id);
+    view.first_term_end = end_of_new_term(tx, who.user_id, view.what.product_id);
+    for (auto& subscription : list_buyer_subscriptions(tx, who.user_id))
+        if (subscription.product_id == view.what.product_id)
+            view.subscribed = std::move(subscription);
+        else if (would_replace_subscription(tx, view.what.product_id, subscription.subscription_id))
+            view.replaced_titles.push_back(subscription.title);
 }
 
 product_view load_product_view(

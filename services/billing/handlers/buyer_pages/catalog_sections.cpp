@@ -42,13 +42,14 @@ nlohmann::json catalog_sections_json(const texts::localizer& tr, const nlohmann:
     const bool has_several = std::ranges::count_if(all, [](const auto& s) { return !s.cards.empty(); }) > 1;
     auto sections = nlohmann::json::array();
     auto links = nlohmann::json::array();
-    for (const auto& s : all) {
+    for (const auto& section : all) {
         const auto id = "section-" + std::to_string(sections.size());
-        if (!s.cards.empty())
-            sections.push_back(
-                {{"section", has_several ? s.title : ""}, {"section_id", id}, {"products", s.cards}});
-        if (s.has_own_page || (has_several && !s.cards.empty()))
-            links.push_back({{"label", s.title}, {"path", s.has_own_page ? s.path : "#" + id}});
+        if (!section.cards.empty())
+            sections.push_back({{"section", has_several ? section.title : ""}, {"section_id", id},
+                {"products", section.cards}});
+        if (section.has_own_page || (has_several && !section.cards.empty()))
+            links.push_back(
+                {{"label", section.title}, {"path", section.has_own_page ? section.path : "#" + id}});
     }
     return {{"sections", sections}, {"section_links", links}};
 }

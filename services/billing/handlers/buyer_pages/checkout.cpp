@@ -76,10 +76,10 @@ void save_attendee_name(db::transaction& tx, const visitor& who, const std::stri
 }
 
 // Whether the buyer could have chosen automatic renewal for this order.
-bool can_order_renew(db::transaction& tx, const order& o, const std::string& method)
+bool can_order_renew(db::transaction& tx, const order& order, const std::string& method)
 {
-    return can_renew(method, o.term, o.full_price, o.total) &&
-           std::ranges::count(list_renewing_providers(tx, o.seller_id), method) > 0;
+    return can_renew(method, order.term, order.full_price, order.total) &&
+           std::ranges::count(list_renewing_providers(tx, order.seller_id), method) > 0;
 }
 
 // Runs no query: in a rush most buyers get this page, and the product's page takes a dozen queries.
@@ -131,32 +131,32 @@ async::task<http::response> pay_in_other_currency(
     co_return co_await redirect_to_payment(ctx, new_id, provider);
 }
 
-checkout_fields read_checkout_form(site::form& f)
+checkout_fields read_checkout_form(site::form& form)
 {
     checkout_fields entered;
-    entered.email = f.text_or("email", "");
-    entered.code = f.text_or("code", "");
-    entered.wants_offers = f.text_or("wants_offers", "") == "on";
-    entered.wants_renewal = f.text_or("renews", "") == "on";
-    entered.full_name = f.text_if_sent("full_name");
+    entered.email = form.text_or("email", "");
+    entered.code = form.text_or("code", "");
+    entered.wants_offers = form.text_or("wants_offers", "") == "on";
+    entered.wants_renewal = form.text_or("renews", "") == "on";
+    entered.full_name = form.text_if_sent("full_name");
     entered.lesson_id = site::validate_number(
-        f.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
+        form.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
     entered.quantity = static_cast<int>(
-        site::validate_number(f.text_or("quantity", "1"), "quantity", 1, max_order_quantity));
-    entered.tracking_tag = site::normalize_source_tag(f.text_or("from", ""));
-    entered.amount = f.text_or("amount", "");
-    entered.currency = f.text_or("currency", "");
-    entered.plan = f.text_or("plan", "");
-    entered.terms_version = f.text_if_sent("terms_version");
-    std::istringstream shown(f.text_or("renewal_terms", ""));
+        site::validate_number(form.text_or("quantity", "1"), "quantity", 1, max_order_quantity));
+    entered.tracking_tag = site::normalize_source_tag(form.text_or("from", ""));
+    entered.amount = form.text_or("amount", "");
+    entered.currency = form.text_or("currency", "");
+    entered.plan = form.text_or("plan", "");
+    entered.terms_version = form.text_if_sent("terms_version");
+    std::istringstream shown(form.text_or("renewal_terms", ""));
     for (std::string one; std::getline(shown, one, ',');)
         entered.renewal_terms.push_back(one);
     return entered;
 }
 
-std::string_view error_code_of(order_error r)
+std::string_view error_code_of(order_error error)
 {
-    switch (r) {
+    switch (error) {
     case order_error::price_changed:
     case order_error::no_such_price:
         return "price_changed";
@@ -187,13 +187,14 @@ std::string_view error_code_of(order_error r)
 async::task<http::response> handle_checkout(const context& ctx, http::request& request, const visitor& who)
 {
     const auto product_id = site::path_uuid(request, "product");
-    auto f = site::submitted_form(request);
-    const auto option = f.text_if_sent("payment_method"); // nothing: the buyer wants to see the price first
-    const auto once = option ? f.text("once") : f.text_or("once", "");
-    const auto opens = f.text_if_sent(
+    auto form = site::submitted_form(request);
+    const auto option =
+        form.text_if_sent("payment_method"); // nothing: the buyer wants to see the price first
+    const auto once = option ? form.text("once") : form.text_or("once", "");
+    const auto opens = form.text_if_sent(
         "unlock_mode"); // the unlock mode that the page showed; nothing: a page from the previous version
-    auto entered = read_checkout_form(f);
-    f.reject_unread_fields();
+    auto entered = read_checkout_form(form);
+    form.reject_unread_fields();
     if (!option) // by a redirect, so that the back button and a reload show the discount again
         co_return http::response::redirect(checkout_path(product_id, entered));
 
@@ -276,11 +277,11 @@ async::task<http::response> handle_pay_order(const context& ctx, http::request& 
     if (method.find(' ') != method.npos) // a provider with a price
         co_return co_await pay_in_other_currency(ctx, who, order_id, method);
     const auto state = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto o = load_own_order(tx, who, order_id);
-        if (o.email.empty() && provider_needs_email(method))
+        const auto order = load_own_order(tx, who, order_id);
+        if (order.email.empty() && provider_needs_email(method))
             set_order_email_if_missing(tx, order_id, who.email);
-        if (o.state != order_state::open || o.total.parts > 0)
-            return o.state;
+        if (order.state != order_state::open || order.total.parts > 0)
+            return order.state;
         settle_order(tx, order_id); // the buyer takes a free waitlist offer
         return order_state::paid;
     });

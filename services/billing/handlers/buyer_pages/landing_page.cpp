@@ -36,13 +36,13 @@ std::string contact_url(std::string contact)
     return contact.starts_with('@') ? "https://t.me/" + contact.substr(1) : "mailto:" + contact;
 }
 
-std::string format_refund_tier(const site::page_translator& tr, const seller_terms& t, std::size_t i)
+std::string format_refund_tier(const site::page_translator& tr, const seller_terms& terms, std::size_t i)
 {
-    if (t.refund_tier_percents[i] == 100)
+    if (terms.refund_tier_percents[i] == 100)
         return tr.plural(
-            say("Full refund within {n} day"), say("Full refund within {n} days"), t.refund_tier_days[i]);
+            say("Full refund within {n} day"), say("Full refund within {n} days"), terms.refund_tier_days[i]);
     return tr.plural(say("{percent}% refund within {n} day"), say("{percent}% refund within {n} days"),
-        t.refund_tier_days[i], {{"percent", std::to_string(t.refund_tier_percents[i])}});
+        terms.refund_tier_days[i], {{"percent", std::to_string(terms.refund_tier_percents[i])}});
 }
 
 nlohmann::json legal_document_json(const std::string& text)
@@ -68,48 +68,52 @@ std::string business_type_label(const site::page_translator& tr, const std::stri
 }
 
 nlohmann::json landing_page_json(
-    const site::page_translator& tr, const landing_content& s, const std::string& course_cover)
+    const site::page_translator& tr, const landing_content& landing, const std::string& course_cover)
 {
-    const bool has_trailer = !s.texts.trailer.empty();
-    nlohmann::json out{{"trailer", s.texts.trailer}, {"free_lesson", s.free_lesson},
-        {"free_title", s.free_title}, {"plays", has_trailer ? s.texts.trailer : s.free_lesson},
-        {"teacher", s.texts.teacher}, {"teacher_bio", markdown_to_html(s.texts.teacher_bio, 3)},
-        {"face", s.face}, {"own_cover", s.cover}};
-    out["picture"] = !s.cover.empty() ? s.cover : s.has_poster ? s.free_lesson + "/poster" : course_cover;
-    if (s.students >= min_students_to_show)
-        out["students"] = tr.plural(say("{n} student on Stepik"), say("{n} students on Stepik"), s.students);
-    if (s.reviews >= min_reviews_to_show) {
-        const auto stars = std::to_string(s.rating_tenths / 10) + (tr.language() == "en" ? "." : ",") +
-                           std::to_string(s.rating_tenths % 10);
+    const bool has_trailer = !landing.texts.trailer.empty();
+    nlohmann::json out{{"trailer", landing.texts.trailer}, {"free_lesson", landing.free_lesson},
+        {"free_title", landing.free_title},
+        {"plays", has_trailer ? landing.texts.trailer : landing.free_lesson},
+        {"teacher", landing.texts.teacher}, {"teacher_bio", markdown_to_html(landing.texts.teacher_bio, 3)},
+        {"face", landing.face}, {"own_cover", landing.cover}};
+    out["picture"] = !landing.cover.empty() ? landing.cover
+                     : landing.has_poster   ? landing.free_lesson + "/poster"
+                                            : course_cover;
+    if (landing.students >= min_students_to_show)
+        out["students"] =
+            tr.plural(say("{n} student on Stepik"), say("{n} students on Stepik"), landing.students);
+    if (landing.reviews >= min_reviews_to_show) {
+        const auto stars = std::to_string(landing.rating_tenths / 10) + (tr.language() == "en" ? "." : ",") +
+                           std::to_string(landing.rating_tenths % 10);
         out["rating"] = tr.plural(say("rated {stars} out of 5 ({n} review)"),
-            say("rated {stars} out of 5 ({n} reviews)"), s.reviews, {{"stars", stars}});
+            say("rated {stars} out of 5 ({n} reviews)"), landing.reviews, {{"stars", stars}});
     }
     out["has_standing"] = out.contains("students") || out.contains("rating");
-    for (const auto& q : parse_faq(s.texts.questions))
+    for (const auto& q : parse_faq(landing.texts.questions))
         out["questions"].push_back({{"asked", q.question}, {"answer", markdown_to_html(q.answer, 3)}});
-    for (const auto& e : s.faq)
+    for (const auto& e : landing.faq)
         out["questions"].push_back({{"asked", e.question}, {"answer", markdown_to_html(e.answer, 3)}});
-    out["course_id"] = s.course_id;
+    out["course_id"] = landing.course_id;
     out["has_questions"] = out.contains("questions");
-    for (const auto& a : s.allowances) {
-        auto gives = tr.plural(
-            say("Up to {n} submission per day"), say("Up to {n} submissions per day"), a.submissions_per_day);
-        if (a.due_hours.value_or(0) > 0)
+    for (const auto& allowance : landing.allowances) {
+        auto gives = tr.plural(say("Up to {n} submission per day"), say("Up to {n} submissions per day"),
+            allowance.submissions_per_day);
+        if (allowance.due_hours.value_or(0) > 0)
             gives += " · " + tr.plural(say("feedback within {n} hour"), say("feedback within {n} hours"),
-                                 *a.due_hours);
+                                 *allowance.due_hours);
         out["allowances"].push_back(
-            {{"gives", gives}, {"package", s.allowances.size() > 1 ? a.title : std::string()}});
+            {{"gives", gives}, {"package", landing.allowances.size() > 1 ? allowance.title : std::string()}});
     }
     return out;
 }
 
 nlohmann::json legal_details_json(
-    const site::page_translator& tr, const seller& s, const std::optional<seller_terms>& terms)
+    const site::page_translator& tr, const seller& shop, const std::optional<seller_terms>& terms)
 {
-    const auto path = path_of_shop(s.seller_id) + "/terms";
-    nlohmann::json out{{"shop_name", s.name}, {"shop_path", path_of_shop(s.seller_id)}, {"terms_path", path},
-        {"who", s.name}, {"write_to", s.contact}, {"write_link", contact_url(s.contact)},
-        {"has_terms", terms.has_value()}};
+    const auto path = path_of_shop(shop.seller_id) + "/terms";
+    nlohmann::json out{{"shop_name", shop.name}, {"shop_path", path_of_shop(shop.seller_id)},
+        {"terms_path", path}, {"who", shop.name}, {"write_to", shop.contact},
+        {"write_link", contact_url(shop.contact)}, {"has_terms", terms.has_value()}};
     if (!terms)
         return out;
     out["who"] = terms->legal_name;

@@ -23,9 +23,9 @@ std::string business_type_label(const site::page_translator& tr, const std::stri
 
 // `course_cover`: the path of the image to show if the seller has uploaded none; may be empty.
 nlohmann::json landing_page_json(
-    const site::page_translator& tr, const landing_content& s, const std::string& course_cover);
+    const site::page_translator& tr, const landing_content& landing, const std::string& course_cover);
 nlohmann::json legal_details_json(
-    const site::page_translator& tr, const seller& s, const std::optional<seller_terms>& terms);
+    const site::page_translator& tr, const seller& shop, const std::optional<seller_terms>& terms);
 
 // The seller's legal details, terms of sale, refund policy and privacy policy.
 async::task<http::response> seller_terms_page(const context& ctx, http::request& request, const visitor& who);

@@ -92,14 +92,14 @@ struct purchase_view
     bool allows_custom_amount() const { return what && what->allows_custom_amount; }
     purchase_status current_status() const
     {
-        purchase_state f;
-        f.order = order.state;
+        purchase_state state;
+        state.order = order.state;
         if (!payments.empty())
-            f.last = payments.front().state;
-        f.is_partially_paid = left.parts > 0 && left != order.total;
-        f.is_term_over = order.ends_at && *order.ends_at <= base::now();
-        f.is_owned = is_owned;
-        return purchase_status_of(f);
+            state.last = payments.front().state;
+        state.is_partially_paid = left.parts > 0 && left != order.total;
+        state.is_term_over = order.ends_at && *order.ends_at <= base::now();
+        state.is_owned = is_owned;
+        return purchase_status_of(state);
     }
     // On the provider's page. An order that has expired meanwhile may still have been paid.
     bool may_have_paid() const
@@ -174,41 +174,42 @@ struct status_message
 };
 
 // Whether the page's main message is the refund: the order has exactly one, and staff need not send it manually.
-bool shows_refund_message(const purchase_view& v)
+bool shows_refund_message(const purchase_view& view)
 {
-    const auto stage = v.current_status();
+    const auto stage = view.current_status();
     return (stage == purchase_status::refunded || stage == purchase_status::already_owned) &&
-           v.refunds.size() == 1 && v.refunds.front().state != refund_state::stuck &&
-           v.refunds.front().detail != never_arrived;
+           view.refunds.size() == 1 && view.refunds.front().state != refund_state::stuck &&
+           view.refunds.front().detail != never_arrived;
 }
 
-status_message refund_message(const site::page_translator& tr, const purchase_view& v)
+status_message refund_message(const site::page_translator& tr, const purchase_view& view)
 {
-    const auto closed = v.allows_custom_amount()
+    const auto closed = view.allows_custom_amount()
                             ? tr.text(say("The seller has refunded your payment."))
                             : tr.text(say("You no longer have access to this purchase."));
-    if (v.order.is_free())
+    if (view.order.is_free())
         return {tr.text(say("The order was cancelled")), tr.text(say("No payment is due."))};
-    if (!shows_refund_message(v))
+    if (!shows_refund_message(view))
         return {tr.text(say("Refund")), closed};
-    const texts::values amount{{"amount", format_money(v.refunds.front().amount, tr.language())}};
-    if (v.refunds.front().state == refund_state::returned)
+    const texts::values amount{{"amount", format_money(view.refunds.front().amount, tr.language())}};
+    if (view.refunds.front().state == refund_state::returned)
         return {tr.text(say("{amount} refunded"), amount), closed};
     return {tr.text(say("Your refund of {amount} is on its way"), amount),
         tr.text(say("It may take a few days to appear on your statement.")) + " " + closed};
 }
 
-std::string refund_status_text(const site::page_translator& tr, const refund& r, const purchase_view& v)
+std::string refund_status_text(
+    const site::page_translator& tr, const refund& refund, const purchase_view& view)
 {
-    const texts::values amount{{"amount", format_money(r.amount, tr.language())}};
-    switch (r.state) {
+    const texts::values amount{{"amount", format_money(refund.amount, tr.language())}};
+    switch (refund.state) {
     case refund_state::decided:
     case refund_state::sent:
         return tr.text(
             say("Your refund of {amount} is on its way. It may take a few days to arrive."), amount);
     case refund_state::returned:
         return tr.text(
-            r.detail == never_arrived
+            refund.detail == never_arrived
                 ? say("The seller recorded {amount} by mistake. This money did not arrive, so it is not refunded.")
                 : say("{amount} was refunded to you."),
             amount);
@@ -216,146 +217,148 @@ std::string refund_status_text(const site::page_translator& tr, const refund& r,
         break;
     }
     auto out = tr.text(say("The seller will refund {amount} manually and contact you."), amount);
-    if (v.sold_by && !v.sold_by->contact.empty())
-        out += " " + v.sold_by->contact;
+    if (view.sold_by && !view.sold_by->contact.empty())
+        out += " " + view.sold_by->contact;
     return out;
 }
 
 // How the buyer gets what was paid for.
-std::string access_instructions(const site::page_translator& tr, const purchase_view& v)
+std::string access_instructions(const site::page_translator& tr, const purchase_view& view)
 {
-    if (v.order.opens != unlock_mode::no_videos)
-        return unlock_mode_text(tr, v.order.opens);
+    if (view.order.opens != unlock_mode::no_videos)
+        return unlock_mode_text(tr, view.order.opens);
     const auto is_shown_below = [](const content_view& p) { return !p.confirmation_path.empty(); };
-    if (!v.bought.goods.empty() && std::ranges::all_of(v.bought.goods, is_shown_below))
+    if (!view.bought.goods.empty() && std::ranges::all_of(view.bought.goods, is_shown_below))
         return {};
-    if (v.items.empty())
+    if (view.items.empty())
         return tr.text(say("Your purchase is ready to use."));
-    if (v.after.refund.is_used && !v.allows_custom_amount())
+    if (view.after.refund.is_used && !view.allows_custom_amount())
         return tr.text(say("You have used this purchase."));
-    const auto& first = v.items.front();
+    const auto& first = view.items.front();
     return tr.text(first.note.empty() ? first.description : first.note);
 }
 
 std::string deadline_text(
-    const site::page_translator& tr, const purchase_view& v, std::string_view without_seats)
+    const site::page_translator& tr, const purchase_view& view, std::string_view without_seats)
 {
-    return tr.text(v.order.holds_seats ? say("Your seat is reserved until {by}.") : without_seats,
-        {{"by", tr.format_event_time(v.due_by())}});
+    return tr.text(view.order.holds_seats ? say("Your seat is reserved until {by}.") : without_seats,
+        {{"by", tr.format_event_time(view.due_by())}});
 }
 
-status_message awaiting_payment_message(const site::page_translator& tr, const purchase_view& v)
+status_message awaiting_payment_message(const site::page_translator& tr, const purchase_view& view)
 {
-    if (!v.payments.front().payment_instructions.empty())
+    if (!view.payments.front().payment_instructions.empty())
         return {tr.text(say("Waiting for your transfer")),
             tr.text(
-                v.allows_custom_amount()
+                view.allows_custom_amount()
                     ? say("The seller usually receives a transfer within one business day.")
                     : say("You get access as soon as the seller receives the transfer, usually within one business "
                           "day."))};
-    if (v.came == checkout_return::cancelled)
+    if (view.came == checkout_return::cancelled)
         return {tr.text(say("Payment not completed")),
-            deadline_text(tr, v, say("You can pay for this order until {by}."))};
-    if (v.came == checkout_return::back)
+            deadline_text(tr, view, say("You can pay for this order until {by}."))};
+    if (view.came == checkout_return::back)
         return {tr.text(say("Not paid yet")),
-            deadline_text(tr, v, say("You can pay for this order until {by}.")) + " " +
+            deadline_text(tr, view, say("You can pay for this order until {by}.")) + " " +
                 tr.text(say("If you have just paid, this page will update in a few seconds."))};
     return {tr.text(say("Waiting for your payment")),
-        tr.text(v.allows_custom_amount()
+        tr.text(view.allows_custom_amount()
                     ? say("If you have just paid, this page will update in a few seconds.")
                     : say("Already paid? Your purchase will appear here in a few seconds."))};
 }
 
 status_message purchase_status_message(
-    const site::page_translator& tr, const purchase_view& v, purchase_status stage)
+    const site::page_translator& tr, const purchase_view& view, purchase_status stage)
 {
-    const auto left = format_money(v.left, tr.language());
-    const auto by = tr.format_event_time(v.due_by());
+    const auto left = format_money(view.left, tr.language());
+    const auto by = tr.format_event_time(view.due_by());
     switch (stage) {
     case purchase_status::needs_payment_method:
-        return {tr.text(say("Ready for payment")), deadline_text(tr, v, say("Payment is due by {by}."))};
+        return {tr.text(say("Ready for payment")), deadline_text(tr, view, say("Payment is due by {by}."))};
     case purchase_status::preparing:
-        if (v.payments.front().is_automatic)
+        if (view.payments.front().is_automatic)
             return {tr.text(say("Renewing your subscription")),
                 tr.text(say("Your payment of {amount} is being processed."), {{"amount", left}})};
         return {tr.text(say("One moment…")),
             tr.text(
-                v.is_provider_slow()
+                view.is_provider_slow()
                     ? say("The payment provider is not responding. We are retrying, and the payment button will "
                           "appear here.")
                     : say("Opening the payment page."))};
     case purchase_status::awaiting_payment:
-        return awaiting_payment_message(tr, v);
+        return awaiting_payment_message(tr, view);
     case purchase_status::payment_failed:
         return {tr.text(say("Payment failed")),
-            tr.text(payment_failure_text(v.payments.front().detail)) + " " +
+            tr.text(payment_failure_text(view.payments.front().detail)) + " " +
                 tr.text(say("You have not been charged.")) +
-                (v.order.holds_seats || v.subscribed
-                        ? " " + deadline_text(tr, v, say("Payment is due by {by}."))
+                (view.order.holds_seats || view.subscribed
+                        ? " " + deadline_text(tr, view, say("Payment is due by {by}."))
                         : "")};
     case purchase_status::partially_paid:
         return {tr.text(say("{amount} still due"), {{"amount", left}}),
             tr.text(say("We received part of your payment. Pay the rest by {by}, or it will be refunded."),
                 {{"by", by}})};
     case purchase_status::active:
-        if (v.is_event_cancelled)
+        if (view.is_event_cancelled)
             return {tr.text(say("Event cancelled")),
-                v.order.total.parts > 0 ? tr.text(say("The seller has not refunded this order yet.")) : ""};
-        if (v.order.begins_at && *v.order.begins_at > tr.now())
-            return {tr.text(say("Paid")),
-                tr.text(say("Your renewal starts on {day}."), {{"day", tr.format_day(*v.order.begins_at)}})};
-        return {tr.text(v.order.is_complimentary   ? say("A gift for you")
-                        : v.order.is_free()        ? say("Order confirmed")
-                        : v.allows_custom_amount() ? say("Payment received. Thank you!")
-                                                   : say("Payment successful")),
-            access_instructions(tr, v)};
+                view.order.total.parts > 0 ? tr.text(say("The seller has not refunded this order yet."))
+                                           : ""};
+        if (view.order.begins_at && *view.order.begins_at > tr.now())
+            return {tr.text(say("Paid")), tr.text(say("Your renewal starts on {day}."),
+                                              {{"day", tr.format_day(*view.order.begins_at)}})};
+        return {tr.text(view.order.is_complimentary   ? say("A gift for you")
+                        : view.order.is_free()        ? say("Order confirmed")
+                        : view.allows_custom_amount() ? say("Payment received. Thank you!")
+                                                      : say("Payment successful")),
+            access_instructions(tr, view)};
     case purchase_status::access_expired:
-        if (v.subscribed && !v.subscribed->is_cancelled())
+        if (view.subscribed && !view.subscribed->is_cancelled())
             return {tr.text(say("Paid")), tr.text(say("This order paid for access until {day}."),
-                                              {{"day", tr.format_last_day(*v.order.ends_at)}})};
+                                              {{"day", tr.format_last_day(*view.order.ends_at)}})};
         return {tr.text(say("Your access has expired")),
-            tr.text(say("You had access until {day}."), {{"day", tr.format_last_day(*v.order.ends_at)}})};
+            tr.text(say("You had access until {day}."), {{"day", tr.format_last_day(*view.order.ends_at)}})};
     case purchase_status::already_owned:
         return {tr.text(say("You already own this")),
-            shows_refund_message(v)
-                ? refund_status_text(tr, v.refunds.front(), v)
+            shows_refund_message(view)
+                ? refund_status_text(tr, view.refunds.front(), view)
                 : tr.text(say("No payment is due. If you paid again, that payment will be refunded."))};
     case purchase_status::order_expired:
-        if (v.what && !v.what->listing_path.empty() && !v.what->is_purchasable())
+        if (view.what && !view.what->listing_path.empty() && !view.what->is_purchasable())
             return {tr.text(say("This product is no longer on sale.")),
                 tr.text(say("No payment is due. If you already paid, you will be refunded automatically."))};
         return {tr.text(say("This order has expired")),
             tr.text(
-                v.order.holds_seats
+                view.order.holds_seats
                     ? say("Your seat is no longer reserved. If your payment is still processing, we will accept it "
                           "if a seat is available, or refund it otherwise.")
                     : say("If your payment is still processing, we will accept it and update this page."))};
     case purchase_status::cancelled:
         return {tr.text(say("The order was cancelled")), tr.text(say("No payment is due."))};
     case purchase_status::refunded:
-        return refund_message(tr, v);
+        return refund_message(tr, view);
     }
     return {};
 }
 
 // ---- The page ----
 
-nlohmann::json payment_buttons_json(const site::page_translator& tr, const purchase_view& v)
+nlohmann::json payment_buttons_json(const site::page_translator& tr, const purchase_view& view)
 {
-    auto options = v.payment_methods;
-    if (!v.payments.empty()) { // the method that the buyer had chosen comes first
-        const auto last = std::ranges::find(options, v.payments.front().provider);
+    auto options = view.payment_methods;
+    if (!view.payments.empty()) { // the method that the buyer had chosen comes first
+        const auto last = std::ranges::find(options, view.payments.front().provider);
         if (last != options.end())
             std::rotate(options.begin(), last, last + 1);
     }
     auto out = nlohmann::json::array();
     for (const auto& method : options)
-        out.push_back({{"payment_method", method}, {"how", payment_method_label(tr, method, v.in_test_mode)},
-            {"sum", format_money(v.left, tr.language())}});
-    for (const auto& other : v.in_other_currencies) {
-        auto how = payment_method_label(tr, other.option.provider, v.in_test_mode);
-        if (v.order.has_renewal_consent) // the buyer has agreed to no price in this currency
-            how = tr.text(v.order.is_renewal()
+        out.push_back(
+            {{"payment_method", method}, {"how", payment_method_label(tr, method, view.in_test_mode)},
+                {"sum", format_money(view.left, tr.language())}});
+    for (const auto& other : view.in_other_currencies) {
+        auto how = payment_method_label(tr, other.option.provider, view.in_test_mode);
+        if (view.order.has_renewal_consent) // the buyer has agreed to no price in this currency
+            how = tr.text(view.order.is_renewal()
                               ? say("{method}. One payment. Later renewals use your saved payment method.")
                               : say("{method}. One payment, without automatic renewal."),
                 {{"method", how}});
@@ -366,146 +369,148 @@ nlohmann::json payment_buttons_json(const site::page_translator& tr, const purch
 }
 
 // Refund reasons are worded for staff. One of them speaks of the buyer in the third person, so reword it.
-std::string_view buyer_refund_reason(const refund& r)
+std::string_view buyer_refund_reason(const refund& refund)
 {
-    return r.reason == refund_reason_label(auto_refund_reason::owned) ? say("You already owned this")
-                                                                      : std::string_view(r.reason);
+    return refund.reason == refund_reason_label(auto_refund_reason::owned) ? say("You already owned this")
+                                                                           : std::string_view(refund.reason);
 }
 
-std::string reorder_path(const order& o)
+std::string reorder_path(const order& order)
 {
     checkout_fields entered;
-    if (!o.paid_at) { // repeats the order that was not paid in time
-        entered.quantity = o.quantity;
-        entered.tracking_tag = o.tracking_tag;
+    if (!order.paid_at) { // repeats the order that was not paid in time
+        entered.quantity = order.quantity;
+        entered.tracking_tag = order.tracking_tag;
     }
-    return checkout_path(o.product_id, entered);
+    return checkout_path(order.product_id, entered);
 }
 
 // Says whether the purchase renews, wherever the buyer has agreed to that.
-void add_renewal_data(nlohmann::json& data, const site::page_translator& tr, const purchase_view& v)
+void add_renewal_data(nlohmann::json& data, const site::page_translator& tr, const purchase_view& view)
 {
-    const bool is_open = v.order.state == order_state::open;
+    const bool is_open = view.order.state == order_state::open;
     const auto renews = [&](const std::string& method) {
-        return std::ranges::count(v.renewing_providers, method) > 0;
+        return std::ranges::count(view.renewing_providers, method) > 0;
     };
-    if (v.subscribed) {
-        data["subscription"] = subscription_json(tr, *v.subscribed);
+    if (view.subscribed) {
+        data["subscription"] = subscription_json(tr, *view.subscribed);
         data["subscription"]["shows_status"] = !is_open;
-        data["subscription"]["is_method_change"] = v.is_method_change();
+        data["subscription"]["is_method_change"] = view.is_method_change();
     }
-    if (const auto method = std::ranges::find_if(v.payment_methods, renews);
-        method != v.payment_methods.end())
+    if (const auto method = std::ranges::find_if(view.payment_methods, renews);
+        method != view.payment_methods.end())
         data["renewal_note"] =
             tr.text(say("{method}: your payment method will be saved, and charged {price} until you cancel."),
                 {{"method", payment_method_label(tr, *method)},
-                    {"price", format_recurring_price(tr, v.order.full_price, v.order.term)}});
-    else if (v.order.has_renewal_consent && !v.subscribed && (is_open || v.order.state == order_state::paid))
+                    {"price", format_recurring_price(tr, view.order.full_price, view.order.term)}});
+    else if (view.order.has_renewal_consent && !view.subscribed &&
+             (is_open || view.order.state == order_state::paid))
         data["renewal_note"] = tr.text(say("This purchase does not renew automatically."));
 }
 
 void add_payment_data(
-    nlohmann::json& data, const site::page_translator& tr, const purchase_view& v, bool leads_on)
+    nlohmann::json& data, const site::page_translator& tr, const purchase_view& view, bool leads_on)
 {
-    const auto stage = v.current_status();
+    const auto stage = view.current_status();
     if (stage == purchase_status::awaiting_payment) {
-        const auto& p = v.payments.front();
-        data["pay_url"] = p.pay_url;
-        data["has_pay_lines"] = !p.payment_instructions.empty();
-        data["pay_lines"] = non_empty_lines(p.payment_instructions);
-        data["by"] = tr.format_event_time(v.due_by());
-        data["holds_seats"] = v.order.holds_seats;
-        data["leads_on"] = leads_on && !p.pay_url.empty();
+        const auto& latest_payment = view.payments.front();
+        data["pay_url"] = latest_payment.pay_url;
+        data["has_pay_lines"] = !latest_payment.payment_instructions.empty();
+        data["pay_lines"] = non_empty_lines(latest_payment.payment_instructions);
+        data["by"] = tr.format_event_time(view.due_by());
+        data["holds_seats"] = view.order.holds_seats;
+        data["leads_on"] = leads_on && !latest_payment.pay_url.empty();
     }
     // A buyer who has chosen a payment method may still switch to another.
     const bool can_change =
-        (stage == purchase_status::awaiting_payment && !v.payments.front().is_automatic) ||
-        v.is_provider_slow();
+        (stage == purchase_status::awaiting_payment && !view.payments.front().is_automatic) ||
+        view.is_provider_slow();
     const bool can_pay = stage == purchase_status::needs_payment_method ||
                          stage == purchase_status::payment_failed || stage == purchase_status::partially_paid;
-    auto options = can_pay || can_change ? payment_buttons_json(tr, v) : nlohmann::json::array();
-    if (!options.empty() && (can_pay || options.front()["payment_method"] == v.payments.front().provider)) {
+    auto options = can_pay || can_change ? payment_buttons_json(tr, view) : nlohmann::json::array();
+    if (!options.empty() && (can_pay || options.front()["payment_method"] == view.payments.front().provider))
+    {
         if (can_pay)
             data["first"].push_back(options.front());
         options.erase(options.begin());
     }
-    const bool has_left = stage == purchase_status::awaiting_payment && v.came != checkout_return::other &&
-                          !v.payments.front().pay_url.empty();
+    const bool has_left = stage == purchase_status::awaiting_payment && view.came != checkout_return::other &&
+                          !view.payments.front().pay_url.empty();
     data["has_left"] = has_left;
     data["shows_others"] = has_left || stage == purchase_status::payment_failed;
-    data["came"] = v.came == checkout_return::cancelled ? "cancelled"
-                   : v.came == checkout_return::back    ? "back"
-                                                        : "";
+    data["came"] = view.came == checkout_return::cancelled ? "cancelled"
+                   : view.came == checkout_return::back    ? "back"
+                                                           : "";
     data["no_payment_method"] = can_pay && data["first"].empty();
     data["has_others"] = !options.empty();
     data["others"] = std::move(options);
 }
 
-nlohmann::json purchase_page_data(const site::page_translator& tr, const purchase_view& v, bool leads_on)
+nlohmann::json purchase_page_data(const site::page_translator& tr, const purchase_view& view, bool leads_on)
 {
-    const auto stage = v.current_status();
-    const auto message = purchase_status_message(tr, v, stage);
-    const auto path = path_of_purchase(v.order.order_id);
-    nlohmann::json data{{"title", title_with_quantity(v.order.title, v.order.quantity)},
+    const auto stage = view.current_status();
+    const auto message = purchase_status_message(tr, view, stage);
+    const auto path = path_of_purchase(view.order.order_id);
+    nlohmann::json data{{"title", title_with_quantity(view.order.title, view.order.quantity)},
         {"heading", message.heading}, {"sentence", message.sentence}, {"path", path},
-        {"number", std::to_string(v.order.number)}, {"left", format_money(v.left, tr.language())},
-        {"price", format_price(tr, v.order.total)}, {"waits", is_awaiting_provider(stage)},
-        {"is_open", stage == purchase_status::active && !v.is_event_cancelled},
-        {"is_complimentary", v.order.is_complimentary}, {"is_test", v.order.is_test},
-        {"is_tip", v.allows_custom_amount()}};
-    add_payment_data(data, tr, v, leads_on);
-    if (v.allows_custom_amount())
-        data["back"] = {{"action_path", v.what->listing_path}, {"what", v.what->listing_title}};
+        {"number", std::to_string(view.order.number)}, {"left", format_money(view.left, tr.language())},
+        {"price", format_price(tr, view.order.total)}, {"waits", is_awaiting_provider(stage)},
+        {"is_open", stage == purchase_status::active && !view.is_event_cancelled},
+        {"is_complimentary", view.order.is_complimentary}, {"is_test", view.order.is_test},
+        {"is_tip", view.allows_custom_amount()}};
+    add_payment_data(data, tr, view, leads_on);
+    if (view.allows_custom_amount())
+        data["back"] = {{"action_path", view.what->listing_path}, {"what", view.what->listing_title}};
     else if (stage == purchase_status::active || stage == purchase_status::already_owned) {
-        if (!v.bought.lessons.empty())
-            data["to_videos"] = path_to_videos(v.bought.lessons);
-        data["order_id"] = base::to_string(v.order.order_id);
-        data["goods"] = item_links_json(tr, v.bought.goods);
+        if (!view.bought.lessons.empty())
+            data["to_videos"] = path_to_videos(view.bought.lessons);
+        data["order_id"] = base::to_string(view.order.order_id);
+        data["goods"] = item_links_json(tr, view.bought.goods);
     }
-    data["stream_path"] = v.stream_path;
-    if (v.to_enrol)
-        data["to_enrol"] = {{"has_stepik", v.to_enrol->has_stepik},
-            {"course_url", courses::stepik_course_link(v.to_enrol->course_id)}};
+    data["stream_path"] = view.stream_path;
+    if (view.to_enrol)
+        data["to_enrol"] = {{"has_stepik", view.to_enrol->has_stepik},
+            {"course_url", courses::stepik_course_link(view.to_enrol->course_id)}};
     const bool is_past = stage == purchase_status::access_expired ||
                          stage == purchase_status::order_expired || stage == purchase_status::cancelled ||
                          stage == purchase_status::refunded;
-    const bool is_renewing = v.subscribed && !v.subscribed->is_cancelled();
-    if (is_past && !is_renewing && !v.is_owned && v.what && v.what->is_purchasable() &&
-        !v.what->is_restricted && !v.allows_custom_amount())
-        data["again"] = reorder_path(v.order);
+    const bool is_renewing = view.subscribed && !view.subscribed->is_cancelled();
+    if (is_past && !is_renewing && !view.is_owned && view.what && view.what->is_purchasable() &&
+        !view.what->is_restricted && !view.allows_custom_amount())
+        data["again"] = reorder_path(view.order);
     data["wants_again"] = stage == purchase_status::access_expired || stage == purchase_status::order_expired;
-    if (v.order.ends_at && stage == purchase_status::active)
-        data["ends"] = tr.format_last_day(*v.order.ends_at);
-    data["returned"] = format_refunded_items(tr, v.order);
-    if (v.order.paid_at && v.order.full_price.parts > 0)
-        data["paid_on"] = tr.format_day(*v.order.paid_at);
-    if (!shows_refund_message(v))
-        for (const auto& r : v.refunds)
-            data["returns"].push_back({{"sentence", refund_status_text(tr, r, v)},
+    if (view.order.ends_at && stage == purchase_status::active)
+        data["ends"] = tr.format_last_day(*view.order.ends_at);
+    data["returned"] = format_refunded_items(tr, view.order);
+    if (view.order.paid_at && view.order.full_price.parts > 0)
+        data["paid_on"] = tr.format_day(*view.order.paid_at);
+    if (!shows_refund_message(view))
+        for (const auto& r : view.refunds)
+            data["returns"].push_back({{"sentence", refund_status_text(tr, r, view)},
                 {"why", r.is_automatic && r.detail != never_arrived ? tr.text(buyer_refund_reason(r))
                                                                     : std::string()}});
-    data["has_receipt"] = v.order.paid_at.has_value() && v.order.total.parts > 0;
-    data["seller"] = v.sold_by ? v.sold_by->name : std::string();
-    add_paid_order_data(data, tr, v.after);
-    add_renewal_data(data, tr, v);
-    if (!v.waitlist_entries.empty() && v.waitlist_entries.front().order_id == v.order.order_id)
-        add_waitlist_offer(data, tr, v.order, stage == purchase_status::needs_payment_method);
+    data["has_receipt"] = view.order.paid_at.has_value() && view.order.total.parts > 0;
+    data["seller"] = view.sold_by ? view.sold_by->name : std::string();
+    add_paid_order_data(data, tr, view.after);
+    add_renewal_data(data, tr, view);
+    if (!view.waitlist_entries.empty() && view.waitlist_entries.front().order_id == view.order.order_id)
+        add_waitlist_offer(data, tr, view.order, stage == purchase_status::needs_payment_method);
     return data;
 }
 
-std::string order_status_label(const site::page_translator& tr, const order& o)
+std::string order_status_label(const site::page_translator& tr, const order& order)
 {
-    switch (o.state) {
+    switch (order.state) {
     case order_state::open:
         return tr.text(say("awaiting payment"));
     case order_state::paid:
-        if (o.returned > 0)
-            return format_refunded_items(tr, o);
-        if (!o.ends_at) // a ticket, a tip or a homework review has no term, but does not last for life
-            return tr.text(o.opens == unlock_mode::no_videos ? say("confirmed") : say("Lifetime access"));
-        return *o.ends_at > tr.now() || o.subscription_id
-                   ? tr.text(say("until {day}"), {{"day", tr.format_last_day(*o.ends_at)}})
-                   : tr.text(say("access expired on {day}"), {{"day", tr.format_last_day(*o.ends_at)}});
+        if (order.returned > 0)
+            return format_refunded_items(tr, order);
+        if (!order.ends_at) // a ticket, a tip or a homework review has no term, but does not last for life
+            return tr.text(order.opens == unlock_mode::no_videos ? say("confirmed") : say("Lifetime access"));
+        return *order.ends_at > tr.now() || order.subscription_id
+                   ? tr.text(say("until {day}"), {{"day", tr.format_last_day(*order.ends_at)}})
+                   : tr.text(say("access expired on {day}"), {{"day", tr.format_last_day(*order.ends_at)}});
     case order_state::expired:
         return tr.text(say("unpaid"));
     case order_state::cancelled:
@@ -516,16 +521,16 @@ std::string order_status_label(const site::page_translator& tr, const order& o)
     return {};
 }
 
-nlohmann::json purchase_row_json(const site::page_translator& tr, const order& o, bool can_renew)
+nlohmann::json purchase_row_json(const site::page_translator& tr, const order& order, bool can_renew)
 {
-    const auto path = path_of_purchase(o.order_id);
-    return {{"path", path}, {"title", title_with_quantity(o.title, o.quantity)},
-        {"price", o.is_complimentary ? tr.text(say("gift")) : format_price(tr, o.total)},
-        {"state", with_test_suffix(tr, order_status_label(tr, o), o.is_test)},
-        {"to_pay", o.state == order_state::open},
-        {"is_active", o.state == order_state::paid && (!o.ends_at || *o.ends_at > tr.now())},
-        {"renew", can_renew ? "/shop/" + base::to_string(o.product_id) : std::string()},
-        {"receipt", o.paid_at && o.total.parts > 0 ? path + "/receipt" : std::string()}};
+    const auto path = path_of_purchase(order.order_id);
+    return {{"path", path}, {"title", title_with_quantity(order.title, order.quantity)},
+        {"price", order.is_complimentary ? tr.text(say("gift")) : format_price(tr, order.total)},
+        {"state", with_test_suffix(tr, order_status_label(tr, order), order.is_test)},
+        {"to_pay", order.state == order_state::open},
+        {"is_active", order.state == order_state::paid && (!order.ends_at || *order.ends_at > tr.now())},
+        {"renew", can_renew ? "/shop/" + base::to_string(order.product_id) : std::string()},
+        {"receipt", order.paid_at && order.total.parts > 0 ? path + "/receipt" : std::string()}};
 }
 
 } // namespace
@@ -615,14 +620,14 @@ async::task<http::response> purchases_page(const context& ctx, http::request& re
     }
     data["has_subscriptions"] = !subscriptions.empty();
     bool is_first = true; // among the open orders
-    for (const auto& o : all) {
-        if (o.state == order_state::open && o.is_renewal()) // its subscription shows it
+    for (const auto& order : all) {
+        if (order.state == order_state::open && order.is_renewal()) // its subscription shows it
             continue;
-        const bool is_unpaid = o.state == order_state::expired || o.state == order_state::cancelled;
+        const bool is_unpaid = order.state == order_state::expired || order.state == order_state::cancelled;
         // Only a product's newest purchase offers renewal, because that purchase decides when access ends.
-        const bool can_renew = o.state == order_state::paid && to_renew.erase(o.product_id) > 0;
-        auto row = purchase_row_json(tr, o, can_renew);
-        row["is_first"] = o.state == order_state::open && std::exchange(is_first, false);
+        const bool can_renew = order.state == order_state::paid && to_renew.erase(order.product_id) > 0;
+        auto row = purchase_row_json(tr, order, can_renew);
+        row["is_first"] = order.state == order_state::open && std::exchange(is_first, false);
         data[is_unpaid ? "unpaid" : "purchases"].push_back(std::move(row));
     }
     data["lines"] = waitlist_entries_json(tr, entries);

@@ -7,41 +7,41 @@
 namespace coursegate::billing {
 
 std::vector<currency_option> other_currency_options(
-    db::transaction& tx, const order& o, const site::visitor& who)
+    db::transaction& tx, const order& order, const site::visitor& who)
 {
-    if (o.state != order_state::open || amount_due(tx, o) != o.total)
+    if (order.state != order_state::open || amount_due(tx, order) != order.total)
         return {};
-    const auto sold = find_product(tx, o.product_id).value_or(product{});
+    const auto sold = find_product(tx, order.product_id).value_or(product{});
     // A new order must be what the buyer has read.
-    if (sold.opens != o.opens || load_terms_version(tx, o.product_id) != o.terms_version)
+    if (sold.opens != order.opens || load_terms_version(tx, order.product_id) != order.terms_version)
         return {};
     std::map<currency, order_input> inputs;
     std::vector<money> prices;
     for (const auto& price : sold.prices) {
-        if (price.currency == o.total.currency)
+        if (price.currency == order.total.currency)
             continue;
-        order_input w;
-        w.product_id = o.product_id;
-        w.user_id = o.user_id;
-        w.email = o.has_separate_email ? o.email : who.email;
-        w.terms_version = o.terms_version;
-        w.currency = price.currency;
-        w.code = o.code;
-        w.quantity = o.quantity;
-        w.tracking_tag = o.tracking_tag;
-        auto q = quote_order(tx, w);
-        if (q.refusal && !w.code.empty()) {
-            w.code.clear();
-            q = quote_order(tx, w);
+        order_input input;
+        input.product_id = order.product_id;
+        input.user_id = order.user_id;
+        input.email = order.has_separate_email ? order.email : who.email;
+        input.terms_version = order.terms_version;
+        input.currency = price.currency;
+        input.code = order.code;
+        input.quantity = order.quantity;
+        input.tracking_tag = order.tracking_tag;
+        auto quoted = quote_order(tx, input);
+        if (quoted.refusal && !input.code.empty()) {
+            input.code.clear();
+            quoted = quote_order(tx, input);
         }
-        if (q.refusal || q.total.parts == 0)
+        if (quoted.refusal || quoted.total.parts == 0)
             continue;
-        w.expected = q.total;
-        inputs.emplace(price.currency, std::move(w));
-        prices.push_back(q.total);
+        input.expected = quoted.total;
+        inputs.emplace(price.currency, std::move(input));
+        prices.push_back(quoted.total);
     }
     std::vector<currency_option> out;
-    for (const auto& option : list_payment_options(tx, o.seller_id, prices, who, o.holds_seats)) {
+    for (const auto& option : list_payment_options(tx, order.seller_id, prices, who, order.holds_seats)) {
         auto params = inputs.at(option.price.currency);
         params.payment_method = option.provider;
         if (!params.email.empty() || !provider_needs_email(option.provider))

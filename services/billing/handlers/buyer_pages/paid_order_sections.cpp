@@ -12,36 +12,41 @@
 
 namespace coursegate::billing {
 
-paid_order_view load_paid_order_view(db::transaction& tx, const order& o)
+paid_order_view load_paid_order_view(db::transaction& tx, const order& order)
 {
     paid_order_view out;
-    out.sold_by = find_seller(tx, o.seller_id);
-    out.terms = find_seller_terms(tx, o.seller_id);
-    if (o.state != order_state::paid)
+    out.sold_by = find_seller(tx, order.seller_id);
+    out.terms = find_seller_terms(tx, order.seller_id);
+    if (order.state != order_state::paid)
         return out;
     const auto now = base::now();
-    const bool is_renewal = o.begins_at && o.paid_at && *o.begins_at > *o.paid_at + std::chrono::minutes(1);
-    if (!is_renewal && (!o.ends_at || *o.ends_at > now))
-        out.video = first_video_of(tx, o.order_id);
-    out.is_fresh = o.paid_at && now - *o.paid_at < std::chrono::minutes(10);
-    out.refund = load_refund_request(tx, o);
+    const bool is_renewal =
+        order.begins_at && order.paid_at && *order.begins_at > *order.paid_at + std::chrono::minutes(1);
+    if (!is_renewal && (!order.ends_at || *order.ends_at > now))
+        out.video = first_video_of(tx, order.order_id);
+    out.is_fresh = order.paid_at && now - *order.paid_at < std::chrono::minutes(10);
+    out.refund = load_refund_request(tx, order);
     return out;
 }
 
-void add_paid_order_data(nlohmann::json& data, const site::page_translator& tr, const paid_order_view& a)
+void add_paid_order_data(nlohmann::json& data, const site::page_translator& tr, const paid_order_view& view)
 {
-    if (a.sold_by)
-        data["law"] = legal_details_json(tr, *a.sold_by, a.terms);
-    const auto& r = a.refund;
-    if (a.video)
-        data["first_video"] = {{"lesson_title", a.video->title}, {"starts", a.is_fresh && !r.state},
-            {"lesson_path", "/lessons/" + std::to_string(a.video->lesson_id) +
-                                "?course=" + std::to_string(a.video->course_id)}};
-    const bool is_due = r.due && r.due->parts > 0;
-    data["money_back_request"] = {{"may_ask", r.can_request}, {"is_asked", r.is_pending},
-        {"declined", r.state == refund_request_state::declined ? r.answer : std::string()},
-        {"is_late", r.due && !is_due}, {"due", is_due ? format_money(*r.due, tr.language()) : std::string()}};
-    for (const auto& text : r.consequences)
+    if (view.sold_by)
+        data["law"] = legal_details_json(tr, *view.sold_by, view.terms);
+    const auto& refund_status = view.refund;
+    if (view.video)
+        data["first_video"] = {{"lesson_title", view.video->title},
+            {"starts", view.is_fresh && !refund_status.state},
+            {"lesson_path", "/lessons/" + std::to_string(view.video->lesson_id) +
+                                "?course=" + std::to_string(view.video->course_id)}};
+    const bool is_due = refund_status.due && refund_status.due->parts > 0;
+    data["money_back_request"] = {{"may_ask", refund_status.can_request},
+        {"is_asked", refund_status.is_pending},
+        {"declined",
+            refund_status.state == refund_request_state::declined ? refund_status.answer : std::string()},
+        {"is_late", refund_status.due && !is_due},
+        {"due", is_due ? format_money(*refund_status.due, tr.language()) : std::string()}};
+    for (const auto& text : refund_status.consequences)
         data["consequences"].push_back(tr.text(text));
 }
 

@@ -18,14 +18,17 @@ namespace {
 using texts::say;
 
 // Sort key: the usual currency of the visitor's language, then euros and dollars, then the rest in enum order.
-int currency_rank(currency c, const site::visitor& who)
+int currency_rank(currency currency, const site::visitor& who)
 {
     if (is_in_mini_app(who))
-        return c == currency::stars ? 0 : 1;
+        return currency == currency::stars ? 0 : 1;
     const auto own = who.language == "ru"   ? currency::rub
                      : who.language == "uk" ? currency::uah
                                             : currency::eur;
-    return c == own ? 0 : c == currency::eur ? 1 : c == currency::usd ? 2 : 3 + static_cast<int>(c);
+    return currency == own             ? 0
+           : currency == currency::eur ? 1
+           : currency == currency::usd ? 2
+                                       : 3 + static_cast<int>(currency);
 }
 
 } // namespace
@@ -35,19 +38,19 @@ bool is_in_mini_app(const site::visitor& who)
     return who.auth.signed_in_by == "mini_app";
 }
 
-std::string format_access_term(const site::page_translator& tr, const product& p)
+std::string format_access_term(const site::page_translator& tr, const product& product)
 {
-    switch (p.term) {
+    switch (product.term) {
     case term::forever:
-        if (p.event_starts_at)
-            return tr.format_event_time(*p.event_starts_at, p.zone);
-        if (p.is_sold_per_unit && p.is_free())
+        if (product.event_starts_at)
+            return tr.format_event_time(*product.event_starts_at, product.zone);
+        if (product.is_sold_per_unit && product.is_free())
             return {};
-        return tr.text(p.is_sold_per_unit ? say("One-time payment") : say("Lifetime access"));
+        return tr.text(product.is_sold_per_unit ? say("One-time payment") : say("Lifetime access"));
     case term::days:
-        return tr.plural(say("{n}-day access"), say("{n}-day access"), p.days);
+        return tr.plural(say("{n}-day access"), say("{n}-day access"), product.days);
     case term::until:
-        return tr.text(say("until {day}"), {{"day", tr.format_last_day(*p.until)}});
+        return tr.text(say("until {day}"), {{"day", tr.format_last_day(*product.until)}});
     case term::month:
         return tr.text(say("1 month"));
     case term::year:
@@ -63,12 +66,12 @@ std::string format_content_summary(
     int videos = 0;
     int seconds = 0;
     std::string goods;
-    for (const auto& p : parts) {
-        lessons += p.lessons;
-        videos += p.videos;
-        seconds += p.seconds;
-        if (!p.path.empty())
-            goods += (goods.empty() ? "" : " · ") + p.part;
+    for (const auto& part : parts) {
+        lessons += part.lessons;
+        videos += part.videos;
+        seconds += part.seconds;
+        if (!part.path.empty())
+            goods += (goods.empty() ? "" : " · ") + part.part;
     }
     if (lessons == 0 && !goods.empty())
         return goods == title ? std::string() : goods;
@@ -115,12 +118,12 @@ std::string format_price(const site::page_translator& tr, const money& price)
     return price.parts == 0 ? tr.text(say("Free")) : format_money(price, tr.language());
 }
 
-std::string format_refunded_items(const site::page_translator& tr, const order& o)
+std::string format_refunded_items(const site::page_translator& tr, const order& order)
 {
-    if (o.returned == 0 || o.state != order_state::paid)
+    if (order.returned == 0 || order.state != order_state::paid)
         return {};
     return tr.text(say("{returned} of {quantity} refunded"),
-        {{"returned", std::to_string(o.returned)}, {"quantity", std::to_string(o.quantity)}});
+        {{"returned", std::to_string(order.returned)}, {"quantity", std::to_string(order.quantity)}});
 }
 
 std::string path_of_product(const base::uuid& product_id)
@@ -128,16 +131,16 @@ std::string path_of_product(const base::uuid& product_id)
     return "/shop/" + base::to_string(product_id);
 }
 
-nlohmann::json product_card_json(const site::page_translator& tr, const product& p,
+nlohmann::json product_card_json(const site::page_translator& tr, const product& product,
     const std::vector<content_view>& parts, const site::visitor& who)
 {
     std::vector<content_view> own;
     std::ranges::copy_if(parts, std::back_inserter(own),
-        [&](const content_view& one) { return one.product_id == p.product_id; });
-    const auto* price = preferred_price(p.prices, who);
-    return {{"path", path_of_product(p.product_id)}, {"title", p.title},
-        {"size", format_content_summary(tr, own, p.title)}, {"term", format_access_term(tr, p)},
-        {"seats_left", format_seats_left(tr, p.seats_left)},
+        [&](const content_view& one) { return one.product_id == product.product_id; });
+    const auto* price = preferred_price(product.prices, who);
+    return {{"path", path_of_product(product.product_id)}, {"title", product.title},
+        {"size", format_content_summary(tr, own, product.title)}, {"term", format_access_term(tr, product)},
+        {"seats_left", format_seats_left(tr, product.seats_left)},
         {"cover", own.empty() ? std::string() : own.front().cover},
         {"price", price ? format_price(tr, *price) : std::string()}};
 }
@@ -155,11 +158,11 @@ std::string path_to_videos(const std::vector<content>& contents)
 nlohmann::json item_links_json(const site::page_translator& tr, const std::vector<content_view>& parts)
 {
     auto out = nlohmann::json::array();
-    for (const auto& p : parts)
-        if (!p.path.empty())
-            out.push_back(
-                {{"what", p.part}, {"action_path", p.path}, {"confirmation_path", p.confirmation_path},
-                    {"action_label", p.action_label.empty() ? std::string() : tr.text(p.action_label)}});
+    for (const auto& part : parts)
+        if (!part.path.empty())
+            out.push_back({{"what", part.part}, {"action_path", part.path},
+                {"confirmation_path", part.confirmation_path},
+                {"action_label", part.action_label.empty() ? std::string() : tr.text(part.action_label)}});
     return out;
 }
 
@@ -215,11 +218,12 @@ payment_option payment_option::from_form_key(const std::string& key)
     if (second != key.npos) {
         payment_option out;
         out.provider = key.substr(0, first);
-        const auto c = parse_currency(std::string_view(key).substr(first + 1, second - first - 1));
+        const auto chosen_currency =
+            parse_currency(std::string_view(key).substr(first + 1, second - first - 1));
         const auto* end = key.data() + key.size();
         const auto read = std::from_chars(key.data() + second + 1, end, out.price.parts);
-        if (c && read.ec == std::errc() && read.ptr == end && out.price.parts >= 0) {
-            out.price.currency = *c;
+        if (chosen_currency && read.ec == std::errc() && read.ptr == end && out.price.parts >= 0) {
+            out.price.currency = *chosen_currency;
             return out;
         }
     }
@@ -240,14 +244,14 @@ std::vector<payment_option> list_payment_options(db::transaction& tx, const base
                 out.push_back({provider, price});
     }
     std::ranges::stable_sort(
-        out, {}, [&](const payment_option& w) { return currency_rank(w.price.currency, who); });
+        out, {}, [&](const payment_option& option) { return currency_rank(option.price.currency, who); });
     return out;
 }
 
 const money* preferred_price(const std::vector<money>& prices, const site::visitor& who)
 {
-    const auto found =
-        std::ranges::min_element(prices, {}, [&](const money& m) { return currency_rank(m.currency, who); });
+    const auto found = std::ranges::min_element(
+        prices, {}, [&](const money& amount) { return currency_rank(amount.currency, who); });
     return found == prices.end() ? nullptr : &*found;
 }
 

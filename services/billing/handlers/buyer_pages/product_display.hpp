@@ -20,7 +20,7 @@ namespace coursegate::billing {
 bool is_in_mini_app(const site::visitor& who);
 
 // "Lifetime access", "until 5 January 2027"
-std::string format_access_term(const site::page_translator& tr, const product& p);
+std::string format_access_term(const site::page_translator& tr, const product& product);
 // "51 videos · 7 hours · Homework review"; counts lessons if there are no videos yet. Empty if the text would only
 // repeat the product's title.
 std::string format_content_summary(
@@ -34,12 +34,12 @@ std::string format_seats_left(const site::page_translator& tr, std::optional<int
 // "1 500 ₽", or "Free".
 std::string format_price(const site::page_translator& tr, const money& price);
 // "1 of 3 refunded"; empty unless the order is paid and some of its items were refunded.
-std::string format_refunded_items(const site::page_translator& tr, const order& o);
+std::string format_refunded_items(const site::page_translator& tr, const order& order);
 
 std::string path_of_product(const base::uuid& product_id);
 // The data for a product's card in the shop (product_card.part.html). `parts` may include other products'
 // parts.
-nlohmann::json product_card_json(const site::page_translator& tr, const product& p,
+nlohmann::json product_card_json(const site::page_translator& tr, const product& product,
     const std::vector<content_view>& parts, const site::visitor& who);
 
 // The path at which an owner finds the videos among these contents.

@@ -49,12 +49,12 @@ struct product_view
 // Where a buyer links Telegram, which offers to merge its account, and then returns to `next`.
 std::string link_telegram_path(const std::string& next);
 
-bool is_promo_code_error(order_error r);
+bool is_promo_code_error(order_error error);
 
 // The first payment option gets the main button.
-void put_chosen_option_first(product_view& v, const checkout_fields& entered);
+void put_chosen_option_first(product_view& view, const checkout_fields& entered);
 
-nlohmann::json product_page_data(const context& ctx, const site::page_translator& tr, const product_view& v,
-    const checkout_fields& entered, const visitor& who);
+nlohmann::json product_page_data(const context& ctx, const site::page_translator& tr,
+    const product_view& view, const checkout_fields& entered, const visitor& who);
 
 } // namespace coursegate::billing

@@ -24,7 +24,7 @@ namespace {
 using texts::say;
 
 // `is_feminine`: the counted noun is feminine, as in "двадцать одна".
-std::string spell_out_number(std::int64_t n, const std::string& language, bool is_feminine)
+std::string spell_out_number(std::int64_t number, const std::string& language, bool is_feminine)
 {
     UErrorCode status = U_ZERO_ERROR;
     icu::RuleBasedNumberFormat formatter(icu::URBNF_SPELLOUT, icu::Locale(language.c_str()), status);
@@ -32,7 +32,7 @@ std::string spell_out_number(std::int64_t n, const std::string& language, bool i
         formatter.setDefaultRuleSet(
             is_feminine ? u"%spellout-cardinal-feminine" : u"%spellout-cardinal-masculine", status);
     icu::UnicodeString spelled;
-    formatter.format(n, spelled);
+    formatter.format(number, spelled);
     std::string out;
     spelled.toTitle(nullptr, icu::Locale(language.c_str()), U_TITLECASE_NO_LOWERCASE | U_TITLECASE_SENTENCES)
         .toUTF8String(out);
@@ -40,14 +40,14 @@ std::string spell_out_number(std::int64_t n, const std::string& language, bool i
 }
 
 // "Одна тысяча пятьсот рублей 00 копеек". Empty for cryptocurrencies, which nobody spells out.
-std::string spell_out_amount(const site::page_translator& tr, const money& m)
+std::string spell_out_amount(const site::page_translator& tr, const money& amount)
 {
-    const auto whole = m.currency == currency::stars ? m.parts : m.parts / 100;
-    const bool is_feminine = m.currency == currency::uah || m.currency == currency::stars;
-    const auto digits = std::to_string(m.parts % 100 + 100).substr(1);
+    const auto whole = amount.currency == currency::stars ? amount.parts : amount.parts / 100;
+    const bool is_feminine = amount.currency == currency::uah || amount.currency == currency::stars;
+    const auto digits = std::to_string(amount.parts % 100 + 100).substr(1);
     const texts::values with{
         {"words", spell_out_number(whole, tr.language(), is_feminine)}, {"cents", digits}};
-    switch (m.currency) {
+    switch (amount.currency) {
     case currency::rub:
         return tr.plural(
             say("{words} ruble {cents} kopecks"), say("{words} rubles {cents} kopecks"), whole, with);
@@ -93,47 +93,51 @@ receipt_view load_receipt_view(db::transaction& tx, const visitor& who, const ba
     return out;
 }
 
-pdf::sheet render_receipt_pdf(const site::page_translator& tr, const receipt_view& f, const visitor& who)
+pdf::sheet render_receipt_pdf(const site::page_translator& tr, const receipt_view& view, const visitor& who)
 {
-    const auto& o = f.order;
+    const auto& order = view.order;
     pdf::sheet out;
-    out.heading = tr.text(say("Receipt for order {number}"), {{"number", std::to_string(o.number)}});
-    out.heading = with_test_suffix(tr, out.heading, o.is_test);
-    out.below_heading = tr.format_day(*o.paid_at);
+    out.heading = tr.text(say("Receipt for order {number}"), {{"number", std::to_string(order.number)}});
+    out.heading = with_test_suffix(tr, out.heading, order.is_test);
+    out.below_heading = tr.format_day(*order.paid_at);
     const auto add = [&](std::string_view name, std::string value) {
         if (!value.empty())
             out.rows.emplace_back(tr.text(name), std::move(value));
     };
     const auto name = reader_of(who).name.value_or("");
-    add(say("Seller"), f.terms ? f.terms->legal_name : f.sold_by ? f.sold_by->name : std::string());
-    add(say("Tax ID"), f.terms ? f.terms->tax_number : std::string());
-    add(say("Contact"), f.sold_by ? f.sold_by->contact : std::string());
-    add(say("Buyer"),
-        name.empty() || name == o.email ? o.email : name + (o.email.empty() ? "" : ", " + o.email));
-    add(say("Purchase"), o.title);
-    if (o.quantity > 1)
+    add(say("Seller"), view.terms     ? view.terms->legal_name
+                       : view.sold_by ? view.sold_by->name
+                                      : std::string());
+    add(say("Tax ID"), view.terms ? view.terms->tax_number : std::string());
+    add(say("Contact"), view.sold_by ? view.sold_by->contact : std::string());
+    add(say("Buyer"), name.empty() || name == order.email
+                          ? order.email
+                          : name + (order.email.empty() ? "" : ", " + order.email));
+    add(say("Purchase"), order.title);
+    if (order.quantity > 1)
         add(say("Quantity"),
-            std::to_string(o.quantity) + " × " +
-                format_money({o.full_price.parts / o.quantity, o.full_price.currency}, tr.language()));
-    add(say("How videos unlock"), unlock_mode_text(tr, o.opens));
-    if (o.ends_at)
-        add(say("Access until"), tr.format_last_day(*o.ends_at));
-    if (o.full_price != o.total) {
-        add(say("Price"), format_money(o.full_price, tr.language()));
-        add(say("Promo code"), o.code);
+            std::to_string(order.quantity) + " × " +
+                format_money(
+                    {order.full_price.parts / order.quantity, order.full_price.currency}, tr.language()));
+    add(say("How videos unlock"), unlock_mode_text(tr, order.opens));
+    if (order.ends_at)
+        add(say("Access until"), tr.format_last_day(*order.ends_at));
+    if (order.full_price != order.total) {
+        add(say("Price"), format_money(order.full_price, tr.language()));
+        add(say("Promo code"), order.code);
     }
-    if (f.paid_by)
-        add(say("Paid"), payment_method_label(tr, f.paid_by->provider));
-    for (const auto& r : f.refunds)
+    if (view.paid_by)
+        add(say("Paid"), payment_method_label(tr, view.paid_by->provider));
+    for (const auto& r : view.refunds)
         if (r.returned_at)
             add(say("Refund"), format_money(r.amount, tr.language()) + ", " + tr.format_day(*r.returned_at));
-    out.sum = tr.text(say("Total: {amount}"), {{"amount", format_money(o.total, tr.language())}});
-    out.below_sum = spell_out_amount(tr, o.total);
+    out.sum = tr.text(say("Total: {amount}"), {{"amount", format_money(order.total, tr.language())}});
+    out.below_sum = spell_out_amount(tr, order.total);
     out.foot =
         tr.text(say("This receipt confirms your payment. If a fiscal receipt is required by law, the payment "
                     "provider or the seller will email it to you."));
     out.language = tr.language();
-    out.made_at = *o.paid_at;
+    out.made_at = *order.paid_at;
     return out;
 }
 

@@ -30,28 +30,30 @@ subscription load_own_subscription(db::transaction& tx, const visitor& who, cons
     return std::move(*found);
 }
 
-std::string subscription_status_text(const site::page_translator& tr, const subscription& s)
+std::string subscription_status_text(const site::page_translator& tr, const subscription& subscription)
 {
-    const auto amount = format_money(s.amount, tr.language());
-    if (s.reason)
-        return tr.text(cancellation_explanation(*s.reason));
-    if (s.hold)
-        return tr.text(say("Renewal is on hold.")) + " " + hold_explanation(s, std::string(tr.language()));
-    if (s.grace_ends_at)
+    const auto amount = format_money(subscription.amount, tr.language());
+    if (subscription.reason)
+        return tr.text(cancellation_explanation(*subscription.reason));
+    if (subscription.hold)
+        return tr.text(say("Renewal is on hold.")) + " " +
+               hold_explanation(subscription, std::string(tr.language()));
+    if (subscription.grace_ends_at)
         return tr.text(say("Your payment of {amount} did not go through. Pay by {when} to keep your access."),
-            {{"amount", amount}, {"when", tr.format_event_time(*s.grace_ends_at)}});
-    if (s.renews_at <= tr.now())
+            {{"amount", amount}, {"when", tr.format_event_time(*subscription.grace_ends_at)}});
+    if (subscription.renews_at <= tr.now())
         return tr.text(say("Your payment of {amount} is being processed."), {{"amount", amount}});
-    return tr.text(
-        say("Next payment: {amount} on {day}."), {{"amount", amount}, {"day", tr.format_day(s.renews_at)}});
+    return tr.text(say("Next payment: {amount} on {day}."),
+        {{"amount", amount}, {"day", tr.format_day(subscription.renews_at)}});
 }
 
 nlohmann::json method_change_json(
-    const site::page_translator& tr, const subscription& s, const method_change_offer& offer)
+    const site::page_translator& tr, const subscription& subscription, const method_change_offer& offer)
 {
-    nlohmann::json out{{"is_stars", s.amount.currency == currency::stars},
+    nlohmann::json out{{"is_stars", subscription.amount.currency == currency::stars},
         {"is_offered", !offer.providers.empty()}, {"period", offer.period},
-        {"sum", format_money(s.amount, tr.language())}, {"day", tr.format_day(s.renews_at)}};
+        {"sum", format_money(subscription.amount, tr.language())},
+        {"day", tr.format_day(subscription.renews_at)}};
     for (const auto& provider : offer.providers)
         out["providers"].push_back({{"provider", provider}, {"how", payment_method_label(tr, provider)}});
     return out;
@@ -63,7 +65,7 @@ async::task<http::response> subscription_page(const context& ctx, http::request&
     std::string saved_method;
     method_change_offer change;
     bool is_still_replaced = false; // the other purchase may have been refunded or cancelled since
-    const auto s = co_await ctx.db.snapshot([&](db::transaction& tx) {
+    const auto subscription = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = load_own_subscription(tx, who, order_id);
         saved_method = load_saved_method_label(tx, out.subscription_id);
         change = load_method_change_offer(tx, out);
@@ -72,18 +74,19 @@ async::task<http::response> subscription_page(const context& ctx, http::request&
         return out;
     });
     const site::page_translator tr(ctx.pages, who);
-    auto data = subscription_json(tr, s);
-    data["method"] = saved_method.empty() ? payment_method_label(tr, s.provider) : saved_method;
-    if (s.state == subscription_state::active)
-        data["change"] = method_change_json(tr, s, change);
+    auto data = subscription_json(tr, subscription);
+    data["method"] = saved_method.empty() ? payment_method_label(tr, subscription.provider) : saved_method;
+    if (subscription.state == subscription_state::active)
+        data["change"] = method_change_json(tr, subscription, change);
     if (is_in_mini_app(who)) // Telegram allows only Stars there
         data["on_site"] = ctx.site_url + path_of_subscription(order_id);
-    data["since"] = tr.format_day(s.created_at);
-    data["is_blocked"] = s.is_blocked;
-    if (s.paid_until > tr.now() && !s.is_blocked)
-        data["ends"] = tr.format_last_day(*s.paid_until);
-    if (s.is_cancelled() && s.reason != cancel_reason::goods_ended && !is_still_replaced)
-        data["product_path"] = path_of_product(s.product_id) + "?plan=subscription";
+    data["since"] = tr.format_day(subscription.created_at);
+    data["is_blocked"] = subscription.is_blocked;
+    if (subscription.paid_until > tr.now() && !subscription.is_blocked)
+        data["ends"] = tr.format_last_day(*subscription.paid_until);
+    if (subscription.is_cancelled() && subscription.reason != cancel_reason::goods_ended &&
+        !is_still_replaced)
+        data["product_path"] = path_of_product(subscription.product_id) + "?plan=subscription";
     co_return to_response(ctx.pages.render_content("subscription", data, reader_of(who)));
 }
 
@@ -92,17 +95,18 @@ async::task<http::response> handle_change_payment_method(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto order_id = site::path_uuid(request, "order");
-    auto f = site::submitted_form(request);
-    const auto period = static_cast<int>(site::validate_number(f.text("period"), "period", 2, 100'000));
-    const auto provider = f.text("payment_method");
-    f.reject_unread_fields();
-    const auto s = co_await ctx.db.snapshot(
+    auto form = site::submitted_form(request);
+    const auto period = static_cast<int>(site::validate_number(form.text("period"), "period", 2, 100'000));
+    const auto provider = form.text("payment_method");
+    form.reject_unread_fields();
+    const auto subscription = co_await ctx.db.snapshot(
         [&](db::transaction& tx) { return load_own_subscription(tx, who, order_id); });
-    const bool is_lent = co_await needs_own_sign_in_method(ctx, who, s.product_id);
+    const bool is_lent = co_await needs_own_sign_in_method(ctx, who, subscription.product_id);
     if (is_lent)
         co_return redirect_to_sign_in_setup(path_of_subscription(order_id));
-    const auto wanted = co_await ctx.db.transact(
-        [&](db::transaction& tx) { return begin_method_change(tx, s.subscription_id, period, provider); });
+    const auto wanted = co_await ctx.db.transact([&](db::transaction& tx) {
+        return begin_method_change(tx, subscription.subscription_id, period, provider);
+    });
     if (!wanted) // the page shows what has changed
         co_return http::response::redirect(path_of_subscription(order_id));
     co_await ctx.payments.poll_payment_now(wanted->payment_id);
@@ -150,13 +154,15 @@ std::string renewal_consent_text(const site::page_translator& tr)
     return tr.text(say("Renew automatically: save my payment method and charge it until I cancel"));
 }
 
-nlohmann::json subscription_json(const site::page_translator& tr, const subscription& s)
+nlohmann::json subscription_json(const site::page_translator& tr, const subscription& subscription)
 {
-    return {{"title", s.title},
-        {"price", with_test_suffix(tr, format_recurring_price(tr, s.amount, s.term), s.is_test)},
-        {"path", path_of_subscription(s.subscription_id)}, {"status", subscription_status_text(tr, s)},
-        {"is_cancelled", s.is_cancelled()},
-        {"pay_path", s.unpaid_order_id ? path_of_purchase(*s.unpaid_order_id) : std::string()}};
+    return {{"title", subscription.title},
+        {"price", with_test_suffix(tr, format_recurring_price(tr, subscription.amount, subscription.term),
+                      subscription.is_test)},
+        {"path", path_of_subscription(subscription.subscription_id)},
+        {"status", subscription_status_text(tr, subscription)}, {"is_cancelled", subscription.is_cancelled()},
+        {"pay_path",
+            subscription.unpaid_order_id ? path_of_purchase(*subscription.unpaid_order_id) : std::string()}};
 }
 
 std::vector<site::inner_route> subscription_routes(const context& ctx)

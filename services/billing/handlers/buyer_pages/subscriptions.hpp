@@ -18,7 +18,7 @@ std::string format_recurring_price(
 std::string renewal_consent_text(const site::page_translator& tr);
 
 // `title`, `price`, `path`, and `status`: a sentence with the next payment, or with what ended the subscription.
-nlohmann::json subscription_json(const site::page_translator& tr, const subscription& s);
+nlohmann::json subscription_json(const site::page_translator& tr, const subscription& subscription);
 
 std::vector<site::inner_route> subscription_routes(const context& ctx);
 

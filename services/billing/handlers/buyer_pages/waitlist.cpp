@@ -26,19 +26,19 @@ std::string path_of_waitlist(const base::uuid& product_id)
     return path_of_product(product_id) + "/waitlist";
 }
 
-std::string waitlist_position_text(const site::page_translator& tr, const waitlist_entry& w)
+std::string waitlist_position_text(const site::page_translator& tr, const waitlist_entry& entry)
 {
     return tr.text(
-        say("You are number {n} on the waitlist"), {{"n", tr.number(w.waitlist_position.value_or(1))}});
+        say("You are number {n} on the waitlist"), {{"n", tr.number(entry.waitlist_position.value_or(1))}});
 }
 
 // Why the person has no offer yet.
-std::string wait_reason_text(const site::page_translator& tr, const waitlist_entry& w)
+std::string wait_reason_text(const site::page_translator& tr, const waitlist_entry& entry)
 {
-    const auto free = w.seats_left.value_or(w.quantity);
-    const texts::values entries{{"quantity", tr.number(w.quantity)}};
+    const auto free = entry.seats_left.value_or(entry.quantity);
+    const texts::values entries{{"quantity", tr.number(entry.quantity)}};
     if (free == 0)
-        return w.quantity == 1
+        return entry.quantity == 1
                    ? tr.text(say("No seats are available right now."))
                    : tr.text(say("No seats are available right now. You requested {quantity}."), entries);
     return tr.plural(say("{n} seat is available. You requested {quantity}."),
@@ -67,19 +67,19 @@ void join_waitlist_as_visitor(db::transaction& tx, const visitor& who, waitlist_
 async::task<http::response> render_waitlist_page(
     const context& ctx, const visitor& who, waitlist_input entered, std::string error)
 {
-    product p;
+    product product;
     const auto status = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        p = load_waitlist_product(tx, who, entered.product_id);
-        return load_waitlist_status(tx, p.product_id, who.user_id);
+        product = load_waitlist_product(tx, who, entered.product_id);
+        return load_waitlist_status(tx, product.product_id, who.user_id);
     });
     if (status.open_order_id && (!status.entry || status.entry->order_id))
         co_return http::response::redirect(path_of_purchase(*status.open_order_id));
     const site::page_translator tr(ctx.pages, who);
-    const bool is_open = p.is_purchasable() && (!p.until || *p.until > tr.now());
+    const bool is_open = product.is_purchasable() && (!product.until || *product.until > tr.now());
     auto data = waitlist_form_json(tr, entered, status);
-    data.update({{"title", p.title}, {"product_path", path_of_product(p.product_id)}, {"error", error},
-        {"is_open", is_open}});
-    if (const auto* price = preferred_price(p.prices, who); price && price->parts > 0)
+    data.update({{"title", product.title}, {"product_path", path_of_product(product.product_id)},
+        {"error", error}, {"is_open", is_open}});
+    if (const auto* price = preferred_price(product.prices, who); price && price->parts > 0)
         data["price"] = format_money(*price, tr.language());
     auto part = ctx.pages.render_content("waitlist", data, reader_of(who));
     part.scripts = {ctx.pages.asset_path("waitlist.js")};
@@ -111,11 +111,11 @@ async::task<http::response> handle_join_waitlist(
 {
     waitlist_input entered;
     entered.product_id = site::path_uuid(request, "product");
-    auto f = site::submitted_form(request);
+    auto form = site::submitted_form(request);
     entered.network = buyer_network(ctx, request);
-    entered.quantity = parse_seat_count(f.text_or("quantity", "1"));
-    entered.tracking_tag = site::normalize_source_tag(f.text_or("from", ""));
-    f.reject_unread_fields();
+    entered.quantity = parse_seat_count(form.text_or("quantity", "1"));
+    entered.tracking_tag = site::normalize_source_tag(form.text_or("from", ""));
+    form.reject_unread_fields();
     const auto error = co_await site::catch_form_error_text(ctx.pages, who,
         ctx.db.transact([&](db::transaction& tx) { join_waitlist_as_visitor(tx, who, entered); }));
     if (!error.empty())
@@ -207,25 +207,26 @@ nlohmann::json waitlist_entries_json(
     const site::page_translator& tr, const std::vector<waitlist_entry>& entries)
 {
     auto out = nlohmann::json::array();
-    for (const auto& w : entries)
-        if (!w.order_id) // an offer is listed among the purchases
-            out.push_back({{"path", path_of_waitlist(w.product_id)},
-                {"title", title_with_quantity(w.title, w.quantity)},
-                {"turn", waitlist_position_text(tr, w)}});
+    for (const auto& entry : entries)
+        if (!entry.order_id) // an offer is listed among the purchases
+            out.push_back({{"path", path_of_waitlist(entry.product_id)},
+                {"title", title_with_quantity(entry.title, entry.quantity)},
+                {"turn", waitlist_position_text(tr, entry)}});
     return out;
 }
 
 void add_waitlist_offer(
-    nlohmann::json& data, const site::page_translator& tr, const order& o, bool is_untouched)
+    nlohmann::json& data, const site::page_translator& tr, const order& order, bool is_untouched)
 {
-    data["offer_of_line"] = {{"line_path", path_of_waitlist(o.product_id)}, {"is_free", o.total.parts == 0}};
+    data["offer_of_line"] = {
+        {"line_path", path_of_waitlist(order.product_id)}, {"is_free", order.total.parts == 0}};
     if (is_untouched) {
         data["heading"] = tr.text(say("A seat is available for you"));
         data["sentence"] = tr.plural(say("{n} seat is reserved for you until {by}."),
-            say("{n} seats are reserved for you until {by}."), o.quantity,
-            {{"by", tr.format_event_time(o.expires_at)}});
+            say("{n} seats are reserved for you until {by}."), order.quantity,
+            {{"by", tr.format_event_time(order.expires_at)}});
     }
-    if (o.total.parts == 0)
+    if (order.total.parts == 0)
         for (const auto* about_paying : {"first", "no_payment_method", "has_others"})
             data.erase(about_paying);
 }

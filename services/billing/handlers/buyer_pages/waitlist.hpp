@@ -28,6 +28,6 @@ nlohmann::json waitlist_entries_json(
 
 // Adds the data of waitlist_offer.part.html to the page of an open offer. `is_untouched`: no payment was begun.
 void add_waitlist_offer(
-    nlohmann::json& data, const site::page_translator& tr, const order& o, bool is_untouched);
+    nlohmann::json& data, const site::page_translator& tr, const order& order, bool is_untouched);
 
 } // namespace coursegate::billing

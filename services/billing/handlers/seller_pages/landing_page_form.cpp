@@ -31,15 +31,15 @@ product load_landing_product(db::transaction& tx, const visitor& who, const base
 }
 
 void audit_landing_change(
-    db::transaction& tx, const site::actor& by, const product& p, const std::string& changed)
+    db::transaction& tx, const site::actor& by, const product& product, const std::string& changed)
 {
     site::write_audit(tx, "billing", by, "product.change",
-        seller_audit_target(tx, p.seller_id, "product/" + base::to_string(p.product_id)), nullptr,
+        seller_audit_target(tx, product.seller_id, "product/" + base::to_string(product.product_id)), nullptr,
         {{"page", changed}});
 }
 
 async::task<void> save_landing_page(const context& ctx, const visitor& who, const site::actor& by,
-    base::uuid id, const landing_texts& entered, const site::multipart& f)
+    base::uuid id, const landing_texts& entered, const site::multipart& form)
 {
     co_await ctx.db.snapshot([&](db::transaction& tx) {
         load_landing_product(tx, who, id);
@@ -47,20 +47,20 @@ async::task<void> save_landing_page(const context& ctx, const visitor& who, cons
     std::map<std::string, std::string> uploads; // by kind; empty: remove it
     for (const auto& field : landing_images) {
         const std::string name = field.name;
-        if (const auto file = f.content(name); !file.empty())
+        if (const auto file = form.content(name); !file.empty())
             uploads[name] = co_await site::reencode_image(who.user_id, field, std::string(file));
-        else if (!f.content("remove-" + name).empty())
+        else if (!form.content("remove-" + name).empty())
             uploads[name] = "";
     }
     co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto p = load_landing_product(tx, who, id);
+        const auto product = load_landing_product(tx, who, id);
         save_landing_texts(tx, id, entered);
         std::string changed = "texts";
         for (const auto& [kind, jpeg] : uploads) {
             save_product_image(tx, id, kind, jpeg);
             changed += ", " + kind;
         }
-        audit_landing_change(tx, by, p, changed);
+        audit_landing_change(tx, by, product, changed);
     });
 }
 
@@ -68,17 +68,17 @@ async::task<http::response> render_landing_editor(const context& ctx, const visi
     std::optional<landing_texts> sent, site::form_error error)
 {
     landing_content story;
-    const auto p = co_await ctx.db.snapshot([&](db::transaction& tx) {
+    const auto product = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = load_landing_product(tx, who, id);
         story = load_landing_content(tx, id);
         return out;
     });
     const shop_translator tr(ctx.pages, who);
-    const auto t = sent.value_or(story.texts);
-    nlohmann::json data{{"title", p.title}, {"product_path", path_of_product_editor(id)},
+    const auto shown_texts = sent.value_or(story.texts);
+    nlohmann::json data{{"title", product.title}, {"product_path", path_of_product_editor(id)},
         {"public_path", path_of_product(id)}, {"story", landing_page_json(tr, story, "")}};
-    data["typed"] = {{"trailer", t.trailer}, {"teacher", t.teacher}, {"teacher_bio", t.teacher_bio},
-        {"questions", t.questions}};
+    data["typed"] = {{"trailer", shown_texts.trailer}, {"teacher", shown_texts.teacher},
+        {"teacher_bio", shown_texts.teacher_bio}, {"questions", shown_texts.questions}};
     add_form_error(data, error, {"cover", "face", "trailer", "teacher", "teacher_bio", "questions"});
     co_return render_sales_page(ctx, who, "sales_landing_page", data);
 }
@@ -98,12 +98,12 @@ async::task<http::response> landing_editor_page(
 async::task<http::response> save_landing_form(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    const auto f = site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body);
+    const auto form = site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body);
     const landing_texts entered{
-        f.text("trailer"), f.text("teacher"), f.text("teacher_bio"), f.text("questions")};
+        form.text("trailer"), form.text("teacher"), form.text("teacher_bio"), form.text("questions")};
     const auto by = who.as_actor(request);
     const auto error =
-        co_await site::catch_form_error(ctx.pages, who, save_landing_page(ctx, who, by, id, entered, f));
+        co_await site::catch_form_error(ctx.pages, who, save_landing_page(ctx, who, by, id, entered, form));
     if (!error.empty())
         co_return co_await render_landing_editor(ctx, who, id, entered, error);
     co_return http::response::redirect(path_of_product_editor(id) + "/page");

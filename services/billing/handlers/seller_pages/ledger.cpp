@@ -51,15 +51,15 @@ std::string transaction_label(const shop_translator& tr, std::string_view transa
 
 // The accounts "buyer" and "sales" have negative balances in the ledger. A page about one of them flips the
 // sign.
-money with_display_sign(const money& m, const std::string& account)
+money with_display_sign(const money& amount, const std::string& account)
 {
-    return {account == "sales" || account == "buyer" ? -m.parts : m.parts, m.currency};
+    return {account == "sales" || account == "buyer" ? -amount.parts : amount.parts, amount.currency};
 }
 
 // "1500,00" in languages that write a decimal comma.
-std::string format_csv_amount(const money& m, const shop_translator& tr)
+std::string format_csv_amount(const money& amount, const shop_translator& tr)
 {
-    auto out = to_decimal_string(m);
+    auto out = to_decimal_string(amount);
     if (const auto point = out.find('.'); point != out.npos && tr.language() != "en")
         out[point] = ',';
     return out;
@@ -84,10 +84,10 @@ struct ledger_query
 
 ledger_query parse_ledger_query(const http::request& request, const site::reader& seen_by)
 {
-    site::query_reader q(request);
+    site::query_reader query(request);
     ledger_query out;
     const auto keep = [&](const char* name) {
-        auto value = q.text(name);
+        auto value = query.text(name);
         if (value)
             out.query += (out.query.empty() ? "?" : "&") + std::string(name) + "=" + *value;
         return value;
@@ -110,8 +110,8 @@ ledger_query parse_ledger_query(const http::request& request, const site::reader
             throw site::invalid("dated", "The value must be payment.");
         out.filter.is_by_payment_date = true;
     }
-    out.below = q.id("before");
-    q.reject_unread_fields();
+    out.below = query.id("before");
+    query.reject_unread_fields();
     return out;
 }
 
@@ -141,14 +141,14 @@ async::task<http::response> ledger_page(const context& ctx, http::request& reque
             data["account"] = tr.text(name);
     for (const auto& m : totals)
         data["totals"].push_back(tr.money_text(with_display_sign(m, account)));
-    for (const auto& r : rows) {
-        nlohmann::json one{{"when", tr.format_time(r.at)}, {"when_exactly", base::to_iso8601(r.at)},
-            {"what", with_test_suffix(tr, transaction_label(tr, r.transaction_key), r.is_test)},
-            {"number", r.order_number}, {"path", path_of_order(r.order_id)}, {"title", r.title},
-            {"total", tr.money_text(with_display_sign(r.amount, account))}};
+    for (const auto& row : rows) {
+        nlohmann::json one{{"when", tr.format_time(row.at)}, {"when_exactly", base::to_iso8601(row.at)},
+            {"what", with_test_suffix(tr, transaction_label(tr, row.transaction_key), row.is_test)},
+            {"number", row.order_number}, {"path", path_of_order(row.order_id)}, {"title", row.title},
+            {"total", tr.money_text(with_display_sign(row.amount, account))}};
         for (const auto& [key, name] : account_names)
-            if (key == r.account)
-                one["account"] = r.provider.empty() ? tr.text(name) : tr.provider_label(r.provider);
+            if (key == row.account)
+                one["account"] = row.provider.empty() ? tr.text(name) : tr.provider_label(row.provider);
         data["rows"].push_back(std::move(one));
     }
     if (more)
@@ -179,16 +179,16 @@ async::task<http::response> export_ledger_csv(const context& ctx, http::request&
             return list_ledger_entries(tx, params->filter, params->below, csv_rows_per_chunk);
         });
         site::csv_chunk out;
-        for (const auto& r : rows) {
-            const bool is_in = r.amount.parts > 0; // a spreadsheet would read a leading minus as a formula
+        for (const auto& row : rows) {
+            const bool is_in = row.amount.parts > 0; // a spreadsheet would read a leading minus as a formula
             const auto amount =
-                format_csv_amount({is_in ? r.amount.parts : -r.amount.parts, r.amount.currency}, tr);
+                format_csv_amount({is_in ? row.amount.parts : -row.amount.parts, row.amount.currency}, tr);
             out.rows += csv.format_row(
-                {site::format_date_time(r.at, tr.seen_by), std::to_string(r.order_number), r.title, r.email,
-                    with_test_suffix(tr, transaction_label(tr, r.transaction_key), r.is_test),
-                    tr.provider_label(r.provider), is_in ? amount : std::string(),
-                    is_in ? std::string() : amount, std::string(to_string(r.amount.currency)),
-                    r.quantity ? std::to_string(*r.quantity) : std::string(), r.tracking_tag});
+                {site::format_date_time(row.at, tr.seen_by), std::to_string(row.order_number), row.title,
+                    row.email, with_test_suffix(tr, transaction_label(tr, row.transaction_key), row.is_test),
+                    tr.provider_label(row.provider), is_in ? amount : std::string(),
+                    is_in ? std::string() : amount, std::string(to_string(row.amount.currency)),
+                    row.quantity ? std::to_string(*row.quantity) : std::string(), row.tracking_tag});
         }
         out.is_last = rows.size() < static_cast<std::size_t>(csv_rows_per_chunk);
         if (!rows.empty())

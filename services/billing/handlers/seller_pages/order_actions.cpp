@@ -24,13 +24,13 @@ namespace coursegate::billing {
 namespace {
 
 using texts::say;
-using order_change = std::function<void(db::transaction& tx, const order& o)>;
+using order_change = std::function<void(db::transaction& tx, const order& order)>;
 
 const refund_fields empty_refund_fields;
 
-money parse_amount_field(const std::string& entered, currency c)
+money parse_amount_field(const std::string& entered, currency currency)
 {
-    return site::parse_money_input(entered, c, "amount").amount;
+    return site::parse_money_input(entered, currency, "amount").amount;
 }
 
 // Checks that the visitor may change the order, and runs `change` on it. Then shows the order's page, with
@@ -68,28 +68,28 @@ void require_belongs_to_order(bool is_there)
 async::task<http::response> handle_refund_order(
     const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, f);
-    const auto amount = f.text_or("amount", "0");
-    const bool closes = f.text_or("revokes_access", "") == "on";
-    const auto reason = f.text("reason");
-    const auto returned = f.text_if_sent("returned");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(who, request, form);
+    const auto amount = form.text_or("amount", "0");
+    const bool closes = form.text_or("revokes_access", "") == "on";
+    const auto reason = form.text("reason");
+    const auto returned = form.text_if_sent("returned");
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const order_change change = [&](db::transaction& tx, const order& o) {
+    const order_change change = [&](db::transaction& tx, const order& order) {
         refund_decision decision;
-        decision.order_id = o.order_id;
-        decision.amount = parse_amount_field(amount, o.total.currency);
+        decision.order_id = order.order_id;
+        decision.amount = parse_amount_field(amount, order.total.currency);
         decision.closes = closes;
         decision.reason = validate_form_line(reason, "reason", 500);
         if (!returned) {
             authorize_and_refund(tx, by, who, decision);
             return;
         }
-        if (*returned != std::to_string(load_order_for_update(tx, o.order_id).returned))
+        if (*returned != std::to_string(load_order_for_update(tx, order.order_id).returned))
             throw validation_error("returned",
                 say("Part of this order was refunded after you opened this page. Review the order again."));
-        refund_items_as_staff(tx, by, o.order_id, 1, decision.reason);
+        refund_items_as_staff(tx, by, order.order_id, 1, decision.reason);
     };
     const refund_fields entered{amount, reason, returned ? "piece" : "refund"};
     co_return co_await apply_order_action(ctx, request, who, call, change, entered);
@@ -100,18 +100,18 @@ async::task<http::response> handle_refund_order(
 async::task<http::response> handle_refund_decision(
     const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, f);
-    const auto grant = f.text_if_sent("grant");
-    const auto answer = f.text_or("answer", "");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(who, request, form);
+    const auto grant = form.text_if_sent("grant");
+    const auto answer = form.text_or("answer", "");
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const order_change change = [&](db::transaction& tx, const order& o) {
+    const order_change change = [&](db::transaction& tx, const order& order) {
         if (!grant)
-            return decline_refund(tx, by, o.order_id, answer);
+            return decline_refund(tx, by, order.order_id, answer);
         const auto parts =
             site::validate_number(*grant, "grant", 0, std::numeric_limits<std::int64_t>::max());
-        approve_refund(tx, by, o.order_id, {parts, o.total.currency},
+        approve_refund(tx, by, order.order_id, {parts, order.total.currency},
             ctx.pages.text(who.language, say("requested by the buyer")));
     };
     co_return co_await apply_order_action(ctx, request, who, call, change, empty_refund_fields);
@@ -124,11 +124,11 @@ async::task<http::response> handle_cancel_order(
     const auto call = site::form_idempotency_key(who, request, f);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const order_change change = [&](db::transaction& tx, const order& o) {
-        if (const auto now = load_order_for_update(tx, o.order_id);
+    const order_change change = [&](db::transaction& tx, const order& order) {
+        if (const auto now = load_order_for_update(tx, order.order_id);
             now.state == order_state::open && amount_due(tx, now) != now.total) // cancelling causes a refund
-            require_shop_permission(who, find_seller(tx, o.seller_id).value(), right::refunds);
-        cancel_order(tx, by, o.order_id);
+            require_shop_permission(who, find_seller(tx, order.seller_id).value(), right::refunds);
+        cancel_order(tx, by, order.order_id);
     };
     co_return co_await apply_order_action(ctx, request, who, call, change, empty_refund_fields);
 }
@@ -137,20 +137,20 @@ async::task<http::response> handle_cancel_order(
 async::task<http::response> handle_confirm_bank_transfer(
     const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, f);
-    const auto awaited = f.text_or("payment", "");
-    const auto amount = f.text("amount");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(who, request, form);
+    const auto awaited = form.text_or("payment", "");
+    const auto amount = form.text("amount");
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const order_change change = [&](db::transaction& tx, const order& o) {
-        const auto payment_id =
-            awaited.empty() ? add_transfer_for_rest(tx, o.order_id) : site::validate_uuid(awaited, "payment");
+    const order_change change = [&](db::transaction& tx, const order& order) {
+        const auto payment_id = awaited.empty() ? add_transfer_for_rest(tx, order.order_id)
+                                                : site::validate_uuid(awaited, "payment");
         require_belongs_to_order(
-            contains_id(list_order_payments(tx, o.order_id), &payment::payment_id, payment_id));
+            contains_id(list_order_payments(tx, order.order_id), &payment::payment_id, payment_id));
         require_gift_permission(
-            who, find_product(tx, o.product_id).value()); // only staff confirm that the money arrived
-        confirm_bank_transfer(tx, by, payment_id, parse_amount_field(amount, o.total.currency));
+            who, find_product(tx, order.product_id).value()); // only staff confirm that the money arrived
+        confirm_bank_transfer(tx, by, payment_id, parse_amount_field(amount, order.total.currency));
     };
     co_return co_await apply_order_action(ctx, request, who, call, change, empty_refund_fields);
 }
@@ -160,16 +160,16 @@ async::task<http::response> handle_confirm_bank_transfer(
 async::task<http::response> handle_resolve_stuck_refund(
     const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, f);
-    const auto refund_id = site::validate_uuid(f.text("refund"), "refund");
-    const auto what = f.text("what");
-    const auto proof = f.text_or("proof", "");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(who, request, form);
+    const auto refund_id = site::validate_uuid(form.text("refund"), "refund");
+    const auto what = form.text("what");
+    const auto proof = form.text_or("proof", "");
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const order_change change = [&](db::transaction& tx, const order& o) {
+    const order_change change = [&](db::transaction& tx, const order& order) {
         require_belongs_to_order(
-            contains_id(list_order_refunds(tx, o.order_id), &refund::refund_id, refund_id));
+            contains_id(list_order_refunds(tx, order.order_id), &refund::refund_id, refund_id));
         if (what == "again")
             retry_refund(tx, by, refund_id);
         else if (what == never_arrived)
@@ -183,24 +183,24 @@ async::task<http::response> handle_resolve_stuck_refund(
 // Opens a dispute (a buyer's bank demands the money back), or records the bank's decision.
 async::task<http::response> handle_dispute(const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, f);
-    const auto what = f.text("what");
-    const auto id = site::validate_uuid(f.text("id"), "id"); // to open: a payment; to close: a dispute
-    const auto amount = f.text_or("amount", "");
-    const auto note = f.text_or("note", "");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(who, request, form);
+    const auto what = form.text("what");
+    const auto id = site::validate_uuid(form.text("id"), "id"); // to open: a payment; to close: a dispute
+    const auto amount = form.text_or("amount", "");
+    const auto note = form.text_or("note", "");
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const order_change change = [&](db::transaction& tx, const order& o) {
+    const order_change change = [&](db::transaction& tx, const order& order) {
         if (what == "open") {
             require_belongs_to_order(
-                contains_id(list_order_payments(tx, o.order_id), &payment::payment_id, id));
-            open_dispute(tx, by, id, parse_amount_field(amount, o.total.currency),
+                contains_id(list_order_payments(tx, order.order_id), &payment::payment_id, id));
+            open_dispute(tx, by, id, parse_amount_field(amount, order.total.currency),
                 validate_form_line(note, "note", 500));
         }
         else {
             require_belongs_to_order(
-                contains_id(list_order_disputes(tx, o.order_id), &dispute::dispute_id, id));
+                contains_id(list_order_disputes(tx, order.order_id), &dispute::dispute_id, id));
             close_dispute(tx, by, id, what == "won" ? dispute_outcome::won : dispute_outcome::lost);
         }
     };
@@ -215,8 +215,8 @@ async::task<http::response> handle_cancel_subscription(
     const auto call = site::form_idempotency_key(who, request, f);
     f.reject_unread_fields();
     const auto by = who.as_actor(request);
-    const order_change change = [&](db::transaction& tx, const order& o) {
-        cancel_subscription_as_seller(tx, by, o.subscription_id.value_or(o.order_id));
+    const order_change change = [&](db::transaction& tx, const order& order) {
+        cancel_subscription_as_seller(tx, by, order.subscription_id.value_or(order.order_id));
     };
     co_return co_await apply_order_action(ctx, request, who, call, change, empty_refund_fields);
 }

@@ -10,7 +10,7 @@
 namespace coursegate::billing {
 
 // The order's state as a translatable text: "paid".
-std::string_view order_state_label(const order& o);
+std::string_view order_state_label(const order& order);
 
 // Throws `request_error`: not_found for another seller's order, forbidden if the visitor has read-only access.
 order load_managed_order(db::transaction& tx, const visitor& who, const base::uuid& order_id);

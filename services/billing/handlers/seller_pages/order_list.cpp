@@ -67,13 +67,13 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
         if (params.state != order_state::refunded && !params.product_id)
             actions = site::audience_actions(
                 tx, who, (are_unpaid ? "unpaid:" : "buyers:") + base::to_string(shops.current().seller_id));
-        order_search s;
-        s.seller_id = shops.current().seller_id;
-        s.product_id = params.product_id;
-        s.state = params.state;
-        s.below = params.below;
-        s.limit = orders_per_page + 1;
-        auto out = search_orders(tx, s);
+        order_search search;
+        search.seller_id = shops.current().seller_id;
+        search.product_id = params.product_id;
+        search.state = params.state;
+        search.below = params.below;
+        search.limit = orders_per_page + 1;
+        auto out = search_orders(tx, search);
         links = {tx, who, out, &order::user_id, right::sales};
         return out;
     });
@@ -98,26 +98,27 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
             {"path", std::string(sales_path) + "/orders" + seller + product_filter + state_parameter(key)}});
     data["audience_actions"] = actions;
     data["are_unpaid"] = are_unpaid;
-    for (const auto& o : found) {
-        data["orders"].push_back({{"number", o.number}, {"path", path_of_order(o.order_id)},
-            {"title", title_with_quantity(o.title, o.quantity)},
-            {"total", o.full_price.parts == 0 ? std::string() : tr.money_text(o.total)},
-            {"state_label", with_test_suffix(tr, tr.text(order_state_label(o)), o.is_test)},
-            {"is_paid", o.state == order_state::paid}, {"is_pending", o.state == order_state::open},
-            {"when", tr.format_time(o.created_at)}, {"when_exactly", base::to_iso8601(o.created_at)}});
-        links.add_to(data["orders"].back(), o.user_id, o.email);
+    for (const auto& order : found) {
+        data["orders"].push_back({{"number", order.number}, {"path", path_of_order(order.order_id)},
+            {"title", title_with_quantity(order.title, order.quantity)},
+            {"total", order.full_price.parts == 0 ? std::string() : tr.money_text(order.total)},
+            {"state_label", with_test_suffix(tr, tr.text(order_state_label(order)), order.is_test)},
+            {"is_paid", order.state == order_state::paid}, {"is_pending", order.state == order_state::open},
+            {"when", tr.format_time(order.created_at)},
+            {"when_exactly", base::to_iso8601(order.created_at)}});
+        links.add_to(data["orders"].back(), order.user_id, order.email);
     }
     if (more)
         data["older"] = std::string(sales_path) + "/orders" + seller + product_filter +
                         state_parameter(params.state) + "&before=" + std::to_string(found.back().number);
-    const auto has_ended = [&](const product& p) { // gift_product() refuses these
-        return (p.until && *p.until <= tr.now()) ||
-               (!p.listing_path.empty() && p.state != product_state::on_sale);
+    const auto has_ended = [&](const product& product) { // gift_product() refuses these
+        return (product.until && *product.until <= tr.now()) ||
+               (!product.listing_path.empty() && product.state != product_state::on_sale);
     };
-    for (const auto& p : products)
-        if (!p.contents.empty() && !has_ended(p) && can_grant_free_access(who, p))
-            data["products"].push_back({{"value", base::to_string(p.product_id)}, {"text", p.title},
-                {"chosen", params.given == base::to_string(p.product_id)}});
+    for (const auto& product : products)
+        if (!product.contents.empty() && !has_ended(product) && can_grant_free_access(who, product))
+            data["products"].push_back({{"value", base::to_string(product.product_id)},
+                {"text", product.title}, {"chosen", params.given == base::to_string(product.product_id)}});
     data["may_give"] = !data["products"].empty();
     co_return render_sales_page(ctx, who, "sales_orders", data);
 }
@@ -142,13 +143,13 @@ async::task<http::response> orders_page(const context& ctx, http::request& reque
 async::task<http::response> handle_gift_product(
     const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
+    auto form = site::submitted_form(request);
     orders_query entered;
-    entered.seller = f.text("seller");
-    entered.given_to = f.text("email");
-    entered.given = f.text("product");
-    const auto order_id = site::validate_uuid(f.text("once"), "once");
-    f.reject_unread_fields();
+    entered.seller = form.text("seller");
+    entered.given_to = form.text("email");
+    entered.given = form.text("product");
+    const auto order_id = site::validate_uuid(form.text("once"), "once");
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto body = [&](db::transaction& tx) {
         const auto email = site::validate_email(entered.given_to, "email");
@@ -156,10 +157,10 @@ async::task<http::response> handle_gift_product(
         order_input gift;
         gift.order_id = order_id;
         gift.product_id = site::validate_uuid(entered.given, "product");
-        const auto p = find_product(tx, gift.product_id);
-        if (!p || p->seller_id != shops.current().seller_id)
+        const auto product = find_product(tx, gift.product_id);
+        if (!product || product->seller_id != shops.current().seller_id)
             throw validation_error("product", say("Product not found."));
-        require_gift_permission(who, *p);
+        require_gift_permission(who, *product);
         gift.email = email;
         gift_product(tx, by, gift);
     };

@@ -37,9 +37,9 @@ std::string path_of_product_editor(const base::uuid& product_id)
     return std::string(sales_path) + "/products/" + base::to_string(product_id);
 }
 
-std::string shop_translator::format_plain_amount(const money& m)
+std::string shop_translator::format_plain_amount(const money& amount)
 {
-    auto out = to_decimal_string(m);
+    auto out = to_decimal_string(amount);
     return out.ends_with(".00") ? out.substr(0, out.size() - 3) : out;
 }
 
@@ -56,9 +56,9 @@ std::string shop_translator::provider_label(std::string_view name) const
     return name == "transfer" ? text(say("Bank transfer")) : std::string(name);
 }
 
-std::string shop_translator::currency_name(currency c) const
+std::string shop_translator::currency_name(currency currency) const
 {
-    switch (c) {
+    switch (currency) {
     case currency::rub:
         return text(say("rubles"));
     case currency::uah:
@@ -70,7 +70,7 @@ std::string shop_translator::currency_name(currency c) const
     case currency::stars:
         return text(say("Telegram Stars"));
     default:
-        return std::string(to_string(c));
+        return std::string(to_string(currency));
     }
 }
 
@@ -86,9 +86,9 @@ managed_shops load_managed_shops(
     managed_shops out;
     out.all = list_sellers(tx, site::rights_of(who, right::sales));
     // Staff may see sellers that they may not change.
-    std::erase_if(out.all, [&](const seller& s) { return !has_shop_permission(who, s, right::sales); });
+    std::erase_if(out.all, [&](const seller& shop) { return !has_shop_permission(who, shop, right::sales); });
     const auto others = std::stable_partition(out.all.begin(), out.all.end(),
-        [&](const seller& s) { return has_shop_permission(who, s, right::owner); });
+        [&](const seller& shop) { return has_shop_permission(who, shop, right::owner); });
     out.owned = static_cast<std::size_t>(others - out.all.begin());
     out.can_open_own = out.owned == 0 && !out.empty() &&
                        !list_sellable_courses(tx, site::rights_of(who, right::owner)).empty();
@@ -125,12 +125,12 @@ nlohmann::json with_navigation_tabs(
 }
 
 void add_form_error(
-    nlohmann::json& data, const site::form_error& f, std::initializer_list<std::string_view> fields)
+    nlohmann::json& data, const site::form_error& error, std::initializer_list<std::string_view> fields)
 {
-    if (std::ranges::find(fields, f.field) == fields.end())
-        data["error"] = f.sentence;
+    if (std::ranges::find(fields, error.field) == fields.end())
+        data["error"] = error.sentence;
     else
-        data["wrong"][f.field] = f.sentence;
+        data["wrong"][error.field] = error.sentence;
 }
 
 http::response render_sales_page(

@@ -33,10 +33,10 @@ struct shop_translator : site::page_translator
 {
     using page_translator::page_translator;
 
-    std::string money_text(const money& m) const { return format_money(m, language()); }
-    static std::string format_plain_amount(const money& m);  // as people write it: "1500", "1500.50"
-    std::string provider_label(std::string_view name) const; // "YooKassa"
-    std::string currency_name(currency c) const;             // "rubles"
+    std::string money_text(const money& amount) const { return format_money(amount, language()); }
+    static std::string format_plain_amount(const money& amount); // as people write it: "1500", "1500.50"
+    std::string provider_label(std::string_view name) const;     // "YooKassa"
+    std::string currency_name(currency currency) const;          // "rubles"
 };
 
 // The shops that the visitor runs, and the shop that the page shows.
@@ -64,7 +64,7 @@ nlohmann::json with_navigation_tabs(
 
 // Adds a form's error to `data`: beside its field if that is one of `fields`, else at the top of the form.
 void add_form_error(
-    nlohmann::json& data, const site::form_error& f, std::initializer_list<std::string_view> fields);
+    nlohmann::json& data, const site::form_error& error, std::initializer_list<std::string_view> fields);
 
 http::response render_sales_page(
     const context& ctx, const visitor& who, std::string_view page, const nlohmann::json& data);

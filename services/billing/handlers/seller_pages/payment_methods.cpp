@@ -17,18 +17,19 @@ namespace {
 
 using texts::say;
 
-std::string discrepancy_text(const shop_translator& tr, const discrepancy& x)
+std::string discrepancy_text(const shop_translator& tr, const discrepancy& mismatch)
 {
-    const texts::values with{{"number", x.order_number ? std::to_string(*x.order_number) : "–"},
-        {"provider", tr.provider_label(x.provider)}, {"ours", x.ours ? tr.money_text(*x.ours) : "–"},
-        {"theirs", x.theirs ? tr.money_text(*x.theirs) : "–"}};
-    switch (x.kind) {
+    const texts::values with{{"number", mismatch.order_number ? std::to_string(*mismatch.order_number) : "–"},
+        {"provider", tr.provider_label(mismatch.provider)},
+        {"ours", mismatch.ours ? tr.money_text(*mismatch.ours) : "–"},
+        {"theirs", mismatch.theirs ? tr.money_text(*mismatch.theirs) : "–"}};
+    switch (mismatch.kind) {
     case discrepancy_kind::amount_mismatch:
         return tr.text(say("Order {number}: {ours} was billed, but {theirs} was paid"), with);
     case discrepancy_kind::order_mismatch:
         return tr.text(say("A payment of {theirs} belongs to a different order, not order {number}"), with);
     case discrepancy_kind::unknown:
-        if (!x.order_id)
+        if (!mismatch.order_id)
             return tr.text(
                 say("A payment of {theirs} belongs to no order, so the payer got nothing. A refund also stops its subscription"),
                 with);
@@ -41,9 +42,9 @@ std::string discrepancy_text(const shop_translator& tr, const discrepancy& x)
     return {};
 }
 
-std::string_view resolution_label(resolution r)
+std::string_view resolution_label(resolution how)
 {
-    switch (r) {
+    switch (how) {
     case resolution::credit:
         return say("Accept payment");
     case resolution::refund:
@@ -54,24 +55,24 @@ std::string_view resolution_label(resolution r)
     return {};
 }
 
-std::string_view account_status_tone(const seller_account* a)
+std::string_view account_status_tone(const seller_account* account)
 {
-    if (a == nullptr || !a->is_enabled)
+    if (account == nullptr || !account->is_enabled)
         return "";
-    if (!a->last_error.empty())
+    if (!account->last_error.empty())
         return "bad";
-    return a->mode.is_test ? "moving" : "open";
+    return account->mode.is_test ? "moving" : "open";
 }
 
-std::string account_status_label(const shop_translator& tr, const seller_account* a)
+std::string account_status_label(const shop_translator& tr, const seller_account* account)
 {
-    if (a == nullptr)
+    if (account == nullptr)
         return tr.text(say("not set up"));
-    if (!a->is_enabled)
-        return with_test_suffix(tr, tr.text(say("turned off")), a->mode.is_test);
-    if (!a->last_error.empty())
+    if (!account->is_enabled)
+        return with_test_suffix(tr, tr.text(say("turned off")), account->mode.is_test);
+    if (!account->last_error.empty())
         return tr.text(say("API keys rejected"));
-    return tr.text(a->mode.is_test ? say("test mode: staff only") : say("operational"));
+    return tr.text(account->mode.is_test ? say("test mode: staff only") : say("operational"));
 }
 
 } // namespace
@@ -98,26 +99,27 @@ async::task<http::response> payment_methods_page(
     nlohmann::json data{{"none", accounts.empty()}, {"any_differences", !differences.empty()}};
     data = with_navigation_tabs(std::move(data), tr, shops, "/payment-methods");
     std::optional<base::time_point> compared_at;
-    for (const auto& p : ctx.payments.all_providers()) {
-        const auto found = std::ranges::find(accounts, p->name(), &seller_account::provider);
-        const auto* a = found == accounts.end() ? nullptr : &*found;
-        if (a != nullptr && a->compared_at)
-            compared_at = std::max(compared_at.value_or(*a->compared_at), *a->compared_at);
-        data["providers"].push_back({{"name", tr.provider_label(p->name())},
-            {"state_label", account_status_label(tr, a)}, {"tone", account_status_tone(a)},
-            {"is_there", a != nullptr}, {"is_first", accounts.empty() && data["providers"].empty()},
-            {"path", std::string(sales_path) + "/payment-methods/" + std::string(p->name()) +
+    for (const auto& provider : ctx.payments.all_providers()) {
+        const auto found = std::ranges::find(accounts, provider->name(), &seller_account::provider);
+        const auto* account = found == accounts.end() ? nullptr : &*found;
+        if (account != nullptr && account->compared_at)
+            compared_at = std::max(compared_at.value_or(*account->compared_at), *account->compared_at);
+        data["providers"].push_back({{"name", tr.provider_label(provider->name())},
+            {"state_label", account_status_label(tr, account)}, {"tone", account_status_tone(account)},
+            {"is_there", account != nullptr}, {"is_first", accounts.empty() && data["providers"].empty()},
+            {"path", std::string(sales_path) + "/payment-methods/" + std::string(provider->name()) +
                          "?seller=" + data["seller"].get<std::string>()}});
     }
     if (compared_at)
         data["compared"] = tr.time_ago(*compared_at);
-    for (const auto& x : differences) {
-        nlohmann::json one{{"sentence", discrepancy_text(tr, x)}, {"when", tr.format_time(x.found_at)},
-            {"path", std::string(sales_path) + "/discrepancies/" + base::to_string(x.discrepancy_id)}};
-        if (x.order_id)
-            one["order_path"] = path_of_order(*x.order_id);
+    for (const auto& mismatch : differences) {
+        nlohmann::json one{{"sentence", discrepancy_text(tr, mismatch)},
+            {"when", tr.format_time(mismatch.found_at)},
+            {"path", std::string(sales_path) + "/discrepancies/" + base::to_string(mismatch.discrepancy_id)}};
+        if (mismatch.order_id)
+            one["order_path"] = path_of_order(*mismatch.order_id);
         one["remedies"] = nlohmann::json::array();
-        for (const auto r : x.resolutions)
+        for (const auto r : mismatch.resolutions)
             one["remedies"].push_back({{"how", base::name_of(r)}, {"words", tr.text(resolution_label(r))}});
         data["differences"].push_back(std::move(one));
     }
@@ -129,10 +131,10 @@ async::task<http::response> handle_resolve_discrepancy(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto seller = f.text("seller");
-    const auto how = f.choice<resolution>("how");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto seller = form.text("seller");
+    const auto how = form.choice<resolution>("how");
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);

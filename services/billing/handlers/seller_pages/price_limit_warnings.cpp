@@ -6,41 +6,41 @@
 
 namespace coursegate::billing {
 
-std::string format_payment_limits(const shop_translator& tr, std::string_view provider, currency c)
+std::string format_payment_limits(const shop_translator& tr, std::string_view provider, currency currency)
 {
-    const auto l = payment_limits_of(provider, c);
-    if (!l)
+    const auto limits = payment_limits_of(provider, currency);
+    if (!limits)
         return {};
     return tr.text(texts::say("{provider} accepts amounts from {least} to {max}."),
-        {{"provider", tr.provider_label(provider)}, {"least", tr.money_text(l->min_amount)},
-            {"max", tr.money_text(l->max_amount)}});
+        {{"provider", tr.provider_label(provider)}, {"least", tr.money_text(limits->min_amount)},
+            {"max", tr.money_text(limits->max_amount)}});
 }
 
 std::vector<std::string> price_limit_warnings(const shop_translator& tr,
-    const std::vector<seller_account>& accounts, const product& p, const promo_code* code)
+    const std::vector<seller_account>& accounts, const product& product, const promo_code* code)
 {
     std::vector<std::string> out;
-    if (code &&
-        (p.state == product_state::withdrawn || code->product_id.value_or(p.product_id) != p.product_id))
+    if (code && (product.state == product_state::withdrawn ||
+                    code->product_id.value_or(product.product_id) != product.product_id))
         return out;
-    for (const auto& full : p.prices) {
+    for (const auto& full : product.prices) {
         const auto price = code ? discounted_price(full, *code) : full;
         if (price.parts == 0 || (code && price == full))
             continue;
-        for (const auto& a : accounts) {
-            const bool is_offered =
-                a.is_enabled && std::ranges::find(a.currencies, price.currency) != a.currencies.end();
-            if (is_offered && !code && p.seats_left && is_slow_payment_method(a.provider))
+        for (const auto& account : accounts) {
+            const bool is_offered = account.is_enabled && std::ranges::find(account.currencies,
+                                                              price.currency) != account.currencies.end();
+            if (is_offered && !code && product.seats_left && is_slow_payment_method(account.provider))
                 out.push_back(tr.text(
                     texts::say(
                         "Seats are reserved for only 10 minutes, so buyers cannot pay {amount} by bank transfer."),
                     {{"amount", tr.money_text(price)}}));
-            else if (is_offered && !is_within_limits(a.provider, price))
+            else if (is_offered && !is_within_limits(account.provider, price))
                 out.push_back(
-                    format_payment_limits(tr, a.provider, price.currency) + " " +
+                    format_payment_limits(tr, account.provider, price.currency) + " " +
                     tr.text(
                         texts::say("“{title}” cannot be purchased for {amount} with this payment method."),
-                        {{"title", p.title}, {"amount", tr.money_text(price)}}));
+                        {{"title", product.title}, {"amount", tr.money_text(price)}}));
         }
     }
     return out;

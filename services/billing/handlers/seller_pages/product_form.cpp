@@ -53,10 +53,11 @@ struct product_fields
 BOOST_DESCRIBE_STRUCT(
     product_fields, (), (title, description, term, days, until, capacity, shares_capacity_with))
 
-std::string content_key(const content& c)
+std::string content_key(const content& entry)
 {
-    return std::to_string(c.course_id) + "." + std::to_string(c.module_id) + "." +
-           std::to_string(c.lesson_id) + (c.item_id.is_nil() ? "" : "." + base::to_string(c.item_id));
+    return std::to_string(entry.course_id) + "." + std::to_string(entry.module_id) + "." +
+           std::to_string(entry.lesson_id) +
+           (entry.item_id.is_nil() ? "" : "." + base::to_string(entry.item_id));
 }
 
 content parse_content_key(std::string_view key)
@@ -73,33 +74,34 @@ content parse_content_key(std::string_view key)
     return out;
 }
 
-product_fields read_product_fields(site::form& f)
+product_fields read_product_fields(site::form& form)
 {
-    auto out = site::read_fields<product_fields>(f, {"days", "until", "capacity", "shares_capacity_with"});
+    auto out = site::read_fields<product_fields>(form, {"days", "until", "capacity", "shares_capacity_with"});
     for (const auto c : all_currencies)
-        if (auto price = f.text_or(("price-" + std::string(to_string(c))).c_str(), ""); !price.empty())
+        if (auto price = form.text_or(("price-" + std::string(to_string(c))).c_str(), ""); !price.empty())
             out.prices[c] = std::move(price);
-    out.opening = f.text_or("opening", "");
-    const auto opens = f.checked_boxes("content-");
+    out.opening = form.text_or("opening", "");
+    const auto opens = form.checked_boxes("content-");
     out.opens = {opens.begin(), opens.end()};
     return out;
 }
 
-product_fields to_form_fields(const product& p, const site::reader& seen_by)
+product_fields to_form_fields(const product& product, const site::reader& seen_by)
 {
     product_fields out;
-    out.title = p.title;
-    out.description = p.description;
-    out.term = base::name_of(p.term);
-    out.opening = requires_passed_lessons(p.opens) ? "on_progress" : "immediate";
-    out.days = p.days == 0 ? "" : std::to_string(p.days);
-    if (p.until)
-        out.until = site::format_iso_date(texts::within_last_day(*p.until), seen_by);
-    out.capacity = p.capacity ? std::to_string(*p.capacity) : "";
-    out.shares_capacity_with = p.shares_capacity_with ? base::to_string(*p.shares_capacity_with) : "";
-    for (const auto& m : p.prices)
+    out.title = product.title;
+    out.description = product.description;
+    out.term = base::name_of(product.term);
+    out.opening = requires_passed_lessons(product.opens) ? "on_progress" : "immediate";
+    out.days = product.days == 0 ? "" : std::to_string(product.days);
+    if (product.until)
+        out.until = site::format_iso_date(texts::within_last_day(*product.until), seen_by);
+    out.capacity = product.capacity ? std::to_string(*product.capacity) : "";
+    out.shares_capacity_with =
+        product.shares_capacity_with ? base::to_string(*product.shares_capacity_with) : "";
+    for (const auto& m : product.prices)
         out.prices[m.currency] = shop_translator::format_plain_amount(m);
-    for (const auto& c : p.contents)
+    for (const auto& c : product.contents)
         out.opens.insert(content_key(c));
     return out;
 }
@@ -113,38 +115,39 @@ std::optional<int> parse_capacity(const std::string& text)
     return is_number ? std::stoi(text) : -1;
 }
 
-// Returns `p` updated with the entered fields.
-product parse_product_fields(product p, const product_fields& entered, const site::reader& seen_by)
+// Returns `product` updated with the entered fields.
+product parse_product_fields(product product, const product_fields& entered, const site::reader& seen_by)
 {
-    p.title = entered.title;
-    p.description = entered.description;
-    p.term = site::validate_choice<term>(entered.term, "term");
-    p.days = 0;
-    if (p.term == term::days && !entered.days.empty())
-        p.days = static_cast<int>(site::validate_number(entered.days, "days", 0, 100'000));
-    p.until.reset();
-    if (const auto day = site::parse_day_range(entered.until, seen_by); day && p.term == term::until)
-        p.until = day->to;
-    p.capacity = parse_capacity(entered.capacity);
-    p.shares_capacity_with.reset();
+    product.title = entered.title;
+    product.description = entered.description;
+    product.term = site::validate_choice<term>(entered.term, "term");
+    product.days = 0;
+    if (product.term == term::days && !entered.days.empty())
+        product.days = static_cast<int>(site::validate_number(entered.days, "days", 0, 100'000));
+    product.until.reset();
+    if (const auto day = site::parse_day_range(entered.until, seen_by); day && product.term == term::until)
+        product.until = day->to;
+    product.capacity = parse_capacity(entered.capacity);
+    product.shares_capacity_with.reset();
     if (!entered.shares_capacity_with.empty())
-        p.shares_capacity_with = site::validate_uuid(entered.shares_capacity_with, "shares_capacity_with");
-    p.prices.clear();
+        product.shares_capacity_with =
+            site::validate_uuid(entered.shares_capacity_with, "shares_capacity_with");
+    product.prices.clear();
     for (const auto& [c, text] : entered.prices) {
-        const auto m = site::parse_money_input(text, c, "prices");
+        const auto price = site::parse_money_input(text, c, "prices");
         // A draft shows its prices before it is put on sale. What is on sale would sell at once.
-        if (m.is_guessed && p.state == product_state::on_sale)
+        if (price.is_guessed && product.state == product_state::on_sale)
             throw validation_error("prices", say("Did you mean {amount} by “{typed}”? If so, enter {plain}."),
-                {{"typed", text}, {"amount", format_money(m.amount, seen_by.language)},
-                    {"plain", shop_translator::format_plain_amount(m.amount)}});
-        p.prices.push_back(m.amount);
+                {{"typed", text}, {"amount", format_money(price.amount, seen_by.language)},
+                    {"plain", shop_translator::format_plain_amount(price.amount)}});
+        product.prices.push_back(price.amount);
     }
-    p.opens =
+    product.opens =
         entered.opening.empty() ? unlock_mode::no_videos : validate_unlock_mode(entered.opening, "opening");
-    p.contents.clear();
+    product.contents.clear();
     for (const auto& key : entered.opens)
-        p.contents.push_back(parse_content_key(key));
-    return p;
+        product.contents.push_back(parse_content_key(key));
+    return product;
 }
 
 product load_editable_product(db::transaction& tx, const visitor& who, const base::uuid& product_id)
@@ -169,17 +172,17 @@ std::vector<sold_course> list_offered_courses(
 
 // A course joins the shop with the first product that contains it.
 void add_courses_to_shop(db::transaction& tx, const site::actor& by, const visitor& who,
-    const managed_shops& shops, const product& p)
+    const managed_shops& shops, const product& product)
 {
     if (!shops.is_owner())
         return;
     const auto may = site::rights_of(who, right::owner);
     seller_input changed{shops.current().name, shops.current().contact, {}};
     for (const auto& c : list_sellable_courses(tx, may))
-        if (std::ranges::count(p.contents, c.course_id, &content::course_id) > 0)
+        if (std::ranges::count(product.contents, c.course_id, &content::course_id) > 0)
             changed.courses.push_back(c.course_id);
     if (!changed.courses.empty())
-        update_seller(tx, by, may, p.seller_id, changed);
+        update_seller(tx, by, may, product.seller_id, changed);
 }
 
 // A new product that holds one whole course, or else one item of another daemon.
@@ -192,10 +195,10 @@ std::optional<product_fields> prefill_product(
         out.opens.insert(content_key({course_id}));
         return out;
     }
-    for (const auto& g : list_sellable_items(tx, {course.course_id}))
-        if (g.item_id == item_id) {
-            out.title = g.title;
-            out.opens.insert(content_key({g.course_id, 0, 0, g.item_id}));
+    for (const auto& item : list_sellable_items(tx, {course.course_id}))
+        if (item.item_id == item_id) {
+            out.title = item.title;
+            out.opens.insert(content_key({item.course_id, 0, 0, item.item_id}));
             return out;
         }
     return std::nullopt;
@@ -217,37 +220,37 @@ struct product_form
     std::vector<product> with_capacity; // the seller's other products whose seats can be shared
 };
 
-nlohmann::json content_checkboxes_json(const product_form& f, const product_fields& entered)
+nlohmann::json content_checkboxes_json(const product_form& form, const product_fields& entered)
 {
-    const auto is_checked = [&](const content& c) { return entered.opens.contains(content_key(c)); };
+    const auto is_checked = [&](const content& entry) { return entered.opens.contains(content_key(entry)); };
     auto out = nlohmann::json::array();
-    for (const auto& course : f.courses) {
+    for (const auto& course : form.courses) {
         nlohmann::json one{{"key", content_key({course.course_id})}, {"course_title", course.title},
             {"ticked", is_checked({course.course_id})}};
         one["modules"] = nlohmann::json::array();
         bool any = false;
-        for (const auto& m : f.outlines.at(course.course_id)) {
-            const content whole{course.course_id, m.module_id};
-            nlohmann::json module{
-                {"key", content_key(whole)}, {"module_title", m.title}, {"ticked", is_checked(whole)}};
+        for (const auto& course_module : form.outlines.at(course.course_id)) {
+            const content whole{course.course_id, course_module.module_id};
+            nlohmann::json module{{"key", content_key(whole)}, {"module_title", course_module.title},
+                {"ticked", is_checked(whole)}};
             module["lessons"] = nlohmann::json::array();
             bool is_open = false;
-            for (const auto& l : m.lessons) {
-                const content c{course.course_id, 0, l.lesson_id};
-                module["lessons"].push_back(
-                    {{"key", content_key(c)}, {"lesson_title", l.title}, {"ticked", is_checked(c)}});
-                is_open = is_open || is_checked(c);
+            for (const auto& lesson : course_module.lessons) {
+                const content entry{course.course_id, 0, lesson.lesson_id};
+                module["lessons"].push_back({{"key", content_key(entry)}, {"lesson_title", lesson.title},
+                    {"ticked", is_checked(entry)}});
+                is_open = is_open || is_checked(entry);
             }
             module["is_open"] = is_open;
             any = any || is_open || module["ticked"].get<bool>();
             one["modules"].push_back(std::move(module));
         }
         one["goods"] = nlohmann::json::array();
-        for (const auto& g : f.goods)
-            if (g.course_id == course.course_id) {
-                const content c{g.course_id, 0, 0, g.item_id};
+        for (const auto& item : form.goods)
+            if (item.course_id == course.course_id) {
+                const content entry{item.course_id, 0, 0, item.item_id};
                 one["goods"].push_back(
-                    {{"key", content_key(c)}, {"what", g.title}, {"ticked", is_checked(c)}});
+                    {{"key", content_key(entry)}, {"what", item.title}, {"ticked", is_checked(entry)}});
             }
         one["is_open"] = any;
         one["has_modules"] = !one["modules"].empty();
@@ -256,9 +259,9 @@ nlohmann::json content_checkboxes_json(const product_form& f, const product_fiel
     return out;
 }
 
-bool has_only_per_unit_items(const product_form& f, const product_fields& entered)
+bool has_only_per_unit_items(const product_form& form, const product_fields& entered)
 {
-    const auto quantity = std::ranges::count_if(f.goods, [&](const sellable_item& g) {
+    const auto quantity = std::ranges::count_if(form.goods, [&](const sellable_item& g) {
         return g.is_by_piece && entered.opens.contains(content_key({g.course_id, 0, 0, g.item_id}));
     });
     return quantity > 0 && quantity == std::ssize(entered.opens);
@@ -269,35 +272,36 @@ bool has_only_per_unit_items(const product_form& f, const product_fields& entere
 void add_price_fields(
     nlohmann::json& data, const shop_translator& tr, const product_fields& entered, currency usual)
 {
-    for (const auto c : all_currencies) {
-        const auto price = entered.prices.find(c);
+    for (const auto price_currency : all_currencies) {
+        const auto price = entered.prices.find(price_currency);
         const bool is_there = price != entered.prices.end();
-        const bool in_front = is_there || (entered.prices.empty() && c == usual);
-        data[in_front ? "prices" : "other_prices"].push_back({{"in", std::string(to_string(c))},
-            {"name", tr.currency_name(c)}, {"price", is_there ? price->second : std::string()}});
+        const bool in_front = is_there || (entered.prices.empty() && price_currency == usual);
+        data[in_front ? "prices" : "other_prices"].push_back({{"in", std::string(to_string(price_currency))},
+            {"name", tr.currency_name(price_currency)}, {"price", is_there ? price->second : std::string()}});
     }
 }
 
-void load_capacity(db::transaction& tx, product_form& f, const base::uuid& product_id)
+void load_capacity(db::transaction& tx, product_form& form, const base::uuid& product_id)
 {
-    f.stock = stock_level_of(tx, product_id);
-    f.with_capacity = list_seller_products(tx, f.shops.current().seller_id);
-    std::erase_if(f.with_capacity, [&](const product& p) {
-        const bool is_chosen = f.saved && f.saved->shares_capacity_with == p.product_id;
-        return !is_chosen && (!p.capacity || p.shares_capacity_with || p.product_id == product_id);
+    form.stock = stock_level_of(tx, product_id);
+    form.with_capacity = list_seller_products(tx, form.shops.current().seller_id);
+    std::erase_if(form.with_capacity, [&](const product& product) {
+        const bool is_chosen = form.saved && form.saved->shares_capacity_with == product.product_id;
+        return !is_chosen &&
+               (!product.capacity || product.shares_capacity_with || product.product_id == product_id);
     });
 }
 
 void add_capacity_fields(
-    nlohmann::json& data, const shop_translator& tr, const product_form& f, const product_fields& entered)
+    nlohmann::json& data, const shop_translator& tr, const product_form& form, const product_fields& entered)
 {
-    data["level"] = format_stock_level(tr, f.stock);
+    data["level"] = format_stock_level(tr, form.stock);
     data["shows_ranks"] = !entered.capacity.empty() || !entered.shares_capacity_with.empty();
-    data["can_share"] = !f.with_capacity.empty();
-    for (const auto& p : f.with_capacity) {
-        const auto id = base::to_string(p.product_id);
+    data["can_share"] = !form.with_capacity.empty();
+    for (const auto& product : form.with_capacity) {
+        const auto id = base::to_string(product.product_id);
         data["to_share"].push_back(
-            {{"value", id}, {"text", p.title}, {"chosen", entered.shares_capacity_with == id}});
+            {{"value", id}, {"text", product.title}, {"chosen", entered.shares_capacity_with == id}});
     }
 }
 
@@ -305,7 +309,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
     std::optional<std::string> seller, base::uuid product_id, std::optional<product_fields> sent,
     site::form_error error)
 {
-    const auto f = co_await ctx.db.snapshot([&](db::transaction& tx) {
+    const auto view = co_await ctx.db.snapshot([&](db::transaction& tx) {
         product_form out;
         out.saved = find_product(tx, product_id);
         if (out.saved) {
@@ -333,52 +337,52 @@ async::task<http::response> render_product_form(const context& ctx, const visito
     product_fields entered;
     if (sent)
         entered = *sent;
-    else if (f.saved)
-        entered = to_form_fields(*f.saved, tr.seen_by);
-    else if (f.courses.size() == 1) {
-        const auto& only = f.courses.front();
+    else if (view.saved)
+        entered = to_form_fields(*view.saved, tr.seen_by);
+    else if (view.courses.size() == 1) {
+        const auto& only = view.courses.front();
         entered.title = only.title;
         entered.opens.insert(content_key({only.course_id}));
     }
 
     nlohmann::json data{{"action", path_of_product_editor(product_id)},
-        {"products_path", f.shops.shop_page_path("/products")},
-        {"seller", base::to_string(f.shops.current().seller_id)}};
+        {"products_path", view.shops.shop_page_path("/products")},
+        {"seller", base::to_string(view.shops.current().seller_id)}};
     data.update(site::json_of(entered));
-    data["is_owner"] = f.shops.is_owner();
-    data["shop_name"] = f.shops.current().name;
+    data["is_owner"] = view.shops.is_owner();
+    data["shop_name"] = view.shops.current().name;
     add_form_error(data, error,
         {"title", "contents", "prices", "days", "until", "description", "unlock_mode", "capacity",
             "shares_capacity_with"});
-    data["can_pass"] = std::ranges::any_of(f.shops.current().courses,
-        [](const sold_course& c) { return c.purchase_required_since.has_value(); });
+    data["can_pass"] = std::ranges::any_of(view.shops.current().courses,
+        [](const sold_course& course) { return course.purchase_required_since.has_value(); });
     for (const auto o : {unlock_mode::immediate, unlock_mode::on_progress})
         data["openings"].push_back({{"value", base::name_of(o)}, {"text", unlock_mode_text(tr, o)},
             {"chosen", (entered.opening == "on_progress") == requires_passed_lessons(o)}});
-    data["heading"] = f.saved ? f.saved->title : tr.text(say("New product"));
-    if (f.saved) {
+    data["heading"] = view.saved ? view.saved->title : tr.text(say("New product"));
+    if (view.saved) {
         data["link"] = ctx.site_url + path_of_product(product_id);
         data["terms_form"] =
-            f.has_terms || !f.shops.is_owner() ? std::string() : f.shops.shop_page_path("/terms");
-        data["saved"] = product_card_json(tr, *f.saved, f.parts, who);
+            view.has_terms || !view.shops.is_owner() ? std::string() : view.shops.shop_page_path("/terms");
+        data["saved"] = product_card_json(tr, *view.saved, view.parts, who);
         data["saved"]["product_id"] = base::to_string(product_id);
-        data["saved"]["is_on_sale"] = f.saved->state == product_state::on_sale;
-        data["saved"]["may_renew"] = f.saved->term == term::month || f.saved->term == term::year;
-        data["saved"]["unlock_description"] = unlock_mode_text(tr, f.saved->opens);
-        for (const auto& m : f.saved->prices)
+        data["saved"]["is_on_sale"] = view.saved->state == product_state::on_sale;
+        data["saved"]["may_renew"] = view.saved->term == term::month || view.saved->term == term::year;
+        data["saved"]["unlock_description"] = unlock_mode_text(tr, view.saved->opens);
+        for (const auto& m : view.saved->prices)
             data["saved"]["understood"].push_back(tr.money_text(m));
-        data["warnings"] = price_limit_warnings(tr, f.accounts, *f.saved);
+        data["warnings"] = price_limit_warnings(tr, view.accounts, *view.saved);
     }
     for (const auto& [t, name] : term_labels)
         data["terms"].push_back({{"value", base::name_of(t)}, {"text", tr.text(name)},
             {"chosen", entered.term == base::name_of(t)}});
-    add_price_fields(data, tr, entered, f.usual_currency);
-    add_capacity_fields(data, tr, f, entered);
-    data["courses"] = content_checkboxes_json(f, entered);
-    const bool is_sold_per_unit = has_only_per_unit_items(f, entered);
+    add_price_fields(data, tr, entered, view.usual_currency);
+    add_capacity_fields(data, tr, view, entered);
+    data["courses"] = content_checkboxes_json(view, entered);
+    const bool is_sold_per_unit = has_only_per_unit_items(view, entered);
     data["has_no_term"] = is_sold_per_unit && entered.term == base::name_of(term::forever);
-    data["sells_at_once"] = is_sold_per_unit && !f.saved && !f.needs_seller_terms;
-    data["is_paused"] = f.saved && f.saved->is_paused;
+    data["sells_at_once"] = is_sold_per_unit && !view.saved && !view.needs_seller_terms;
+    data["is_paused"] = view.saved && view.saved->is_paused;
     co_return render_sales_page(ctx, who, "sales_product", data);
 }
 
@@ -433,24 +437,24 @@ async::task<http::response> product_form_page(const context& ctx, http::request&
 async::task<http::response> save_product_form(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request, site::form::signed_in_limits);
-    const auto seller = f.text("seller");
-    const auto entered = read_product_fields(f);
-    const bool sells_at_once = f.text_if_sent("sell").has_value();
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request, site::form::signed_in_limits);
+    const auto seller = form.text("seller");
+    const auto entered = read_product_fields(form);
+    const bool sells_at_once = form.text_if_sent("sell").has_value();
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto seen_by = site::reader_of(who);
     const auto error =
         co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            auto p = find_product(tx, id).value_or(product{});
-            p.product_id = id;
+            auto item = find_product(tx, id).value_or(product{});
+            item.product_id = id;
             const auto shops = load_managed_shops(tx, who, seller);
-            p.seller_id = shops.current().seller_id;
+            item.seller_id = shops.current().seller_id;
             if (sells_at_once)
-                p.state = product_state::on_sale;
-            p = parse_product_fields(std::move(p), entered, seen_by);
-            add_courses_to_shop(tx, by, who, shops, p);
-            authorize_and_save_product(tx, by, who, p);
+                item.state = product_state::on_sale;
+            item = parse_product_fields(std::move(item), entered, seen_by);
+            add_courses_to_shop(tx, by, who, shops, item);
+            authorize_and_save_product(tx, by, who, item);
         }));
     if (!error.empty())
         co_return co_await render_product_form(ctx, who, seller, id, entered, error);
@@ -462,10 +466,10 @@ async::task<http::response> handle_set_product_state(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
+    auto form = site::submitted_form(request);
     const auto state = site::validate_choice_among<product_state>(
-        f.text("state"), "state", {product_state::on_sale, product_state::withdrawn});
-    f.reject_unread_fields();
+        form.text("state"), "state", {product_state::on_sale, product_state::withdrawn});
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto error =
         co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {

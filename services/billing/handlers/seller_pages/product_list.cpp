@@ -24,27 +24,28 @@ namespace {
 
 using texts::say;
 
-std::string format_prices(const shop_translator& tr, const product& p)
+std::string format_prices(const shop_translator& tr, const product& product)
 {
-    if (p.is_free())
-        return format_price(tr, p.prices.front());
+    if (product.is_free())
+        return format_price(tr, product.prices.front());
     std::string out;
-    for (const auto& m : p.prices)
+    for (const auto& m : product.prices)
         out += (out.empty() ? "" : " · ") + tr.money_text(m);
     return out.empty() ? tr.text(say("no price yet")) : out;
 }
 
 // The course's lessons as checkboxes: the checked lessons are free for everybody.
-nlohmann::json free_lesson_checkboxes(const sold_course& c, const std::vector<outlined_module>& outline)
+nlohmann::json free_lesson_checkboxes(const sold_course& course, const std::vector<outlined_module>& outline)
 {
     auto out = nlohmann::json::array();
-    for (const auto& m : outline) {
-        nlohmann::json module{{"module_title", m.title}, {"lessons", nlohmann::json::array()}};
+    for (const auto& course_module : outline) {
+        nlohmann::json module{{"module_title", course_module.title}, {"lessons", nlohmann::json::array()}};
         bool any = false;
-        for (const auto& l : m.lessons) {
-            const bool is_free = std::ranges::find(c.free_lessons, l.lesson_id) != c.free_lessons.end();
+        for (const auto& lesson : course_module.lessons) {
+            const bool is_free =
+                std::ranges::find(course.free_lessons, lesson.lesson_id) != course.free_lessons.end();
             module["lessons"].push_back(
-                {{"lesson_id", l.lesson_id}, {"lesson_title", l.title}, {"ticked", is_free}});
+                {{"lesson_id", lesson.lesson_id}, {"lesson_title", lesson.title}, {"ticked", is_free}});
             any = any || is_free;
         }
         module["is_open"] = any;
@@ -80,8 +81,9 @@ async::task<http::response> products_page(const context& ctx, http::request& req
         if (shops.empty())
             return std::vector<product>();
         auto out = list_seller_products(tx, shops.current().seller_id);
-        std::erase_if(
-            out, [](const product& p) { return !p.staff_path.empty() && p.state != product_state::on_sale; });
+        std::erase_if(out, [](const product& product) {
+            return !product.staff_path.empty() && product.state != product_state::on_sale;
+        });
         std::vector<base::uuid> ids;
         for (const auto& p : out)
             ids.push_back(p.product_id);
@@ -102,33 +104,33 @@ async::task<http::response> products_page(const context& ctx, http::request& req
     auto data =
         with_navigation_tabs({{"none", found.empty()}, {"new_path", shops.shop_page_path("/new-product")}},
             tr, shops, "/products");
-    for (const auto& p : found) {
+    for (const auto& product : found) {
         std::vector<content_view> own;
         for (const auto& part : parts)
-            if (part.product_id == p.product_id)
+            if (part.product_id == product.product_id)
                 own.push_back(part);
-        data[p.state == product_state::withdrawn ? "withdrawn" : "products"].push_back(
-            {{"path", path_of_product_editor(p.product_id)}, {"title", p.title},
-                {"prices", format_prices(tr, p)}, {"term", format_access_term(tr, p)},
-                {"level", format_stock_level(tr, levels[p.product_id])},
-                {"size", own.empty() ? std::string() : format_content_summary(tr, own, p.title)},
-                {"is_awaited", std::ranges::count(awaited, p.product_id) > 0},
-                {"waiting_path", path_of_product_editor(p.product_id) + "/waitlist"},
-                {"is_on_sale", p.state == product_state::on_sale}});
+        data[product.state == product_state::withdrawn ? "withdrawn" : "products"].push_back(
+            {{"path", path_of_product_editor(product.product_id)}, {"title", product.title},
+                {"prices", format_prices(tr, product)}, {"term", format_access_term(tr, product)},
+                {"level", format_stock_level(tr, levels[product.product_id])},
+                {"size", own.empty() ? std::string() : format_content_summary(tr, own, product.title)},
+                {"is_awaited", std::ranges::count(awaited, product.product_id) > 0},
+                {"waiting_path", path_of_product_editor(product.product_id) + "/waitlist"},
+                {"is_on_sale", product.state == product_state::on_sale}});
     }
     data["any_withdrawn"] = !data["withdrawn"].empty();
     data["any_for_everybody"] = !std::ranges::all_of(
         shops.current().courses, [](const auto& c) { return c.purchase_required_since.has_value(); });
-    for (const auto& c : shops.current().courses) {
-        nlohmann::json one{{"course_title", c.title},
-            {"is_for_buyers", c.purchase_required_since.has_value()},
-            {"path", std::string(sales_path) + "/courses/" + std::to_string(c.course_id)}};
-        if (c.purchase_required_since) {
-            one["may_free"] = site::rights_of(who, right::free_access).can_edit(c.course_id);
-            one["since"] = tr.format_day(*c.purchase_required_since);
-            one["free_lessons_path"] = "/admin/courses/" + std::to_string(c.course_id) + "#lessons";
-            one["modules"] = free_lesson_checkboxes(c, outlines.at(c.course_id));
-            if (const auto n = c.free_lessons.size(); n > 0)
+    for (const auto& course : shops.current().courses) {
+        nlohmann::json one{{"course_title", course.title},
+            {"is_for_buyers", course.purchase_required_since.has_value()},
+            {"path", std::string(sales_path) + "/courses/" + std::to_string(course.course_id)}};
+        if (course.purchase_required_since) {
+            one["may_free"] = site::rights_of(who, right::free_access).can_edit(course.course_id);
+            one["since"] = tr.format_day(*course.purchase_required_since);
+            one["free_lessons_path"] = "/admin/courses/" + std::to_string(course.course_id) + "#lessons";
+            one["modules"] = free_lesson_checkboxes(course, outlines.at(course.course_id));
+            if (const auto n = course.free_lessons.size(); n > 0)
                 one["free"] =
                     tr.plural(say("{n} free lesson"), say("{n} free lessons"), static_cast<std::int64_t>(n));
         }
@@ -143,17 +145,17 @@ async::task<http::response> handle_set_course_paywall(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto course_id = site::path_id(request, "id");
-    auto f = site::submitted_form(request, site::form::signed_in_limits);
-    const bool yes = f.text("for_buyers") == "yes";
-    const auto seller = f.text("seller");
+    auto form = site::submitted_form(request, site::form::signed_in_limits);
+    const bool yes = form.text("for_buyers") == "yes";
+    const auto seller = form.text("seller");
     std::vector<std::int64_t> free;
-    for (const auto& id : f.checked_boxes("free-"))
+    for (const auto& id : form.checked_boxes("free-"))
         free.push_back(site::validate_number(id, "free", 1, std::numeric_limits<std::int64_t>::max()));
-    const bool has_answered = f.text_or("answered", "") == "yes";
+    const bool has_answered = form.text_or("answered", "") == "yes";
     std::vector<base::uuid> on_progress;
-    for (const auto& id : f.checked_boxes("passing-"))
+    for (const auto& id : form.checked_boxes("passing-"))
         on_progress.push_back(site::validate_uuid(id, "passing"));
-    f.reject_unread_fields();
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::vector<product_of_course> to_ask;
     std::string title;

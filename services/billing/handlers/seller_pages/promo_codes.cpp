@@ -31,17 +31,17 @@ struct promo_code_fields
 BOOST_DESCRIBE_STRUCT(
     promo_code_fields, (), (code, amount_off, in, product, max_redemptions, max_per_person, until))
 
-promo_code_fields to_form_fields(const promo_code& c, const site::reader& seen_by)
+promo_code_fields to_form_fields(const promo_code& code, const site::reader& seen_by)
 {
     promo_code_fields out;
-    out.code = c.code;
-    out.amount_off =
-        c.amount_off ? shop_translator::format_plain_amount(*c.amount_off) : std::to_string(c.percent);
-    out.in = c.amount_off ? to_string(c.amount_off->currency) : "percent";
-    out.product = c.product_id ? base::to_string(*c.product_id) : "";
-    out.max_redemptions = c.max_redemptions ? std::to_string(*c.max_redemptions) : "";
-    out.max_per_person = std::to_string(c.max_per_person);
-    out.until = c.until ? site::format_iso_date(texts::within_last_day(*c.until), seen_by) : "";
+    out.code = code.code;
+    out.amount_off = code.amount_off ? shop_translator::format_plain_amount(*code.amount_off)
+                                     : std::to_string(code.percent);
+    out.in = code.amount_off ? to_string(code.amount_off->currency) : "percent";
+    out.product = code.product_id ? base::to_string(*code.product_id) : "";
+    out.max_redemptions = code.max_redemptions ? std::to_string(*code.max_redemptions) : "";
+    out.max_per_person = std::to_string(code.max_per_person);
+    out.until = code.until ? site::format_iso_date(texts::within_last_day(*code.until), seen_by) : "";
     return out;
 }
 
@@ -51,47 +51,47 @@ int parse_int_or(const std::string& entered, const char* field, int otherwise)
                            : static_cast<int>(site::validate_number(entered, field, 0, 1'000'000'000));
 }
 
-// Returns `c` updated with the entered fields.
+// Returns `code` updated with the entered fields.
 promo_code parse_promo_code_fields(
-    promo_code c, const promo_code_fields& entered, const site::reader& seen_by)
+    promo_code code, const promo_code_fields& entered, const site::reader& seen_by)
 {
-    c.code = entered.code;
-    c.amount_off.reset();
-    c.percent = 0;
+    code.code = entered.code;
+    code.amount_off.reset();
+    code.percent = 0;
     if (const auto in = parse_currency(entered.in))
-        c.amount_off = site::parse_money_input(entered.amount_off, *in, "amount_off.amount").amount;
+        code.amount_off = site::parse_money_input(entered.amount_off, *in, "amount_off.amount").amount;
     else
-        c.percent = parse_int_or(
+        code.percent = parse_int_or(
             entered.amount_off.substr(0, entered.amount_off.find_last_not_of("% ") + 1), "percent", 0);
-    c.product_id.reset();
+    code.product_id.reset();
     if (!entered.product.empty())
-        c.product_id = site::validate_uuid(entered.product, "product");
-    c.max_redemptions.reset();
+        code.product_id = site::validate_uuid(entered.product, "product");
+    code.max_redemptions.reset();
     if (!entered.max_redemptions.empty())
-        c.max_redemptions = parse_int_or(entered.max_redemptions, "max_redemptions", 0);
-    c.max_per_person = parse_int_or(entered.max_per_person, "max_per_person", 1);
-    if (c.until && entered.until == to_form_fields(c, seen_by).until)
-        return c; // the code of a live offer ends in the middle of a day
-    c.until.reset();
+        code.max_redemptions = parse_int_or(entered.max_redemptions, "max_redemptions", 0);
+    code.max_per_person = parse_int_or(entered.max_per_person, "max_per_person", 1);
+    if (code.until && entered.until == to_form_fields(code, seen_by).until)
+        return code; // the code of a live offer ends in the middle of a day
+    code.until.reset();
     if (const auto day = site::parse_day_range(entered.until, seen_by))
-        c.until = day->to;
+        code.until = day->to;
     else if (!entered.until.empty())
         throw validation_error("until", say("This date is invalid."));
-    return c;
+    return code;
 }
 
-std::string format_discount(const shop_translator& tr, const promo_code& c)
+std::string format_discount(const shop_translator& tr, const promo_code& code)
 {
-    return c.amount_off ? tr.text(say("{amount} off"), {{"amount", tr.money_text(*c.amount_off)}})
-                        : tr.text(say("{percent}% off"), {{"percent", std::to_string(c.percent)}});
+    return code.amount_off ? tr.text(say("{amount} off"), {{"amount", tr.money_text(*code.amount_off)}})
+                           : tr.text(say("{percent}% off"), {{"percent", std::to_string(code.percent)}});
 }
 
-std::string format_code_usage(const shop_translator& tr, const promo_code& c)
+std::string format_code_usage(const shop_translator& tr, const promo_code& code)
 {
-    return c.max_redemptions
+    return code.max_redemptions
                ? tr.text(say("uses: {taken} of {max}"),
-                     {{"taken", tr.number(c.redemption_count)}, {"max", tr.number(*c.max_redemptions)}})
-               : tr.text(say("uses: {taken}"), {{"taken", tr.number(c.redemption_count)}});
+                     {{"taken", tr.number(code.redemption_count)}, {"max", tr.number(*code.max_redemptions)}})
+               : tr.text(say("uses: {taken}"), {{"taken", tr.number(code.redemption_count)}});
 }
 
 async::task<http::response> render_promo_codes(const context& ctx, const visitor& who,
@@ -138,26 +138,27 @@ async::task<http::response> render_promo_codes(const context& ctx, const visitor
     for (const auto c : all_currencies)
         data["units"].push_back({{"value", std::string(to_string(c))}, {"text", tr.currency_name(c)},
             {"chosen", entered.in == to_string(c)}});
-    for (const auto& p : products)
-        if (const auto id = base::to_string(p.product_id);
-            p.state != product_state::withdrawn || id == entered.product)
-            data["products"].push_back({{"value", id}, {"text", p.title}, {"chosen", id == entered.product}});
-    for (const auto& c : found) {
-        const auto id = base::to_string(c.code_id);
+    for (const auto& product : products)
+        if (const auto id = base::to_string(product.product_id);
+            product.state != product_state::withdrawn || id == entered.product)
+            data["products"].push_back(
+                {{"value", id}, {"text", product.title}, {"chosen", id == entered.product}});
+    for (const auto& code : found) {
+        const auto id = base::to_string(code.code_id);
         const auto only =
-            std::ranges::find(products, c.product_id.value_or(base::uuid{}), &product::product_id);
-        nlohmann::json one{{"code", c.code}, {"discount", format_discount(tr, c)},
-            {"uses", format_code_usage(tr, c)},
+            std::ranges::find(products, code.product_id.value_or(base::uuid{}), &product::product_id);
+        nlohmann::json one{{"code", code.code}, {"discount", format_discount(tr, code)},
+            {"uses", format_code_usage(tr, code)},
             {"product_title", only == products.end() ? std::string() : only->title},
-            {"is_enabled", c.is_enabled}, {"path", std::string(sales_path) + "/codes/" + id},
+            {"is_enabled", code.is_enabled}, {"path", std::string(sales_path) + "/codes/" + id},
             {"change_path", std::string(sales_path) + "/codes?seller=" + data["seller"].get<std::string>() +
                                 "&change=" + id + "#code-form"}};
         // Always set: a row without it would show the form's own `until`.
-        one["until"] = c.until ? tr.format_last_day(*c.until) : "";
-        one["is_over"] = c.until && *c.until <= base::now();
+        one["until"] = code.until ? tr.format_last_day(*code.until) : "";
+        one["is_over"] = code.until && *code.until <= base::now();
         one["warnings"] = nlohmann::json::array();
         for (const auto& p : products)
-            for (auto& warning : price_limit_warnings(tr, accounts, p, &c))
+            for (auto& warning : price_limit_warnings(tr, accounts, p, &code))
                 one["warnings"].push_back(std::move(warning));
         data["codes"].push_back(std::move(one));
     }
@@ -181,23 +182,23 @@ async::task<http::response> save_promo_code_form(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto seller = f.text("seller");
-    const auto entered = site::read_fields<promo_code_fields>(f);
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto seller = form.text("seller");
+    const auto entered = site::read_fields<promo_code_fields>(form);
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto seen_by = site::reader_of(who);
     std::string path;
     const auto error =
         co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
             const auto shops = load_managed_shops(tx, who, seller);
-            promo_code c;
+            promo_code code;
             for (const auto& known : list_promo_codes(tx, shops.current().seller_id))
                 if (known.code_id == id)
-                    c = known;
-            c.code_id = id;
-            c.seller_id = shops.current().seller_id;
-            authorize_and_save_code(tx, by, who, parse_promo_code_fields(std::move(c), entered, seen_by));
+                    code = known;
+            code.code_id = id;
+            code.seller_id = shops.current().seller_id;
+            authorize_and_save_code(tx, by, who, parse_promo_code_fields(std::move(code), entered, seen_by));
             path = shops.shop_page_path("/codes");
         }));
     if (!error.empty())
@@ -209,17 +210,17 @@ async::task<http::response> handle_toggle_promo_code(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto seller = f.text("seller");
-    const bool is_enabled = site::validate_one_of(f.text("state"), "state", {"on", "off"}) == "on";
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto seller = form.text("seller");
+    const bool is_enabled = site::validate_one_of(form.text("state"), "state", {"on", "off"}) == "on";
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);
-        for (auto& c : visible_promo_codes(tx, who, shops.current()))
-            if (c.code_id == id && c.is_enabled != is_enabled) {
-                c.is_enabled = is_enabled;
-                authorize_and_save_code(tx, by, who, c);
+        for (auto& code : visible_promo_codes(tx, who, shops.current()))
+            if (code.code_id == id && code.is_enabled != is_enabled) {
+                code.is_enabled = is_enabled;
+                authorize_and_save_code(tx, by, who, code);
             }
         return shops.shop_page_path("/codes");
     });

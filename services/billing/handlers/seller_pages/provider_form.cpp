@@ -111,22 +111,23 @@ std::optional<seller_account> find_account_by_provider(
 }
 
 // Public pages advertise nothing that only a test account can be paid for, so staff get the links here.
-void add_test_mode_data(nlohmann::json& data, const seller_account& a, const std::vector<product>& products)
+void add_test_mode_data(
+    nlohmann::json& data, const seller_account& account, const std::vector<product>& products)
 {
-    data["is_test"] = a.mode.is_test;
-    if (a.provider == "yookassa" && !is_self_employed({a}))
-        data[a.mode.issues_receipts ? "issues_receipts" : "issues_no_receipts"] = true;
-    for (const auto& p : products)
-        if (a.mode.is_test && p.is_purchasable() && !p.is_free())
+    data["is_test"] = account.mode.is_test;
+    if (account.provider == "yookassa" && !is_self_employed({account}))
+        data[account.mode.issues_receipts ? "issues_receipts" : "issues_no_receipts"] = true;
+    for (const auto& product : products)
+        if (account.mode.is_test && product.is_purchasable() && !product.is_free())
             data["test_purchases"].push_back(
-                {{"product_title", p.title}, {"product_path", path_of_product(p.product_id)}});
+                {{"product_title", product.title}, {"product_path", path_of_product(product.product_id)}});
 }
 
 nlohmann::json affected_subscribers_json(
-    db::transaction& tx, const shop_translator& tr, const visitor& who, const seller_account& a)
+    db::transaction& tx, const shop_translator& tr, const visitor& who, const seller_account& account)
 {
     constexpr std::size_t max_named = 20;
-    auto cards = list_subscriber_cards(tx, a.account_id);
+    auto cards = list_subscriber_cards(tx, account.account_id);
     nlohmann::json out{{"count", cards.size()}, {"has_more", cards.size() > max_named},
         {"label", tr.plural(say("Save anyway. This affects {n} subscription"),
                       say("Save anyway. This affects {n} subscriptions"), std::ssize(cards))}};
@@ -139,26 +140,26 @@ nlohmann::json affected_subscribers_json(
     return out;
 }
 
-nlohmann::json renewal_setting_json(const std::string& provider, const std::optional<seller_account>& a,
+nlohmann::json renewal_setting_json(const std::string& provider, const std::optional<seller_account>& account,
     const std::optional<account_fields>& sent)
 {
     const bool needs_approval = provider == "yookassa";
-    const bool is_on = a ? a->renewal == "on" : !needs_approval;
+    const bool is_on = account ? account->renewal == "on" : !needs_approval;
     return {{"ticked", sent ? sent->offers_renewal : is_on}, {"needs_approval", needs_approval},
-        {"is_rejected", a && a->renewal == "rejected"}};
+        {"is_rejected", account && account->renewal == "rejected"}};
 }
 
 async::task<http::response> render_provider_form(const context& ctx, const visitor& who, std::string name,
     std::optional<std::string> asked, std::optional<account_fields> sent, site::form_error error)
 {
-    const auto* p = ctx.payments.find_provider(name);
+    const auto* provider = ctx.payments.find_provider(name);
     managed_shops shops;
     std::vector<product> products;
     nlohmann::json affected;
     const shop_translator tr(ctx.pages, who);
-    const auto a = co_await ctx.db.snapshot([&](db::transaction& tx) {
+    const auto account = co_await ctx.db.snapshot([&](db::transaction& tx) {
         shops = load_managed_shops(tx, who, asked);
-        if (p == nullptr || shops.empty())
+        if (provider == nullptr || shops.empty())
             throw site::not_found("Payment provider not found.");
         products = list_seller_products(tx, shops.current().seller_id);
         auto found = find_account_by_provider(tx, shops.current().seller_id, name);
@@ -170,58 +171,62 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
     nlohmann::json data{{"provider_name", tr.provider_label(name)},
         {"money_path", shops.shop_page_path("/payment-methods")},
         {"action", std::string(sales_path) + "/payment-methods/" + name},
-        {"seller", base::to_string(shops.current().seller_id)}, {"is_there", a.has_value()},
-        {"is_enabled", a && a->is_enabled}, {"last_error", a ? a->last_error : std::string()},
-        {"has_secret", a && a->has_secret && affected.is_null()}, {"affected", affected}};
+        {"seller", base::to_string(shops.current().seller_id)}, {"is_there", account.has_value()},
+        {"is_enabled", account && account->is_enabled},
+        {"last_error", account ? account->last_error : std::string()},
+        {"has_secret", account && account->has_secret && affected.is_null()}, {"affected", affected}};
     if (!form.help.empty())
         data["help"] = tr.text(form.help);
     if (!form.secret.empty())
         data["secret_name"] = tr.text(form.secret);
-    if (a && !form.webhook_help.empty()) {
+    if (account && !form.webhook_help.empty()) {
         data["notifications"] = tr.text(form.webhook_help);
-        data["webhook_address"] = ctx.site_url + a->webhook_path;
+        data["webhook_address"] = ctx.site_url + account->webhook_path;
     }
-    if (a && !form.webhook_secret.empty()) { // the provider shows this secret only when it has our URL
+    if (account && !form.webhook_secret.empty()) { // the provider shows this secret only when it has our URL
         data["webhook_secret_name"] = tr.text(form.webhook_secret);
-        data["has_webhook_secret"] = a->has_webhook_secret;
+        data["has_webhook_secret"] = account->has_webhook_secret;
     }
     if (!form.caution.empty())
         data["caution"] = tr.text(form.caution);
-    data["works"] = a && a->is_enabled && a->last_error.empty() && error.empty();
-    if (a)
-        add_test_mode_data(data, *a, products);
+    data["works"] = account && account->is_enabled && account->last_error.empty() && error.empty();
+    if (account)
+        add_test_mode_data(data, *account, products);
     add_form_error(data, error,
         {"shop_id", "details", "secret", "webhook_secret", "currencies", "tax_system", "vat_code",
             "receipts"});
-    for (const auto& s : form.settings) {
-        const std::string key(s.name);
-        std::string value =
-            a && a->settings.contains(key) ? a->settings[key].get<std::string>() : std::string();
+    for (const auto& setting : form.settings) {
+        const std::string key(setting.name);
+        std::string value = account && account->settings.contains(key)
+                                ? account->settings[key].get<std::string>()
+                                : std::string();
         if (sent)
             value = sent->settings[key];
-        nlohmann::json one{{"name", key}, {"label", tr.text(s.label)}, {"value", value},
-            {"has_lines", s.is_multiline}, {"fault", error.field == key ? error.sentence : std::string()}};
-        one["hint"] = s.hint.empty() ? std::string() : tr.text(s.hint);
+        nlohmann::json one{{"name", key}, {"label", tr.text(setting.label)}, {"value", value},
+            {"has_lines", setting.is_multiline},
+            {"fault", error.field == key ? error.sentence : std::string()}};
+        one["hint"] = setting.hint.empty() ? std::string() : tr.text(setting.hint);
         one["one_of"] = nlohmann::json::array();
-        for (const auto& [choice, text] : s.one_of)
+        for (const auto& [choice, text] : setting.one_of)
             one["one_of"].push_back({{"value", std::string(choice)}, {"chosen", choice == value},
                 {"text", text.find('%') == text.npos && text.find('/') == text.npos ? tr.text(text)
                                                                                     : std::string(text)}});
-        data[s.one_of.empty() ? "written" : "choices"].push_back(std::move(one));
+        data[setting.one_of.empty() ? "written" : "choices"].push_back(std::move(one));
     }
-    for (const auto c : all_currencies) {
-        const std::string key(to_string(c));
-        const bool is_checked = sent ? std::ranges::find(sent->currencies, key) != sent->currencies.end()
-                                : a  ? std::ranges::find(a->currencies, c) != a->currencies.end()
-                                     : true;
-        if (const auto limits = format_payment_limits(tr, name, c); !limits.empty())
+    for (const auto candidate_currency : all_currencies) {
+        const std::string key(to_string(candidate_currency));
+        const bool is_checked = sent      ? std::ranges::find(sent->currencies, key) != sent->currencies.end()
+                                : account ? std::ranges::find(account->currencies, candidate_currency) !=
+                                                account->currencies.end()
+                                          : true;
+        if (const auto limits = format_payment_limits(tr, name, candidate_currency); !limits.empty())
             data["limits"].push_back(limits);
-        if (p->supports_currency(c))
+        if (provider->supports_currency(candidate_currency))
             data["currencies"].push_back(
-                {{"in", key}, {"name", tr.currency_name(c)}, {"ticked", is_checked}});
+                {{"in", key}, {"name", tr.currency_name(candidate_currency)}, {"ticked", is_checked}});
     }
     if (provider_can_renew(name))
-        data["renewal"] = renewal_setting_json(name, a, sent);
+        data["renewal"] = renewal_setting_json(name, account, sent);
     data["several"] = data["currencies"].size() > 1;
     co_return render_sales_page(ctx, who, "sales_provider", data);
 }
@@ -244,25 +249,25 @@ async::task<http::response> provider_settings_page(
 async::task<http::response> save_provider_form(const context& ctx, http::request& request, const visitor& who)
 {
     const auto name = request.path_parameters.at("provider");
-    auto f = site::submitted_form(request);
-    const auto seller = f.text("seller");
+    auto form = site::submitted_form(request);
+    const auto seller = form.text("seller");
     account_fields entered;
     account_input params;
     params.provider = name;
     for (const auto& s : provider_form_of(name).settings)
         params.settings[std::string(s.name)] = entered.settings[std::string(s.name)] =
-            f.text(std::string(s.name).c_str());
-    params.secret = base::secret(std::string(base::trimmed(f.text_or("secret", ""))));
+            form.text(std::string(s.name).c_str());
+    params.secret = base::secret(std::string(base::trimmed(form.text_or("secret", ""))));
     if (!provider_form_of(name).webhook_secret.empty())
-        params.webhook_secret = base::secret(std::string(base::trimmed(f.text_or("webhook_secret", ""))));
-    params.offers_renewal = entered.offers_renewal = f.text_or("offers_renewal", "") == "on";
+        params.webhook_secret = base::secret(std::string(base::trimmed(form.text_or("webhook_secret", ""))));
+    params.offers_renewal = entered.offers_renewal = form.text_or("offers_renewal", "") == "on";
     params.subscriptions_affected = site::validate_number(
-        f.text_or("subscriptions_affected", "0"), "subscriptions_affected", 0, INT32_MAX);
-    entered.currencies = f.checked_boxes("in-");
+        form.text_or("subscriptions_affected", "0"), "subscriptions_affected", 0, INT32_MAX);
+    entered.currencies = form.checked_boxes("in-");
     for (const auto& in : entered.currencies)
         if (const auto c = parse_currency(in))
             params.currencies.push_back(*c);
-    f.reject_unread_fields();
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     auto work = [&]() -> async::task<void> {
         params.is_enabled = co_await ctx.db.snapshot([&](db::transaction& tx) {
@@ -293,10 +298,10 @@ async::task<http::response> handle_toggle_provider(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto name = request.path_parameters.at("provider");
-    auto f = site::submitted_form(request);
-    const auto seller = f.text("seller");
-    const bool is_enabled = site::validate_one_of(f.text("state"), "state", {"on", "off"}) == "on";
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto seller = form.text("seller");
+    const bool is_enabled = site::validate_one_of(form.text("state"), "state", {"on", "off"}) == "on";
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, seller);

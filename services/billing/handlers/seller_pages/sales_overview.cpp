@@ -84,37 +84,38 @@ struct setup_step
     std::string path;                    // empty: a team member is viewing a step that only the owner can do
 };
 
-std::vector<setup_step> setup_steps(const overview& o)
+std::vector<setup_step> setup_steps(const overview& figures)
 {
-    const bool has_sold = o.recent.has_sold;
-    const bool is_priced =
-        has_sold || std::ranges::any_of(o.products, [](const product& p) { return !p.prices.empty(); });
-    const bool is_on_sale = has_sold || std::ranges::find(o.products, product_state::on_sale,
-                                            &product::state) != o.products.end();
-    const bool is_paid = has_sold || std::ranges::any_of(o.accounts, &seller_account::is_enabled);
-    const auto offer = o.products.empty() ? o.shops.shop_page_path("/new-product")
-                                          : path_of_product_editor(o.products.front().product_id);
+    const bool has_sold = figures.recent.has_sold;
+    const bool is_priced = has_sold || std::ranges::any_of(figures.products,
+                                           [](const product& product) { return !product.prices.empty(); });
+    const bool is_on_sale = has_sold || std::ranges::find(figures.products, product_state::on_sale,
+                                            &product::state) != figures.products.end();
+    const bool is_paid = has_sold || std::ranges::any_of(figures.accounts, &seller_account::is_enabled);
+    const auto offer = figures.products.empty() ? figures.shops.shop_page_path("/new-product")
+                                                : path_of_product_editor(figures.products.front().product_id);
     const auto owners = [&](std::string_view page) {
-        return o.shops.is_owner() ? o.shops.shop_page_path(page) : std::string();
+        return figures.shops.is_owner() ? figures.shops.shop_page_path(page) : std::string();
     };
-    if (!o.products.empty() &&
-        std::ranges::all_of(o.products, &product::is_free)) // no money, so no legal data
+    if (!figures.products.empty() &&
+        std::ranges::all_of(figures.products, &product::is_free)) // no money, so no legal data
         return {{is_on_sale, say("Put your product on sale"), say("View product"), offer}};
     std::vector<setup_step> out{
         {is_priced, say("Describe your product and set a price"), say("Create product"), offer},
         {is_paid, say("Set up a payment method"), say("Select"), owners("/payment-methods")},
         {is_on_sale, say("Put your product on sale"), say("View product"), offer}};
-    if (o.has_terms ||
-        o.needs_seller_terms) // an existing seller keeps selling, and is prompted under "Needs attention"
+    if (figures.has_terms ||
+        figures
+            .needs_seller_terms) // an existing seller keeps selling, and is prompted under "Needs attention"
         out.insert(out.end() - 1,
-            {o.has_terms, say("Add seller details and terms"), say("Add details"), owners("/terms")});
+            {figures.has_terms, say("Add seller details and terms"), say("Add details"), owners("/terms")});
     return out;
 }
 
 struct overview_presenter : shop_translator
 {
-    overview_presenter(const site::pages& p, const visitor& who, const overview& seen)
-        : shop_translator(p, who), o(seen), steps(setup_steps(seen))
+    overview_presenter(const site::pages& site_pages, const visitor& who, const overview& seen)
+        : shop_translator(site_pages, who), figures(seen), steps(setup_steps(seen))
     {}
 
     // Today's earnings or, before the first sale, the number of steps that are left.
@@ -122,19 +123,19 @@ struct overview_presenter : shop_translator
     {
         if (const auto left = std::ranges::count(steps, false, &setup_step::is_done); left > 0)
             return plural(say("{n} step to your first sale"), say("{n} steps to your first sale"), left);
-        const auto today = o.recent.today;
+        const auto today = figures.recent.today;
         return today == 0 ? text(say("No sales yet today"))
-                          : text(say("Today: {total}"), {{"total", money_text({today, o.report.in})}});
+                          : text(say("Today: {total}"), {{"total", money_text({today, figures.report.in})}});
     }
 
     nlohmann::json setup_steps_json() const
     {
         auto out = nlohmann::json::array();
         bool is_next = true;
-        for (const auto& s : steps) {
-            nlohmann::json one{{"is_done", s.is_done}, {"sentence", text(s.what)}, {"path", s.path}};
-            if (!s.is_done && !s.path.empty() && std::exchange(is_next, false))
-                one["action_label"] = text(s.action_label);
+        for (const auto& step : steps) {
+            nlohmann::json one{{"is_done", step.is_done}, {"sentence", text(step.what)}, {"path", step.path}};
+            if (!step.is_done && !step.path.empty() && std::exchange(is_next, false))
+                one["action_label"] = text(step.action_label);
             out.push_back(std::move(one));
         }
         return std::ranges::all_of(steps, &setup_step::is_done) ? nlohmann::json::array() : out;
@@ -148,54 +149,59 @@ struct overview_presenter : shop_translator
             out.push_back({{"sentence", std::move(sentence)}, {"facts", std::move(facts)},
                 {"path", std::move(path)}, {"action_label", text(action_label)}});
         };
-        for (const auto& r : o.requests)
+        for (const auto& r : figures.requests)
             add(text(say("Refund requested for order {number}"), {{"number", std::to_string(r.number)}}),
                 r.reason, path_of_order(r.order_id), say("View order"));
-        if (o.shops.is_owner() && !o.has_terms && !o.needs_seller_terms)
+        if (figures.shops.is_owner() && !figures.has_terms && !figures.needs_seller_terms)
             add(text(say("Add seller details and terms")),
                 text(say("Buyers check your terms of sale and refund policy before they pay.")),
-                o.shops.shop_page_path("/terms"), say("Add details"));
-        for (const auto& a : o.pending_transfers)
+                figures.shops.shop_page_path("/terms"), say("Add details"));
+        for (const auto& transfer : figures.pending_transfers)
             add(text(say("Have you received {total} for order {number}?"),
-                    {{"total", money_text(a.payment.amount)}, {"number", std::to_string(a.order_number)}}),
-                a.email + " · " + a.title, path_of_order(a.payment.order_id), say("Check"));
-        for (const auto& s : o.stuck)
+                    {{"total", money_text(transfer.payment.amount)},
+                        {"number", std::to_string(transfer.order_number)}}),
+                transfer.email + " · " + transfer.title, path_of_order(transfer.payment.order_id),
+                say("Check"));
+        for (const auto& stuck_refund : figures.stuck)
             add(text(say("{total} for order {number} must be refunded manually"),
-                    {{"total", money_text(s.refund.amount)}, {"number", std::to_string(s.order_number)}}),
-                s.email, path_of_order(s.order_id), say("Issue refund"));
-        for (const auto& twice : o.duplicates)
+                    {{"total", money_text(stuck_refund.refund.amount)},
+                        {"number", std::to_string(stuck_refund.order_number)}}),
+                stuck_refund.email, path_of_order(stuck_refund.order_id), say("Issue refund"));
+        for (const auto& twice : figures.duplicates)
             add(text(say("Duplicate purchase: orders {first} and {number}"),
                     {{"first", std::to_string(twice.first_number)},
                         {"number", std::to_string(twice.number)}}),
                 twice.email + " · " + twice.title, path_of_order(twice.order_id), say("Issue refund"));
-        for (const auto& a : o.accounts)
-            if (o.shops.is_owner() && a.is_enabled && (!a.last_error.empty() || a.mode.is_test))
-                add(text(a.last_error.empty()
+        for (const auto& account : figures.accounts)
+            if (figures.shops.is_owner() && account.is_enabled &&
+                (!account.last_error.empty() || account.mode.is_test))
+                add(text(account.last_error.empty()
                              ? say("{provider} is using test keys, so it is not available to buyers")
                              : say("{provider} rejected your API keys"),
-                        {{"provider", provider_label(a.provider)}}),
+                        {{"provider", provider_label(account.provider)}}),
                     "",
-                    std::string(sales_path) + "/payment-methods/" + a.provider +
-                        "?seller=" + base::to_string(o.shops.current().seller_id),
+                    std::string(sales_path) + "/payment-methods/" + account.provider +
+                        "?seller=" + base::to_string(figures.shops.current().seller_id),
                     say("Update keys"));
-        if (!o.discrepancies.empty())
+        if (!figures.discrepancies.empty())
             add(plural(say("{n} payment does not match the provider records"),
                     say("{n} payments do not match the provider records"),
-                    static_cast<std::int64_t>(o.discrepancies.size())),
-                "", o.shops.shop_page_path("/payment-methods") + "#differences", say("Reconcile"));
-        for (const auto& u : o.imbalances) {
+                    static_cast<std::int64_t>(figures.discrepancies.size())),
+                "", figures.shops.shop_page_path("/payment-methods") + "#differences", say("Reconcile"));
+        for (const auto& imbalance : figures.imbalances) {
             add(text(say("Order {number} does not match the ledger"),
-                    {{"number", std::to_string(u.order_number)}}),
+                    {{"number", std::to_string(imbalance.order_number)}}),
                 text(say("Ask the site administrator to fix this.")),
-                std::string(sales_path) + "/ledger?seller=" + base::to_string(o.shops.current().seller_id) +
-                    "&order=" + base::to_string(u.order_id),
+                std::string(sales_path) +
+                    "/ledger?seller=" + base::to_string(figures.shops.current().seller_id) +
+                    "&order=" + base::to_string(imbalance.order_id),
                 say("View"));
-            out.back()["detail"] = u.what;
+            out.back()["detail"] = imbalance.what;
         }
         return out;
     }
 
-    const overview& o;
+    const overview& figures;
     std::vector<setup_step> steps;
 };
 
@@ -205,32 +211,33 @@ async::task<http::response> render_overview(const context& ctx, const visitor& w
     std::optional<std::string> asked, std::string in, int days, site::form_error error)
 {
     const site::report_period period(days, base::now(), site::reader_of(who));
-    const auto o = co_await ctx.db.snapshot(
+    const auto figures = co_await ctx.db.snapshot(
         [&](db::transaction& tx) { return load_overview(tx, who, asked, in, period); });
-    if (o.shops.empty())
+    if (figures.shops.empty())
         co_return co_await render_shop_setup(ctx, who, std::nullopt, error, std::nullopt);
 
-    const overview_presenter presenter(ctx.pages, who, o);
-    auto data = with_navigation_tabs(nlohmann::json::object(), presenter, o.shops, "");
+    const overview_presenter presenter(ctx.pages, who, figures);
+    auto data = with_navigation_tabs(nlohmann::json::object(), presenter, figures.shops, "");
     add_form_error(data, error, {"name", "contact", "courses"});
     data["headline"] = presenter.earnings_or_setup_headline();
     data["steps"] = presenter.setup_steps_json();
     data["is_new"] = !data["steps"].empty();
     data["needs"] = presenter.attention_items_json();
     data["any_needs"] = !data["needs"].empty();
-    if (data["steps"].empty() || !o.report.current.products.empty() || days != site::default_period_days)
-        data["report"] = sales_report_json(presenter, o.report, period);
-    data["adds_up"] = o.imbalances.empty();
-    data["may_export"] = has_shop_permission(who, o.shops.current(), right::exports);
-    data["link"] = ctx.site_url + path_of_shop(o.shops.current().seller_id);
-    data["terms_form"] = o.shops.shop_page_path("/terms");
-    data["seller_name"] = o.shops.current().name;
-    data["contact"] = o.shops.current().contact;
-    for (const auto& c : o.courses_left)
+    if (data["steps"].empty() || !figures.report.current.products.empty() ||
+        days != site::default_period_days)
+        data["report"] = sales_report_json(presenter, figures.report, period);
+    data["adds_up"] = figures.imbalances.empty();
+    data["may_export"] = has_shop_permission(who, figures.shops.current(), right::exports);
+    data["link"] = ctx.site_url + path_of_shop(figures.shops.current().seller_id);
+    data["terms_form"] = figures.shops.shop_page_path("/terms");
+    data["seller_name"] = figures.shops.current().name;
+    data["contact"] = figures.shops.current().contact;
+    for (const auto& c : figures.courses_left)
         data["courses"].push_back({{"course_id", c.course_id}, {"course_title", c.title}});
-    data["has_courses"] = !o.courses_left.empty();
+    data["has_courses"] = !figures.courses_left.empty();
     for (const auto* how : {"each", "daily", "none"})
-        data["notifies_" + std::string(how)] = o.notification_frequency == how;
+        data["notifies_" + std::string(how)] = figures.notification_frequency == how;
     data["period_start"] = site::format_iso_date(period.bounds.front(), presenter.seen_by);
     data["today"] = site::format_iso_date(base::now(), presenter.seen_by);
     co_return render_sales_page(ctx, who, "sales", data);

@@ -15,20 +15,20 @@ using texts::say;
 struct sales_report_presenter
 {
     const shop_translator& tr;
-    const sales_report& r;
+    const sales_report& report;
     const site::report_period& period;
 
-    std::string amount(std::int64_t parts) const { return tr.money_text({parts, r.in}); }
+    std::string amount(std::int64_t parts) const { return tr.money_text({parts, report.in}); }
 
-    std::string page_path(std::string_view page, currency c) const
+    std::string page_path(std::string_view page, currency currency) const
     {
-        return std::string(sales_path) + std::string(page) + "?seller=" + base::to_string(r.seller_id) +
-               "&currency=" + std::string(to_string(c));
+        return std::string(sales_path) + std::string(page) + "?seller=" + base::to_string(report.seller_id) +
+               "&currency=" + std::string(to_string(currency));
     }
 
     std::string ledger_path(const std::string& account, base::time_point from) const
     {
-        return page_path("/ledger", r.in) + "&account=" + account +
+        return page_path("/ledger", report.in) + "&account=" + account +
                "&from=" + site::format_iso_date(from, tr.seen_by);
     }
 
@@ -44,8 +44,8 @@ struct sales_report_presenter
     {
         auto out = nlohmann::json::array();
         const auto add = [&](std::string_view title, auto value_of, std::string path = "") {
-            out.push_back(site::metric_json(tr.text(title), value_of(r.current),
-                site::previous_period_note(tr, value_of(r.previous)), std::move(path)));
+            out.push_back(site::metric_json(tr.text(title), value_of(report.current),
+                site::previous_period_note(tr, value_of(report.previous)), std::move(path)));
         };
         add(say("Revenue"), [&](const sales_figures& f) { return amount(f.totals.revenue); }, revenue_path());
         add(say("Paid orders"), [&](const sales_figures& f) { return tr.number(f.totals.orders); });
@@ -54,20 +54,20 @@ struct sales_report_presenter
         add(say("Average order value"), [&](const sales_figures& f) {
             return f.totals.orders > 0 ? amount(f.totals.revenue / f.totals.orders) : "—";
         });
-        if (r.current.totals.free_registrations + r.previous.totals.free_registrations > 0)
+        if (report.current.totals.free_registrations + report.previous.totals.free_registrations > 0)
             add(say("Free registrations"),
                 [&](const sales_figures& f) { return tr.number(f.totals.free_registrations); });
-        if (r.spent_on_gifts > 0)
-            out.push_back(site::metric_json(tr.text(say("Gifts sent by the bot")), amount(r.spent_on_gifts),
-                tr.text(say("Not deducted from revenue"))));
+        if (report.spent_on_gifts > 0)
+            out.push_back(site::metric_json(tr.text(say("Gifts sent by the bot")),
+                amount(report.spent_on_gifts), tr.text(say("Not deducted from revenue"))));
         return out;
     }
 
     nlohmann::json revenue_chart_json() const
     {
-        const auto &now = r.current.revenue_by_bar, &before = r.previous.revenue_by_bar;
-        auto chart =
-            site::period_chart(tr, period, "revenue", tr.text(say("Revenue")), site::money_scale(tr, r.in));
+        const auto &now = report.current.revenue_by_bar, &before = report.previous.revenue_by_bar;
+        auto chart = site::period_chart(
+            tr, period, "revenue", tr.text(say("Revenue")), site::money_scale(tr, report.in));
         if (period.days > 1) // the ledger has no filter by hour
             for (std::size_t i = 0; i < chart.points.size(); ++i)
                 chart.points[i].path = revenue_path(period.bounds[i], period.bounds[i + 1]);
@@ -78,25 +78,27 @@ struct sales_report_presenter
 
     nlohmann::json funnel_json() const
     {
-        return site::funnel_json(tr,
-            {tr.text(say("Sales funnel")),
-                {{tr.text(say("Viewed a product")), r.current.views, r.previous.views},
-                    {tr.text(say("Placed an order")), r.current.placed_orders(), r.previous.placed_orders()},
-                    {tr.text(say("Paid")), r.current.totals.orders, r.previous.totals.orders}},
-                tr.text(say("This period")), r.previous.views > 0 ? tr.text(say("Previous period")) : ""});
+        return site::funnel_json(
+            tr, {tr.text(say("Sales funnel")),
+                    {{tr.text(say("Viewed a product")), report.current.views, report.previous.views},
+                        {tr.text(say("Placed an order")), report.current.placed_orders(),
+                            report.previous.placed_orders()},
+                        {tr.text(say("Paid")), report.current.totals.orders, report.previous.totals.orders}},
+                    tr.text(say("This period")),
+                    report.previous.views > 0 ? tr.text(say("Previous period")) : ""});
     }
 
-    nlohmann::json totals_json(const sales_totals& t, nlohmann::json out) const
+    nlohmann::json totals_json(const sales_totals& totals, nlohmann::json out) const
     {
         std::string counts;
-        if (t.orders > 0 || t.free_registrations == 0)
-            counts = tr.plural(say("{n} paid order"), say("{n} paid orders"), t.orders);
-        if (t.free_registrations > 0)
+        if (totals.orders > 0 || totals.free_registrations == 0)
+            counts = tr.plural(say("{n} paid order"), say("{n} paid orders"), totals.orders);
+        if (totals.free_registrations > 0)
             counts +=
-                (counts.empty() ? "" : " · ") +
-                tr.plural(say("{n} free registration"), say("{n} free registrations"), t.free_registrations);
-        out.update(
-            {{"counts", counts}, {"total", t.orders + t.refunded_orders > 0 ? amount(t.revenue) : ""}});
+                (counts.empty() ? "" : " · ") + tr.plural(say("{n} free registration"),
+                                                    say("{n} free registrations"), totals.free_registrations);
+        out.update({{"counts", counts},
+            {"total", totals.orders + totals.refunded_orders > 0 ? amount(totals.revenue) : ""}});
         return out;
     }
 };
@@ -117,35 +119,36 @@ sales_report load_sales_report(db::transaction& tx, const base::uuid& seller_id,
 }
 
 nlohmann::json sales_report_json(
-    const shop_translator& tr, const sales_report& r, const site::report_period& period)
+    const shop_translator& tr, const sales_report& report, const site::report_period& period)
 {
-    const sales_report_presenter presenter{tr, r, period};
-    const auto& now = r.current;
-    nlohmann::json out{{"metrics", presenter.metrics_json()}, {"several", r.currencies.size() > 1},
-        {"periods", site::period_options_json(tr, period.days, presenter.page_path("", r.in))},
+    const sales_report_presenter presenter{tr, report, period};
+    const auto& now = report.current;
+    nlohmann::json out{{"metrics", presenter.metrics_json()}, {"several", report.currencies.size() > 1},
+        {"periods", site::period_options_json(tr, period.days, presenter.page_path("", report.in))},
         {"all_entries", presenter.ledger_path("", period.bounds.front())},
         {"has_orders", !now.products.empty()}, {"has_payments", !now.providers.empty()},
         {"unpaid", tr.number(now.unpaid_orders)}, {"refunded", tr.number(now.totals.refunded_orders)},
-        {"orders_path", std::string(sales_path) + "/orders?seller=" + base::to_string(r.seller_id)}};
-    for (const auto c : r.currencies)
-        out["currencies"].push_back(
-            {{"name", c == currency::stars ? tr.currency_name(c) : std::string(to_string(c))},
-                {"chosen", c == r.in},
-                {"path", presenter.page_path("", c) + "&days=" + std::to_string(period.days)}});
-    if (now.totals.revenue + r.previous.totals.revenue > 0)
+        {"orders_path", std::string(sales_path) + "/orders?seller=" + base::to_string(report.seller_id)}};
+    for (const auto currency : report.currencies)
+        out["currencies"].push_back({{"name", currency == currency::stars ? tr.currency_name(currency)
+                                                                          : std::string(to_string(currency))},
+            {"chosen", currency == report.in},
+            {"path", presenter.page_path("", currency) + "&days=" + std::to_string(period.days)}});
+    if (now.totals.revenue + report.previous.totals.revenue > 0)
         out["chart"] = presenter.revenue_chart_json();
-    if (now.views + r.previous.views > 0)
+    if (now.views + report.previous.views > 0)
         out["funnel"] = presenter.funnel_json();
-    for (const auto& p : now.products)
-        out["products"].push_back(presenter.totals_json(
-            p.totals, {{"title", p.title},
-                          {"path", presenter.revenue_path() + "&product=" + base::to_string(p.product_id)}}));
+    for (const auto& product : now.products)
+        out["products"].push_back(presenter.totals_json(product.totals,
+            {{"title", product.title},
+                {"path", presenter.revenue_path() + "&product=" + base::to_string(product.product_id)}}));
     for (const auto& s : now.sources)
         out["sources"].push_back(presenter.totals_json(s.totals, order_source_json(tr, s.source)));
-    for (const auto& p : now.providers)
-        out["providers"].push_back({{"name", tr.provider_label(p.provider)},
-            {"total", presenter.amount(p.arrived)},
-            {"path", presenter.ledger_path("provider", period.bounds.front()) + "&provider=" + p.provider}});
+    for (const auto& provider : now.providers)
+        out["providers"].push_back(
+            {{"name", tr.provider_label(provider.provider)}, {"total", presenter.amount(provider.arrived)},
+                {"path", presenter.ledger_path("provider", period.bounds.front()) +
+                             "&provider=" + provider.provider}});
     return out;
 }
 

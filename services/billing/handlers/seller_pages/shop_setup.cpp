@@ -17,12 +17,12 @@
 namespace coursegate::billing {
 namespace {
 
-seller_input read_seller_form(site::form& f)
+seller_input read_seller_form(site::form& form)
 {
     seller_input out;
-    out.name = f.text("name");
-    out.contact = f.text("contact");
-    for (const auto& id : f.checked_boxes("course-")) {
+    out.name = form.text("name");
+    out.contact = form.text("contact");
+    for (const auto& id : form.checked_boxes("course-")) {
         std::int64_t course_id = 0;
         std::from_chars(id.data(), id.data() + id.size(), course_id);
         out.courses.push_back(course_id); // a malformed id stays 0, which is no course
@@ -56,12 +56,12 @@ async::task<http::response> render_shop_setup(const context& ctx, const visitor&
 
 async::task<http::response> handle_create_shop(const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, f);
-    const auto params = read_seller_form(f);
-    const auto sent_item = f.text_if_sent("item");
+    auto form = site::submitted_form(request);
+    const auto call = site::form_idempotency_key(who, request, form);
+    const auto params = read_seller_form(form);
+    const auto sent_item = form.text_if_sent("item");
     const auto item = sent_item ? std::optional(site::validate_uuid(*sent_item, "item")) : std::nullopt;
-    f.reject_unread_fields();
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     const std::function<void(db::transaction&)> change = [&](db::transaction& tx) {
         const auto made = add_seller(tx, by, site::rights_of(who), params);
@@ -78,10 +78,10 @@ async::task<http::response> handle_create_shop(const context& ctx, http::request
 // Idempotent: a resent form saves the same values.
 async::task<http::response> handle_update_shop(const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto asked = f.text("seller");
-    const auto params = read_seller_form(f);
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto asked = form.text("seller");
+    const auto params = read_seller_form(form);
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string path;
     const auto error =
@@ -98,10 +98,10 @@ async::task<http::response> handle_update_shop(const context& ctx, http::request
 async::task<http::response> save_order_notification_form(
     const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request);
-    const auto asked = f.text("seller");
-    const auto how = f.text("notifications");
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto asked = form.text("seller");
+    const auto how = form.text("notifications");
+    form.reject_unread_fields();
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, who, asked);
         set_notification_frequency(tx, shops.current().seller_id, who.user_id, how);

@@ -150,18 +150,21 @@ async::task<http::response> render_subscriptions(const context& ctx, const visit
     for (const auto& [listed, word] : base::enumerators<subscription_group>)
         data["chips"].push_back({{"name", tr.text(filter_of(listed).label)}, {"chosen", listed == group},
             {"path", path + std::string(word)}});
-    for (const auto& s : found) {
-        data["subscriptions"].push_back({{"path", path_of_order(s.subscription_id)}, {"title", s.title},
-            {"price", with_test_suffix(tr, format_recurring_price(tr, s.amount, s.term), s.is_test)},
-            {"status", subscription_label(tr, s)}, {"is_cancelled", s.is_cancelled()},
-            {"is_held", s.hold.has_value()}, {"is_past_due", s.grace_ends_at.has_value()}});
-        links.add_to(data["subscriptions"].back(), s.user_id, s.email);
+    for (const auto& subscription : found) {
+        data["subscriptions"].push_back({{"path", path_of_order(subscription.subscription_id)},
+            {"title", subscription.title},
+            {"price", with_test_suffix(tr, format_recurring_price(tr, subscription.amount, subscription.term),
+                          subscription.is_test)},
+            {"status", subscription_label(tr, subscription)}, {"is_cancelled", subscription.is_cancelled()},
+            {"is_held", subscription.hold.has_value()},
+            {"is_past_due", subscription.grace_ends_at.has_value()}});
+        links.add_to(data["subscriptions"].back(), subscription.user_id, subscription.email);
     }
-    for (const auto& p : endable)
-        data["endable"].push_back(
-            {{"title", p.title}, {"path", path_of_product_editor(p.product_id)}, {"count", p.subscriptions},
-                {"label", tr.plural(say("Cancel {n} subscription"), say("Cancel {n} subscriptions"),
-                              p.subscriptions)}});
+    for (const auto& product : endable)
+        data["endable"].push_back({{"title", product.title},
+            {"path", path_of_product_editor(product.product_id)}, {"count", product.subscriptions},
+            {"label", tr.plural(say("Cancel {n} subscription"), say("Cancel {n} subscriptions"),
+                          product.subscriptions)}});
     if (has_more)
         data["older"] = path + std::string(base::name_of(group)) + "&page=" + std::to_string(page + 1);
     co_return render_sales_page(ctx, who, "sales_subscriptions", data);
@@ -169,18 +172,18 @@ async::task<http::response> render_subscriptions(const context& ctx, const visit
 
 } // namespace
 
-std::string subscription_label(const shop_translator& tr, const subscription& s)
+std::string subscription_label(const shop_translator& tr, const subscription& subscription)
 {
-    if (s.reason)
-        return tr.text(
-            say("Cancelled on {day}: {why}"), {{"day", tr.format_day(s.cancelled_at.value())},
-                                                  {"why", tr.text(cancel_reason_label(*s.reason))}});
-    if (s.hold)
-        return tr.text(hold_label(*s.hold));
-    if (s.grace_ends_at)
+    if (subscription.reason)
+        return tr.text(say("Cancelled on {day}: {why}"),
+            {{"day", tr.format_day(subscription.cancelled_at.value())},
+                {"why", tr.text(cancel_reason_label(*subscription.reason))}});
+    if (subscription.hold)
+        return tr.text(hold_label(*subscription.hold));
+    if (subscription.grace_ends_at)
         return tr.text(say("Payment failed. The grace period ends on {day}"),
-            {{"day", tr.format_last_day(*s.grace_ends_at)}});
-    return tr.text(say("Renews on {day}"), {{"day", tr.format_day(s.renews_at)}});
+            {{"day", tr.format_last_day(*subscription.grace_ends_at)}});
+    return tr.text(say("Renews on {day}"), {{"day", tr.format_day(subscription.renews_at)}});
 }
 
 async::task<http::response> subscriptions_page(const context& ctx, http::request& request, const visitor& who)
@@ -199,19 +202,19 @@ async::task<http::response> handle_end_subscriptions(
     const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request);
-    const auto confirmed =
-        site::validate_number(f.text_or("subscriptions_ending", "0"), "subscriptions_ending", 0, INT32_MAX);
-    f.reject_unread_fields();
+    auto form = site::submitted_form(request);
+    const auto confirmed = site::validate_number(
+        form.text_or("subscriptions_ending", "0"), "subscriptions_ending", 0, INT32_MAX);
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string seller;
     const auto error =
         co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto p = find_product(tx, id);
-            if (!p)
+            const auto product = find_product(tx, id);
+            if (!product)
                 throw site::not_found("Product not found.");
-            seller = base::to_string(load_authorized_shop(tx, who, p->seller_id).seller_id);
-            end_product_subscriptions(tx, by, *p, confirmed);
+            seller = base::to_string(load_authorized_shop(tx, who, product->seller_id).seller_id);
+            end_product_subscriptions(tx, by, *product, confirmed);
         }));
     if (!error.empty())
         co_return co_await render_subscriptions(

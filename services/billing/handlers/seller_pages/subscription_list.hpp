@@ -7,6 +7,6 @@
 namespace coursegate::billing {
 
 // "Renews on 5 January 2027", "Cancelled on 5 January 2027: by the buyer"
-std::string subscription_label(const shop_translator& tr, const subscription& s);
+std::string subscription_label(const shop_translator& tr, const subscription& subscription);
 
 } // namespace coursegate::billing

@@ -66,14 +66,15 @@ async::task<http::response> render_terms_form(const context& ctx, const visitor&
                 std::to_string(saved->refund_tier_days[i]), std::to_string(saved->refund_tier_percents[i])};
     }
     const shop_translator tr(ctx.pages, who);
-    const auto& t = entered.texts;
-    nlohmann::json data{{"legal_name", t.legal_name}, {"tax_number", t.tax_number}, {"offer", t.offer},
-        {"refunds", t.refunds}, {"privacy", t.privacy}, {"overview", shops.shop_page_path("")},
+    const auto& entered_texts = entered.texts;
+    nlohmann::json data{{"legal_name", entered_texts.legal_name}, {"tax_number", entered_texts.tax_number},
+        {"offer", entered_texts.offer}, {"refunds", entered_texts.refunds},
+        {"privacy", entered_texts.privacy}, {"overview", shops.shop_page_path("")},
         {"seller", base::to_string(shops.current().seller_id)},
         {"public_path", saved ? path_of_shop(shops.current().seller_id) + "/terms" : std::string()}};
     for (const auto* kind : {"self_employed", "sole_proprietor", "company", "person"})
-        data["kinds"].push_back(
-            {{"value", kind}, {"text", business_type_label(tr, kind)}, {"chosen", t.kind == kind}});
+        data["kinds"].push_back({{"value", kind}, {"text", business_type_label(tr, kind)},
+            {"chosen", entered_texts.kind == kind}});
     for (std::size_t i = 0; i < entered.scale.size(); ++i)
         data["steps"].push_back(
             {{"line", i + 1}, {"days", entered.scale[i].days}, {"percent", entered.scale[i].percent}});
@@ -95,17 +96,17 @@ async::task<http::response> terms_form_page(const context& ctx, http::request& r
 // A resent form saves the same terms again.
 async::task<http::response> save_terms_form(const context& ctx, http::request& request, const visitor& who)
 {
-    auto f = site::submitted_form(request, site::form::signed_in_limits);
-    const auto asked = f.text("seller");
+    auto form = site::submitted_form(request, site::form::signed_in_limits);
+    const auto asked = form.text("seller");
     terms_fields entered;
-    entered.texts = {f.text_or("kind", ""), f.text("legal_name"), f.text("tax_number"), f.text("offer"),
-        f.text_or("refunds", ""), f.text("privacy")};
+    entered.texts = {form.text_or("kind", ""), form.text("legal_name"), form.text("tax_number"),
+        form.text("offer"), form.text_or("refunds", ""), form.text("privacy")};
     for (std::size_t i = 0; i < entered.scale.size(); ++i) {
         const auto line = std::to_string(i + 1);
         entered.scale[i] = {
-            f.text_or(("days-" + line).c_str(), ""), f.text_or(("percent-" + line).c_str(), "")};
+            form.text_or(("days-" + line).c_str(), ""), form.text_or(("percent-" + line).c_str(), "")};
     }
-    f.reject_unread_fields();
+    form.reject_unread_fields();
     const auto by = who.as_actor(request);
     std::string path;
     const auto error =

@@ -13,20 +13,21 @@
 namespace coursegate::fulfilment {
 namespace {
 
-nlohmann::json quota_json(const quota& q)
+nlohmann::json quota_json(const quota& quota)
 {
-    return {{"submissions_per_day", q.a_day}, {"left", q.left},
-        {"next_submission_at", json_of(q.next_submission_at)}, {"until", json_of(q.until)}};
+    return {{"submissions_per_day", quota.a_day}, {"left", quota.left},
+        {"next_submission_at", json_of(quota.next_submission_at)}, {"until", json_of(quota.until)}};
 }
 
-nlohmann::json buyer_task_json(const task& t)
+nlohmann::json buyer_task_json(const task& task)
 {
-    const bool has_answer = has_ended(t.state) && !t.result.empty();
-    return {{"task_id", json_of(t.task_id)}, {"number", t.number}, {"package_id", json_of(t.package_id)},
-        {"lesson_id", json_of(t.lesson_id)}, {"reply_to", json_of(t.reply_to)}, {"title", t.title},
-        {"state", json_of(t.state)}, {"created_at", json_of(t.created_at)}, {"due_at", json_of(t.due_at)},
-        {"ended_at", json_of(t.ended_at)},
-        {"answer", has_answer ? nlohmann::json(t.result) : nlohmann::json()}};
+    const bool has_answer = has_ended(task.state) && !task.result.empty();
+    return {{"task_id", json_of(task.task_id)}, {"number", task.number},
+        {"package_id", json_of(task.package_id)}, {"lesson_id", json_of(task.lesson_id)},
+        {"reply_to", json_of(task.reply_to)}, {"title", task.title}, {"state", json_of(task.state)},
+        {"created_at", json_of(task.created_at)}, {"due_at", json_of(task.due_at)},
+        {"ended_at", json_of(task.ended_at)},
+        {"answer", has_answer ? nlohmann::json(task.result) : nlohmann::json()}};
 }
 
 submission_input parse_submission_body(site::body_reader& body)
@@ -41,10 +42,10 @@ submission_input parse_submission_body(site::body_reader& body)
     return out;
 }
 
-std::map<std::string, std::string> parse_custom_fields(site::body_reader fields, const package& p)
+std::map<std::string, std::string> parse_custom_fields(site::body_reader fields, const package& package)
 {
     std::map<std::string, std::string> out;
-    for (const auto& f : p.fields)
+    for (const auto& f : package.fields)
         if (auto text = fields.optional_text(f.name.c_str()))
             out.emplace(f.name, std::move(*text));
     fields.reject_unread_fields();
@@ -57,10 +58,10 @@ async::task<http::response> own_packages_route(const context& ctx, http::request
     const auto found =
         co_await ctx.db.snapshot([&](db::transaction& tx) { return list_owned_packages(tx, buyer_of(who)); });
     auto rows = nlohmann::json::array();
-    for (const auto& h : found) {
-        auto row = quota_json(h.left);
-        row["package_id"] = base::to_string(h.what.package_id);
-        row["title"] = h.what.title;
+    for (const auto& owned : found) {
+        auto row = quota_json(owned.left);
+        row["package_id"] = base::to_string(owned.what.package_id);
+        row["title"] = owned.what.title;
         rows.push_back(std::move(row));
     }
     co_return http::response::json(200, {{"packages", rows}});
@@ -75,10 +76,10 @@ async::task<http::response> create_submission_route(
     body.reject_unread_fields();
     const auto by = who.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        auto w = params;
+        auto input = params;
         if (const auto p = find_package(tx, params.package_id); p && fields)
-            w.content.fields = parse_custom_fields(*fields, *p);
-        const auto used = create_submission(tx, by, buyer_of(who), w, ctx.limits);
+            input.content.fields = parse_custom_fields(*fields, *p);
+        const auto used = create_submission(tx, by, buyer_of(who), input, ctx.limits);
         auto response = quota_json(used.left);
         if (!used.created) {
             response["error"] = slug::no_submissions_left;
@@ -99,7 +100,7 @@ async::task<http::response> list_submissions_route(
     query.reject_unread_fields();
     const auto found = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return list_buyer_tasks(tx, who.user_id, limit + 1, {}, before); });
-    const auto cursor = [](const task& t) { return std::to_string(t.number); };
+    const auto cursor = [](const task& task) { return std::to_string(task.number); };
     co_return http::response::json(200, site::list_response("tasks", found, limit, buyer_task_json, cursor));
 }
 

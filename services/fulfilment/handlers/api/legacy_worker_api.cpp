@@ -30,14 +30,14 @@ http::response legacy_response(const ordered_json& body)
     return http::response::text(200, body.dump(), "application/json");
 }
 
-ordered_json legacy_task_json(db::transaction& tx, const task& t)
+ordered_json legacy_task_json(db::transaction& tx, const task& task)
 {
-    const auto buyer = telegram_name_of(tx, t.user_id);
+    const auto buyer = telegram_name_of(tx, task.user_id);
     ordered_json out;
-    out["task_id"] = base::to_string(t.task_id);
-    out["post_data"] = {{"url", t.address}, {"platform", platform_of(t.address)}};
+    out["task_id"] = base::to_string(task.task_id);
+    out["post_data"] = {{"url", task.address}, {"platform", platform_of(task.address)}};
     out["user_data"] = {{"telegram_id", buyer.telegram_id}, {"username", buyer.username}};
-    out["package_data"] = {{"name", t.title}, {"features", t.fields}};
+    out["package_data"] = {{"name", task.title}, {"features", task.fields}};
     return out;
 }
 
@@ -53,7 +53,7 @@ legacy_result lease_pending_tasks_route(const context& ctx, http::request& reque
     had.worker_id = worker_of(who).worker_id;
     const auto response = co_await ctx.db.transact([&](db::transaction& tx) {
         auto listed = list_tasks(tx, site::rights_of(who), had, max_pending);
-        std::erase_if(listed, [](const task& t) { return t.is_started; });
+        std::erase_if(listed, [](const task& task) { return task.is_started; });
         std::ranges::reverse(listed);
         listed.resize(std::min<std::size_t>(listed.size(), static_cast<std::size_t>(limit)));
         for (auto& t :
@@ -142,18 +142,20 @@ legacy_result update_task_status_route(const context& ctx, http::request& reques
     const auto sent = parse_legacy_report(request);
     const auto word = report_kind_of(sent.status);
     const auto may = site::rights_of(who);
-    auto r = make_lease_report(who, request, id);
-    r.message = word == report_kind::done ? sent.message : truncate_text(sent.message, max_reason_length);
+    auto report = make_lease_report(who, request, id);
+    report.message =
+        word == report_kind::done ? sent.message : truncate_text(sent.message, max_reason_length);
     const auto result = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto before = load_visible_task(tx, may, id);
         report_result out{report_outcome::accepted};
         if (word) {
-            r.kind = *word;
-            r.token = before.worker_id == r.worker_id ? before.token : 0;
-            out = apply_worker_report(tx, r);
+            report.kind = *word;
+            report.token = before.worker_id == report.worker_id ? before.token : 0;
+            out = apply_worker_report(tx, report);
         }
         else if (before.state != task_state::cancelled)
-            cancel_task(tx, r.by, may, id, r.message.empty() ? "cancelled by a worker" : r.message);
+            cancel_task(
+                tx, report.by, may, id, report.message.empty() ? "cancelled by a worker" : report.message);
         if (out.outcome == report_outcome::accepted && !sent.external_id.empty())
             save_external_id(tx, id, sent.external_id);
         return out;

@@ -8,42 +8,44 @@ namespace coursegate::fulfilment {
 
 using site::json_or_null;
 
-nlohmann::json json_of(const package& p)
+nlohmann::json json_of(const package& package)
 {
-    auto out = site::json_of(p);
-    out.update({{"lease_seconds", json_of(p.lease)}, {"retry_seconds", json_of(p.retry_delay)},
-        {"turnaround_seconds", json_of(p.due)}, {"link_types", json_of(p.link_types)}});
+    auto out = site::json_of(package);
+    out.update({{"lease_seconds", json_of(package.lease)}, {"retry_seconds", json_of(package.retry_delay)},
+        {"turnaround_seconds", json_of(package.due)}, {"link_types", json_of(package.link_types)}});
     out["required_fields"] = out["optional_fields"] = nlohmann::json::array();
-    for (const auto& f : p.fields)
+    for (const auto& f : package.fields)
         out[f.is_required ? "required_fields" : "optional_fields"].push_back(f.name);
     return out;
 }
 
-nlohmann::json json_of(const task& t)
+nlohmann::json json_of(const task& task)
 {
-    nlohmann::json out{{"task_id", json_of(t.task_id)}, {"number", t.number},
-        {"package_id", json_of(t.package_id)}, {"course_id", t.course_id}, {"title", t.title},
-        {"category", t.category}, {"address", json_or_null(t.address)}, {"comment", t.comment},
-        {"fields", t.fields}, {"file", json_or_null(t.file)}, {"state", json_of(t.state)},
-        {"failed_attempt_count", t.failed_attempt_count}, {"created_at", json_of(t.created_at)},
-        {"due_at", json_of(t.due_at)}, {"ended_at", json_of(t.ended_at)}, {"result", json_or_null(t.result)},
-        {"lesson_id", json_of(t.lesson_id)}, {"reply_to", json_of(t.reply_to)}};
-    const bool is_leased = t.state == task_state::leased;
-    out["token"] = is_leased ? nlohmann::json(t.token) : nlohmann::json();
-    out["leased_until"] = is_leased ? json_of(t.leased_until) : nlohmann::json();
+    nlohmann::json out{{"task_id", json_of(task.task_id)}, {"number", task.number},
+        {"package_id", json_of(task.package_id)}, {"course_id", task.course_id}, {"title", task.title},
+        {"category", task.category}, {"address", json_or_null(task.address)}, {"comment", task.comment},
+        {"fields", task.fields}, {"file", json_or_null(task.file)}, {"state", json_of(task.state)},
+        {"failed_attempt_count", task.failed_attempt_count}, {"created_at", json_of(task.created_at)},
+        {"due_at", json_of(task.due_at)}, {"ended_at", json_of(task.ended_at)},
+        {"result", json_or_null(task.result)}, {"lesson_id", json_of(task.lesson_id)},
+        {"reply_to", json_of(task.reply_to)}};
+    const bool is_leased = task.state == task_state::leased;
+    out["token"] = is_leased ? nlohmann::json(task.token) : nlohmann::json();
+    out["leased_until"] = is_leased ? json_of(task.leased_until) : nlohmann::json();
     return out;
 }
 
-nlohmann::json json_of(const task_counts& c)
+nlohmann::json json_of(const task_counts& counts)
 {
-    return {{"waiting", c.waiting}, {"leased", c.leased}, {"done", c.done}, {"failed", c.failed},
-        {"cancelled", c.cancelled}, {"late", c.late}, {"p95_ms", json_of(c.p95)}};
+    return {{"waiting", counts.waiting}, {"leased", counts.leased}, {"done", counts.done},
+        {"failed", counts.failed}, {"cancelled", counts.cancelled}, {"late", counts.late},
+        {"p95_ms", json_of(counts.p95)}};
 }
 
-nlohmann::json json_of(const worker_stats& s)
+nlohmann::json json_of(const worker_stats& stats)
 {
-    auto out = site::json_of(s);
-    out["p95_ms"] = json_of(s.p95);
+    auto out = site::json_of(stats);
+    out["p95_ms"] = json_of(stats.p95);
     return out;
 }
 
@@ -98,10 +100,10 @@ lease_report make_lease_report(
     return out;
 }
 
-void require_report_accepted(const report_result& a)
+void require_report_accepted(const report_result& result)
 {
     using site::error_kind;
-    switch (a.outcome) {
+    switch (result.outcome) {
     case report_outcome::accepted:
     case report_outcome::repeated:
         return;
@@ -110,7 +112,7 @@ void require_report_accepted(const report_result& a)
             "This lease has expired. The task has been or will be reassigned.", "token");
     case report_outcome::ended:
         throw site::request_error(error_kind::conflict, slug::task_state,
-            "The task has already ended with the state " + std::string(base::api_name_of(a.state)) + ".",
+            "The task has already ended with the state " + std::string(base::api_name_of(result.state)) + ".",
             "task_id");
     case report_outcome::unknown:
         break;

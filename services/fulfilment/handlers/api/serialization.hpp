@@ -14,10 +14,10 @@
 namespace coursegate::fulfilment {
 
 using site::json_of;
-nlohmann::json json_of(const package& p);
-nlohmann::json json_of(const task& t);
-nlohmann::json json_of(const task_counts& c);
-nlohmann::json json_of(const worker_stats& s);
+nlohmann::json json_of(const package& package);
+nlohmann::json json_of(const task& task);
+nlohmann::json json_of(const task_counts& counts);
+nlohmann::json json_of(const worker_stats& stats);
 
 // Reads all fields of a package except its id.
 package parse_package_body(site::body_reader& body);
@@ -32,6 +32,6 @@ lease_report make_lease_report(
     const site::visitor& who, const http::request& request, const base::uuid& task_id);
 
 // Throws `request_error` where the report was not accepted, as openapi.yaml says.
-void require_report_accepted(const report_result& a);
+void require_report_accepted(const report_result& result);
 
 } // namespace coursegate::fulfilment

@@ -40,14 +40,15 @@ api_result lease_tasks_route(const context& ctx, http::request& request, const v
 api_result handle_worker_report(const context& ctx, http::request& request, const visitor& who,
     report_kind word, std::int64_t token, std::string message)
 {
-    auto r = make_lease_report(who, request, site::path_uuid(request, "task_id"));
-    r.token = token;
-    r.kind = word;
-    r.message = std::move(message);
-    const auto result = co_await ctx.work.submit_report(r);
+    auto report = make_lease_report(who, request, site::path_uuid(request, "task_id"));
+    report.token = token;
+    report.kind = word;
+    report.message = std::move(message);
+    const auto result = co_await ctx.work.submit_report(report);
     require_report_accepted(result);
-    co_return http::response::json(200, {{"task_id", json_of(r.task_id)}, {"state", json_of(result.state)},
-                                            {"leased_until", json_of(result.leased_until)}});
+    co_return http::response::json(
+        200, {{"task_id", json_of(report.task_id)}, {"state", json_of(result.state)},
+                 {"leased_until", json_of(result.leased_until)}});
 }
 
 api_result extend_lease_route(const context& ctx, http::request& request, const visitor& who)
@@ -84,16 +85,16 @@ api_result fail_task_route(const context& ctx, http::request& request, const vis
 api_result list_tasks_route(const context& ctx, http::request& request, const visitor& who)
 {
     site::query_reader query(request);
-    task_filter f;
-    f.state = query.choice<task_state>("state");
-    f.package_id = query.text("package_id", site::validate_uuid);
-    f.course_id = query.id("course_id");
-    f.only_late = query.text("late") == "true";
-    f.before = query.number("cursor");
+    task_filter filter;
+    filter.state = query.choice<task_state>("state");
+    filter.package_id = query.text("package_id", site::validate_uuid);
+    filter.course_id = query.id("course_id");
+    filter.only_late = query.text("late") == "true";
+    filter.before = query.number("cursor");
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
     const auto found = co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return list_tasks(tx, site::rights_of(who), f, limit + 1); });
+        [&](db::transaction& tx) { return list_tasks(tx, site::rights_of(who), filter, limit + 1); });
     co_return http::response::json(200, site::list_response("tasks", found, limit, &task::number));
 }
 
@@ -155,10 +156,10 @@ api_result task_statistics_route(const context& ctx, http::request& request, con
         nlohmann::json out{
             {"since", base::to_iso8601(since)}, {"tasks", json_of(total_task_counts(tx, may, since))}};
         out["packages"] = nlohmann::json::array();
-        for (const auto& p : task_counts_by_package(tx, may, since)) {
-            auto row = json_of(p.counts);
-            row["package_id"] = base::to_string(p.package_id);
-            row["title"] = p.title;
+        for (const auto& package_counts : task_counts_by_package(tx, may, since)) {
+            auto row = json_of(package_counts.counts);
+            row["package_id"] = base::to_string(package_counts.package_id);
+            row["title"] = package_counts.title;
             out["packages"].push_back(std::move(row));
         }
         out["workers"] = json_of(list_worker_stats(tx, may, since));

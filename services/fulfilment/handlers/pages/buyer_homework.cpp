@@ -34,14 +34,15 @@ site::request_error package_not_found()
 
 // ---- One submission ----
 
-std::pair<std::string, std::string> submission_status_message(const site::page_translator& tr, const task& t)
+std::pair<std::string, std::string> submission_status_message(
+    const site::page_translator& tr, const task& task)
 {
-    switch (t.state) {
+    switch (task.state) {
     case task_state::waiting:
         return {tr.text(say("Sent")),
-            t.due_at ? tr.text(say("The review is due by {when}. We will notify you when it is ready."),
-                           {{"when", tr.format_event_time(*t.due_at)}})
-                     : tr.text(say("We will notify you when the review is ready."))};
+            task.due_at ? tr.text(say("The review is due by {when}. We will notify you when it is ready."),
+                              {{"when", tr.format_event_time(*task.due_at)}})
+                        : tr.text(say("We will notify you when the review is ready."))};
     case task_state::leased:
         return {tr.text(say("In review")), tr.text(say("We will notify you when the review is ready."))};
     case task_state::done:
@@ -57,25 +58,26 @@ std::pair<std::string, std::string> submission_status_message(const site::page_t
 
 async_response render_submission(const context& ctx, const visitor& who, base::uuid task_id)
 {
-    const auto t = co_await ctx.db.read_once(
+    const auto task = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return find_own_task(tx, who.user_id, task_id); });
-    if (!t)
+    if (!task)
         throw site::not_found("Request not found.");
     const site::page_translator tr(ctx.pages, who);
-    auto [heading, sentence] = submission_status_message(tr, *t);
-    const auto path = path_of_own_task(t->task_id);
-    const nlohmann::json data{{"from", path}, {"title", t->title}, {"number", std::to_string(t->number)},
-        {"heading", std::move(heading)}, {"sentence", std::move(sentence)},
-        {"is_done", t->state == task_state::done}, {"is_open", !has_ended(t->state)},
-        {"feedback", site::markdown_to_html(t->result, 3)},
-        {"has_answer", has_ended(t->state) && !t->result.empty()}, {"sent", submission_json(tr, *t)},
-        {"package_path", path_of_package(t->package_id)}, {"can_cancel", t->state == task_state::waiting},
+    auto [heading, sentence] = submission_status_message(tr, *task);
+    const auto path = path_of_own_task(task->task_id);
+    const nlohmann::json data{{"from", path}, {"title", task->title},
+        {"number", std::to_string(task->number)}, {"heading", std::move(heading)},
+        {"sentence", std::move(sentence)}, {"is_done", task->state == task_state::done},
+        {"is_open", !has_ended(task->state)}, {"feedback", site::markdown_to_html(task->result, 3)},
+        {"has_answer", has_ended(task->state) && !task->result.empty()}, {"sent", submission_json(tr, *task)},
+        {"package_path", path_of_package(task->package_id)},
+        {"can_cancel", task->state == task_state::waiting},
         {"reply_path",
-            t->state == task_state::done ? path_of_reply(t->package_id, t->task_id) : std::string()},
-        {"course_id", t->course_id}, {"lesson_id", t->lesson_id.value_or(0)},
-        {"earlier_path", t->reply_to ? path_of_own_task(*t->reply_to) : std::string()},
-        {"lesson_path", t->lesson_id ? path_of_lesson(t->course_id, *t->lesson_id) : std::string()},
-        {"cancel_path", path_of_packages() + "/" + base::to_string(t->task_id) + "/cancel"}};
+            task->state == task_state::done ? path_of_reply(task->package_id, task->task_id) : std::string()},
+        {"course_id", task->course_id}, {"lesson_id", task->lesson_id.value_or(0)},
+        {"earlier_path", task->reply_to ? path_of_own_task(*task->reply_to) : std::string()},
+        {"lesson_path", task->lesson_id ? path_of_lesson(task->course_id, *task->lesson_id) : std::string()},
+        {"cancel_path", path_of_packages() + "/" + base::to_string(task->task_id) + "/cancel"}};
     co_return to_response(ctx.pages.render_content("submission", data, reader_of(who)));
 }
 
@@ -116,7 +118,7 @@ homework_view load_homework_view(db::transaction& tx, const visitor& who, const 
     const auto whose = buyer_of(who);
     homework_view out;
     out.all = list_owned_packages(tx, whose);
-    const auto is_it = [&](const owned_package& h) { return h.what.package_id == what.package_id; };
+    const auto is_it = [&](const owned_package& owned) { return owned.what.package_id == what.package_id; };
     if (what.package_id && std::ranges::none_of(out.all, is_it)) { // a package that has ended
         auto old = find_owned_package(tx, whose, *what.package_id);
         if (!old)
@@ -135,30 +137,30 @@ homework_view load_homework_view(db::transaction& tx, const visitor& who, const 
     return out;
 }
 
-nlohmann::json owned_package_json(const site::page_translator& tr, const owned_package& h)
+nlohmann::json owned_package_json(const site::page_translator& tr, const owned_package& owned)
 {
-    nlohmann::json out{{"package_title", h.what.title}, {"path", path_of_package(h.what.package_id)},
-        {"quota", format_quota(tr, h.left)}, {"until", ""}, {"can_send", h.left.left > 0}};
-    if (h.left.until)
-        out["until"] = tr.text(say("until {day}"), {{"day", tr.format_last_day(*h.left.until)}});
+    nlohmann::json out{{"package_title", owned.what.title}, {"path", path_of_package(owned.what.package_id)},
+        {"quota", format_quota(tr, owned.left)}, {"until", ""}, {"can_send", owned.left.left > 0}};
+    if (owned.left.until)
+        out["until"] = tr.text(say("until {day}"), {{"day", tr.format_last_day(*owned.left.until)}});
     return out;
 }
 
 nlohmann::json selected_package_json(
-    const site::page_translator& tr, const owned_package& h, const submission_fields& entered)
+    const site::page_translator& tr, const owned_package& owned, const submission_fields& entered)
 {
-    auto out = owned_package_json(tr, h);
-    const auto& p = h.what;
-    out["about_html"] = site::markdown_to_html(p.description, 3);
-    auto details = p.features;
-    details.insert(details.end(), p.size_limits.begin(), p.size_limits.end());
+    auto out = owned_package_json(tr, owned);
+    const auto& package = owned.what;
+    out["about_html"] = site::markdown_to_html(package.description, 3);
+    auto details = package.features;
+    details.insert(details.end(), package.size_limits.begin(), package.size_limits.end());
     out["details"] = details;
     out["has_details"] = !out["details"].empty();
-    out["is_over"] = h.left.left == 0 && !h.left.next_submission_at;
-    out["action"] = path_of_packages() + "/" + base::to_string(p.package_id);
+    out["is_over"] = owned.left.left == 0 && !owned.left.next_submission_at;
+    out["action"] = path_of_packages() + "/" + base::to_string(package.package_id);
     out["once"] = base::to_string(base::new_uuid());
-    out["accepts_file"] = p.accepts_file;
-    out["inputs"] = form_inputs_json(tr, p, entered);
+    out["accepts_file"] = package.accepts_file;
+    out["inputs"] = form_inputs_json(tr, package, entered);
     return out;
 }
 
@@ -177,9 +179,9 @@ nlohmann::json lesson_or_reply_form_json(const homework_view& view, const submis
     return out;
 }
 
-std::string submission_status_label(const site::page_translator& tr, const task& t)
+std::string submission_status_label(const site::page_translator& tr, const task& task)
 {
-    switch (t.state) {
+    switch (task.state) {
     case task_state::waiting:
         return tr.text(say("awaiting review"));
     case task_state::leased:
@@ -194,15 +196,15 @@ std::string submission_status_label(const site::page_translator& tr, const task&
     return {};
 }
 
-nlohmann::json submission_row_json(const site::page_translator& tr, const task& t, bool names_package)
+nlohmann::json submission_row_json(const site::page_translator& tr, const task& task, bool names_package)
 {
-    const auto sent = submission_summary(t);
-    return {{"path", path_of_own_task(t.task_id)}, {"sent", sent.empty() ? t.title : sent},
-        {"of", names_package && !sent.empty() ? t.title : std::string()},
-        {"lesson", t.lesson_title.value_or("")}, {"state", submission_status_label(tr, t)},
-        {"is_done", t.state == task_state::done}, {"is_open", !has_ended(t.state)},
-        {"when", tr.time_ago(t.ended_at.value_or(t.created_at))},
-        {"feedback", has_ended(t.state) ? site::markdown_to_html(t.result, 3) : ""}};
+    const auto sent = submission_summary(task);
+    return {{"path", path_of_own_task(task.task_id)}, {"sent", sent.empty() ? task.title : sent},
+        {"of", names_package && !sent.empty() ? task.title : std::string()},
+        {"lesson", task.lesson_title.value_or("")}, {"state", submission_status_label(tr, task)},
+        {"is_done", task.state == task_state::done}, {"is_open", !has_ended(task.state)},
+        {"when", tr.time_ago(task.ended_at.value_or(task.created_at))},
+        {"feedback", has_ended(task.state) ? site::markdown_to_html(task.result, 3) : ""}};
 }
 
 async_response render_homework_page(
@@ -262,10 +264,10 @@ async_response homework_page(const context& ctx, http::request& request, const v
 
 // ---- Submitting ----
 
-submission_input read_submission_form(const http::request& request, const package& p)
+submission_input read_submission_form(const http::request& request, const package& package)
 {
     submission_input out;
-    out.package_id = p.package_id;
+    out.package_id = package.package_id;
     const auto read = [&](const std::function<std::string(const std::string&)>& text) {
         out.task_id = site::validate_uuid(text("once"), "once");
         out.content.address = text("address");
@@ -274,8 +276,8 @@ submission_input read_submission_form(const http::request& request, const packag
             out.content.lesson_id = site::validate_stepik_id(lesson, "lesson");
         if (const auto earlier = text("reply_to"); !earlier.empty())
             out.content.reply_to = site::validate_uuid(earlier, "reply_to");
-        for (std::size_t i = 0; i < p.fields.size(); ++i)
-            out.content.fields[p.fields[i].name] = text(custom_field_input_name(i));
+        for (std::size_t i = 0; i < package.fields.size(); ++i)
+            out.content.fields[package.fields[i].name] = text(custom_field_input_name(i));
     };
     const auto type = request.headers.get("Content-Type").value_or("");
     if (!site::is_multipart_type(type)) {
@@ -284,10 +286,12 @@ submission_input read_submission_form(const http::request& request, const packag
         f.reject_unread_fields();
         return out;
     }
-    const auto f = site::multipart::parse(type, request.body);
-    read([&](const std::string& name) { return f.content(name).empty() ? std::string() : f.text(name); });
-    out.content.file = f.content("file");
-    out.content.file_name = f.file_name("file");
+    const auto form = site::multipart::parse(type, request.body);
+    read([&](const std::string& name) {
+        return form.content(name).empty() ? std::string() : form.text(name);
+    });
+    out.content.file = form.content("file");
+    out.content.file_name = form.file_name("file");
     if (!out.content.file.empty() && out.content.file_name.empty())
         out.content.file_name = "file"; // the file's own name is too long
     return out;
@@ -312,10 +316,10 @@ async_response handle_submit_homework(const context& ctx, http::request& request
     const auto package_id = site::path_uuid(request, "package");
     // The form is parsed on the database's thread: a file of 5 MB would hold up the loop.
     auto params = co_await ctx.db.read_once([&](db::transaction& tx) {
-        const auto p = find_package(tx, package_id);
-        if (!p)
+        const auto package = find_package(tx, package_id);
+        if (!package)
             throw package_not_found();
-        return read_submission_form(request, *p);
+        return read_submission_form(request, *package);
     });
     const auto by = who.as_actor(request);
     submission_result used;

@@ -29,19 +29,19 @@ std::string format_wait_time(const site::page_translator& tr, base::duration wai
         {{"hours", std::to_string(minutes / 60)}, {"minutes", std::to_string(minutes % 60)}});
 }
 
-std::string format_quota(const site::page_translator& tr, const quota& q)
+std::string format_quota(const site::page_translator& tr, const quota& quota)
 {
     constexpr auto max_day_length = 25h; // when clocks are put back
-    if (q.left > 0)
-        return tr.plural(say("Submissions left today: {n}"), say("Submissions left today: {n}"), q.left);
-    if (!q.next_submission_at)
+    if (quota.left > 0)
+        return tr.plural(say("Submissions left today: {n}"), say("Submissions left today: {n}"), quota.left);
+    if (!quota.next_submission_at)
         return tr.text(say("You have used all submissions in this package. Buy it again to continue."));
-    const auto wait = *q.next_submission_at - tr.now();
-    if (q.is_out_of_attempts)
+    const auto wait = *quota.next_submission_at - tr.now();
+    if (quota.is_out_of_attempts)
         return tr.text(say("You have withdrawn too many submissions today. Try again in {time}"),
             {{"time", format_wait_time(tr, wait)}});
     if (wait > max_day_length)
-        return tr.text(say("Starts on {day}"), {{"day", tr.format_day(*q.next_submission_at)}});
+        return tr.text(say("Starts on {day}"), {{"day", tr.format_day(*quota.next_submission_at)}});
     return tr.text(say("You have reached your daily limit. You can submit again in {time}"),
         {{"time", format_wait_time(tr, wait)}});
 }
@@ -56,45 +56,45 @@ nlohmann::json text_lines_json(std::string_view text)
     return out;
 }
 
-nlohmann::json submission_json(const site::page_translator& tr, const task& t)
+nlohmann::json submission_json(const site::page_translator& tr, const task& task)
 {
     auto out = nlohmann::json::array();
     const auto add = [&out](std::string what, const std::string& text) {
         if (!text.empty())
             out.push_back({{"what", std::move(what)}, {"lines", text_lines_json(text)}});
     };
-    add(tr.text(say("Lesson")), t.lesson_title.value_or(""));
-    add(tr.text(say("Link")), t.address);
-    add(tr.text(say("File")), t.file);
-    for (const auto& [name, text] : t.fields)
+    add(tr.text(say("Lesson")), task.lesson_title.value_or(""));
+    add(tr.text(say("Link")), task.address);
+    add(tr.text(say("File")), task.file);
+    for (const auto& [name, text] : task.fields)
         add(name, text);
-    add(tr.text(say("Comment")), t.comment);
-    add(tr.text(say("Sent")), tr.format_time(t.created_at));
+    add(tr.text(say("Comment")), task.comment);
+    add(tr.text(say("Sent")), tr.format_time(task.created_at));
     return out;
 }
 
-std::string submission_summary(const task& t)
+std::string submission_summary(const task& task)
 {
-    if (t.reply_to && !t.comment.empty())
-        return truncate_text(t.comment, max_summary_length);
-    std::string_view address = t.address;
+    if (task.reply_to && !task.comment.empty())
+        return truncate_text(task.comment, max_summary_length);
+    std::string_view address = task.address;
     for (const std::string_view front : {"https://", "http://", "www."})
         if (address.starts_with(front))
             address.remove_prefix(front.size());
-    const auto& text = t.file.empty() ? t.comment : t.file;
+    const auto& text = task.file.empty() ? task.comment : task.file;
     if (address.empty())
         return truncate_text(text, max_summary_length);
     // A host is never cut, because its end says where the link leads.
     return truncate_text(address, std::max(max_summary_length, std::min(address.find('/'), address.size())));
 }
 
-std::string custom_field_input_name(std::size_t n)
+std::string custom_field_input_name(std::size_t index)
 {
-    return "field-" + std::to_string(n);
+    return "field-" + std::to_string(index);
 }
 
 nlohmann::json form_inputs_json(
-    const site::page_translator& tr, const package& p, const submission_fields& entered)
+    const site::page_translator& tr, const package& package, const submission_fields& entered)
 {
     auto out = nlohmann::json::array();
     // `field` is the input's name in a `request_error` error.
@@ -111,29 +111,29 @@ nlohmann::json form_inputs_json(
             add("comment", tr.text(say("Your reply or question")), "comment", entered.content.comment);
         reply["is_comment"] = reply["is_needed"] = true;
     }
-    if (!p.link_types.empty()) {
+    if (!package.link_types.empty()) {
         auto& link = add("address", tr.text(say("Link")), "address", entered.content.address);
         link["is_link"] = true;
-        link["is_needed"] = !p.accepts_file && !is_reply;
-        link["help"] = link_examples(p.link_types);
+        link["is_needed"] = !package.accepts_file && !is_reply;
+        link["help"] = link_examples(package.link_types);
     }
-    if (p.accepts_file) {
+    if (package.accepts_file) {
         auto& file = add("file", tr.text(say("File")), "file", "");
         file["is_file"] = true;
-        file["is_needed"] = p.link_types.empty() && !is_reply;
+        file["is_needed"] = package.link_types.empty() && !is_reply;
         file["max_bytes"] = max_file_bytes;
-        file["too_large"] = tr.text(file_too_large_text(p));
+        file["too_large"] = tr.text(file_too_large_text(package));
         file["help"] =
-            p.link_types.empty()
+            package.link_types.empty()
                 ? tr.text(say("Up to 5 MB."))
                 : tr.text(say("Attach a file instead of the link or in addition to it. Up to 5 MB."));
     }
-    for (std::size_t i = 0; i < p.fields.size(); ++i) {
-        const auto& name = p.fields[i].name;
+    for (std::size_t i = 0; i < package.fields.size(); ++i) {
+        const auto& name = package.fields[i].name;
         const auto value = entered.content.fields.find(name);
         add(custom_field_input_name(i), name, name,
             value == entered.content.fields.end() ? "" : value->second)["is_needed"] =
-            p.fields[i].is_required;
+            package.fields[i].is_required;
     }
     if (!is_reply)
         add("comment", tr.text(say("Comment")), "comment", entered.content.comment)["is_comment"] = true;

@@ -19,14 +19,14 @@ namespace coursegate::fulfilment {
 // "3 h 12 min", "40 min"; rounded up to whole minutes.
 std::string format_wait_time(const site::page_translator& tr, base::duration wait);
 // "Submissions left today: 2", or when the buyer can submit again.
-std::string format_quota(const site::page_translator& tr, const quota& q);
+std::string format_quota(const site::page_translator& tr, const quota& quota);
 
 // A person's text as data for text_lines.part.html. A line that contains only a URL becomes a link.
 nlohmann::json text_lines_json(std::string_view text);
 // All that the buyer sent, for submission_content.part.html.
-nlohmann::json submission_json(const site::page_translator& tr, const task& t);
+nlohmann::json submission_json(const site::page_translator& tr, const task& task);
 // What the buyer sent, in short: the link, else the file's name, else the beginning of the comment.
-std::string submission_summary(const task& t);
+std::string submission_summary(const task& task);
 
 // What a buyer fills in, for submission_fields.part.html.
 struct submission_fields
@@ -35,8 +35,8 @@ struct submission_fields
     site::form_error form_error{};
 };
 nlohmann::json form_inputs_json(
-    const site::page_translator& tr, const package& p, const submission_fields& entered);
+    const site::page_translator& tr, const package& package, const submission_fields& entered);
 // The input name of the package's n-th extra field.
-std::string custom_field_input_name(std::size_t n);
+std::string custom_field_input_name(std::size_t index);
 
 } // namespace coursegate::fulfilment

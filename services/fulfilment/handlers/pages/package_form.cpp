@@ -43,9 +43,9 @@ std::string path_of_package_form(const base::uuid& package_id)
 }
 
 // In the order of the form.
-std::string link_type_label(const site::page_translator& tr, link_type k)
+std::string link_type_label(const site::page_translator& tr, link_type type)
 {
-    switch (k) {
+    switch (type) {
     case link_type::telegram:
         return "Telegram";
     case link_type::youtube:
@@ -70,36 +70,36 @@ std::string join_lines(const std::vector<std::string>& lines)
     return out;
 }
 
-package_fields to_form_fields(const package& p)
+package_fields to_form_fields(const package& package)
 {
-    package_fields out{{"course", std::to_string(p.course_id)}, {"title", p.title},
-        {"description", p.description}, {"submissions_per_day", std::to_string(p.submissions_per_day)},
-        {"category", p.category}, {"features", join_lines(p.features)},
-        {"size_limits", join_lines(p.size_limits)},
-        {"lease_minutes", std::to_string(std::chrono::ceil<std::chrono::minutes>(p.lease).count())},
-        {"max_attempts", std::to_string(p.max_attempts)}};
-    if (p.due)
-        out["due_hours"] = std::to_string(std::chrono::ceil<std::chrono::hours>(*p.due).count());
+    package_fields out{{"course", std::to_string(package.course_id)}, {"title", package.title},
+        {"description", package.description},
+        {"submissions_per_day", std::to_string(package.submissions_per_day)}, {"category", package.category},
+        {"features", join_lines(package.features)}, {"size_limits", join_lines(package.size_limits)},
+        {"lease_minutes", std::to_string(std::chrono::ceil<std::chrono::minutes>(package.lease).count())},
+        {"max_attempts", std::to_string(package.max_attempts)}};
+    if (package.due)
+        out["due_hours"] = std::to_string(std::chrono::ceil<std::chrono::hours>(*package.due).count());
     std::vector<std::string> needed, others;
-    for (const auto& f : p.fields)
+    for (const auto& f : package.fields)
         (f.is_required ? needed : others).push_back(f.name);
     out["needed_fields"] = join_lines(needed);
     out["other_fields"] = join_lines(others);
-    for (const auto kind : p.link_types)
+    for (const auto kind : package.link_types)
         out["kind-" + std::string(to_string(kind))] = "on";
-    if (p.accepts_file)
+    if (package.accepts_file)
         out["accepts_file"] = "on";
     return out;
 }
 
-package_fields read_package_fields(site::form& f)
+package_fields read_package_fields(site::form& form)
 {
     package_fields out;
     for (const auto input : package_inputs)
-        out[std::string(input)] = f.text_or(input.data(), "");
-    for (const auto& kind : f.checked_boxes("kind-"))
+        out[std::string(input)] = form.text_or(input.data(), "");
+    for (const auto& kind : form.checked_boxes("kind-"))
         out["kind-" + kind] = "on";
-    if (f.text_or("accepts_file", "") == "on")
+    if (form.text_or("accepts_file", "") == "on")
         out["accepts_file"] = "on";
     return out;
 }
@@ -115,37 +115,38 @@ int parse_number_field(const package_fields& entered, const std::string& input, 
             {{"typed", text}, {"least", std::to_string(min_value)}, {"max", std::to_string(max_value)}}});
 }
 
-// Returns `p` updated with the entered fields.
-package parse_package_fields(package p, const package_fields& entered)
+// Returns `package` updated with the entered fields.
+package parse_package_fields(package package, const package_fields& entered)
 {
-    p.course_id = site::validate_stepik_id(entered.at("course"), "course");
-    p.title = entered.at("title");
-    p.description = entered.at("description");
-    p.category = entered.at("category");
-    p.submissions_per_day = parse_number_field(entered, "submissions_per_day", 1, 1000);
-    p.features = non_empty_lines(entered.at("features"));
-    p.size_limits = non_empty_lines(entered.at("size_limits"));
-    p.lease = std::chrono::minutes(parse_number_field(entered, "lease_minutes", 1, 7 * 24 * 60));
-    p.max_attempts = parse_number_field(entered, "max_attempts", 1, 100);
-    p.due.reset();
+    package.course_id = site::validate_stepik_id(entered.at("course"), "course");
+    package.title = entered.at("title");
+    package.description = entered.at("description");
+    package.category = entered.at("category");
+    package.submissions_per_day = parse_number_field(entered, "submissions_per_day", 1, 1000);
+    package.features = non_empty_lines(entered.at("features"));
+    package.size_limits = non_empty_lines(entered.at("size_limits"));
+    package.lease = std::chrono::minutes(parse_number_field(entered, "lease_minutes", 1, 7 * 24 * 60));
+    package.max_attempts = parse_number_field(entered, "max_attempts", 1, 100);
+    package.due.reset();
     if (!entered.at("due_hours").empty())
-        p.due = std::chrono::hours(parse_number_field(entered, "due_hours", 1, 365 * 24));
-    p.link_types.clear();
+        package.due = std::chrono::hours(parse_number_field(entered, "due_hours", 1, 365 * 24));
+    package.link_types.clear();
     for (const auto kind : all_link_types())
         if (entered.contains("kind-" + std::string(to_string(kind))))
-            p.link_types.push_back(kind);
-    p.accepts_file = entered.contains("accepts_file");
-    p.fields.clear();
+            package.link_types.push_back(kind);
+    package.accepts_file = entered.contains("accepts_file");
+    package.fields.clear();
     for (const auto& name : non_empty_lines(entered.at("needed_fields")))
-        p.fields.push_back({name, true});
+        package.fields.push_back({name, true});
     for (const auto& name : non_empty_lines(entered.at("other_fields")))
-        p.fields.push_back({name, false});
-    return p;
+        package.fields.push_back({name, false});
+    return package;
 }
 
-std::string format_daily_limit(const site::page_translator& tr, const package& p)
+std::string format_daily_limit(const site::page_translator& tr, const package& package)
 {
-    return tr.plural(say("{n} submission per day"), say("{n} submissions per day"), p.submissions_per_day);
+    return tr.plural(
+        say("{n} submission per day"), say("{n} submissions per day"), package.submissions_per_day);
 }
 
 // Empty while both quotas are less than half full.
@@ -200,10 +201,10 @@ page_response render_package_form(const context& ctx, const visitor& who, base::
     if (is_beside)
         data["wrong"][error.field] = true;
     data["at_field"] = is_beside;
-    for (const auto& c : view.courses)
-        if (!view.saved || view.saved->course_id == c.course_id) // a package can't change its course
-            data["courses"].push_back({{"id", c.course_id}, {"course_title", c.title},
-                {"chosen", entered.at("course") == std::to_string(c.course_id)}});
+    for (const auto& course : view.courses)
+        if (!view.saved || view.saved->course_id == course.course_id) // a package can't change its course
+            data["courses"].push_back({{"id", course.course_id}, {"course_title", course.title},
+                {"chosen", entered.at("course") == std::to_string(course.course_id)}});
     for (const auto kind : all_link_types()) {
         const std::string word(to_string(kind));
         data["kinds"].push_back({{"kind", word}, {"label", link_type_label(tr, kind)},

@@ -54,20 +54,21 @@ constexpr auto list_filters = std::to_array<list_filter>({
     {"cancelled", say("Cancelled"), &task_counts::cancelled},
 });
 
-nlohmann::json task_row_json(const site::page_translator& tr, const task& t)
+nlohmann::json task_row_json(const site::page_translator& tr, const task& task)
 {
-    const auto sent = submission_summary(t);
-    const auto path = path_of_task(t.task_id);
-    std::string facts = t.title + " · " +
-                        tr.text(texts::say("#{number}"), {{"number", std::to_string(t.number)}}) + " · " +
-                        tr.time_ago(t.created_at);
-    if (t.state != task_state::waiting && !t.worker.empty())
-        facts += " · " + t.worker;
-    nlohmann::json out{{"path", path}, {"sent", sent.empty() ? t.title : sent}, {"facts", std::move(facts)},
-        {"reason", t.state == task_state::failed ? t.result : std::string()}, {"late", ""},
-        {"can_send_back", t.state == task_state::failed}};
-    if (t.is_late(tr.now()))
-        out["late"] = tr.text(say("was due {when}"), {{"when", tr.format_time(*t.due_at)}});
+    const auto sent = submission_summary(task);
+    const auto path = path_of_task(task.task_id);
+    std::string facts = task.title + " · " +
+                        tr.text(texts::say("#{number}"), {{"number", std::to_string(task.number)}}) + " · " +
+                        tr.time_ago(task.created_at);
+    if (task.state != task_state::waiting && !task.worker.empty())
+        facts += " · " + task.worker;
+    nlohmann::json out{{"path", path}, {"sent", sent.empty() ? task.title : sent},
+        {"facts", std::move(facts)},
+        {"reason", task.state == task_state::failed ? task.result : std::string()}, {"late", ""},
+        {"can_send_back", task.state == task_state::failed}};
+    if (task.is_late(tr.now()))
+        out["late"] = tr.text(say("was due {when}"), {{"when", tr.format_time(*task.due_at)}});
     return out;
 }
 
@@ -100,9 +101,10 @@ std::vector<task_section> load_urgent_task_sections(db::transaction& tx, const v
         {say("Failed reviews that need attention"), list_tasks(tx, may, failed, tasks_per_section)},
         {say("Overdue"), list_tasks(tx, may, late, tasks_per_section)},
         {say("Awaiting review"), list_tasks(tx, may, waiting, tasks_per_section)}};
-    std::erase_if(out[2].tasks,
-        [&](const task& t) { return t.worker_id == own.worker_id && t.state == task_state::leased; });
-    std::erase_if(out[3].tasks, [now = base::now()](const task& t) { return t.is_late(now); });
+    std::erase_if(out[2].tasks, [&](const task& task) {
+        return task.worker_id == own.worker_id && task.state == task_state::leased;
+    });
+    std::erase_if(out[3].tasks, [now = base::now()](const task& task) { return task.is_late(now); });
     std::erase_if(out, [](const task_section& s) { return s.tasks.empty(); });
     return out;
 }
@@ -142,10 +144,10 @@ page_response task_list_page(const context& ctx, http::request& request, const v
             out.sections = load_urgent_task_sections(tx, who);
             return out;
         }
-        task_filter f;
-        f.state = base::find_enum<task_state>(word);
-        f.before = before;
-        task_section all{shown->name, list_tasks(tx, may, f, tasks_per_page + 1)};
+        task_filter filter;
+        filter.state = base::find_enum<task_state>(word);
+        filter.before = before;
+        task_section all{shown->name, list_tasks(tx, may, filter, tasks_per_page + 1)};
         if (site::drop_extra_row(all.tasks, tasks_per_page))
             out.more = all.tasks.back().number;
         if (!all.tasks.empty())
@@ -168,18 +170,20 @@ page_response task_list_page(const context& ctx, http::request& request, const v
     nlohmann::json data{{"no_package", !view.has_packages}, {"not_sold", view.has_packages && !is_used},
         {"is_used", is_used}, {"nothing", is_used && view.sections.empty()},
         {"can_take", view.counted.waiting > 0}, {"has_own", false}};
-    for (const auto& l : list_filters)
+    for (const auto& list_filter : list_filters)
         data["lists"].push_back(
-            {{"path", path_of_tasks() + (l.key.empty() ? "" : "?show=" + std::string(l.key))},
-                {"name", tr.text(l.name)}, {"chosen", l.key == word},
-                {"count", l.count != nullptr ? tr.number(view.counted.*l.count) : std::string()}});
-    for (const auto& s : view.sections) {
-        nlohmann::json section{{"section", tr.text(s.name)}, {"is_own", s.is_own},
+            {{"path",
+                 path_of_tasks() + (list_filter.key.empty() ? "" : "?show=" + std::string(list_filter.key))},
+                {"name", tr.text(list_filter.name)}, {"chosen", list_filter.key == word},
+                {"count", list_filter.count != nullptr ? tr.number(view.counted.*list_filter.count)
+                                                       : std::string()}});
+    for (const auto& listed : view.sections) {
+        nlohmann::json section{{"section", tr.text(listed.name)}, {"is_own", listed.is_own},
             {"id", "section-" + std::to_string(data["sections"].size())}, {"tasks", nlohmann::json::array()}};
-        for (const auto& t : s.tasks)
+        for (const auto& t : listed.tasks)
             links.add_to(section["tasks"].emplace_back(task_row_json(tr, t)), t.user_id);
         data["sections"].push_back(std::move(section));
-        if (s.is_own)
+        if (listed.is_own)
             data["has_own"] = true;
     }
     if (view.more)

@@ -37,21 +37,21 @@ struct task_view
     std::optional<task> earlier{}; // the task whose feedback `what` replies to
 };
 
-std::string task_status_text(const site::page_translator& tr, const task& t, bool is_mine)
+std::string task_status_text(const site::page_translator& tr, const task& task, bool is_mine)
 {
-    switch (t.state) {
+    switch (task.state) {
     case task_state::waiting:
-        return t.available_at > tr.now()
-                   ? tr.text(say("next retry {when}"), {{"when", tr.format_time(t.available_at)}})
+        return task.available_at > tr.now()
+                   ? tr.text(say("next retry {when}"), {{"when", tr.format_time(task.available_at)}})
                    : tr.text(say("awaiting review"));
     case task_state::leased:
-        return is_mine
-                   ? tr.text(say("assigned to you until {when}"), {{"when", tr.format_time(*t.leased_until)}})
-                   : tr.text(say("assigned to {worker} until {when}"),
-                         {{"worker", t.worker.empty() ? tr.text(say("someone")) : t.worker},
-                             {"when", tr.format_time(*t.leased_until)}});
+        return is_mine ? tr.text(say("assigned to you until {when}"),
+                             {{"when", tr.format_time(*task.leased_until)}})
+                       : tr.text(say("assigned to {worker} until {when}"),
+                             {{"worker", task.worker.empty() ? tr.text(say("someone")) : task.worker},
+                                 {"when", tr.format_time(*task.leased_until)}});
     case task_state::done:
-        return tr.text(say("reviewed {when}"), {{"when", tr.time_ago(*t.ended_at)}});
+        return tr.text(say("reviewed {when}"), {{"when", tr.time_ago(*task.ended_at)}});
     case task_state::failed:
         return tr.text(say("review not completed"));
     case task_state::cancelled:
@@ -60,14 +60,14 @@ std::string task_status_text(const site::page_translator& tr, const task& t, boo
     return {};
 }
 
-std::string lease_outcome_text(const site::page_translator& tr, const past_lease& l)
+std::string lease_outcome_text(const site::page_translator& tr, const past_lease& lease)
 {
-    if (l.outcome == "done")
+    if (lease.outcome == "done")
         return tr.text(say("done"));
-    if (l.outcome == "failed")
+    if (lease.outcome == "failed")
         return tr.text(say("review not completed"));
-    return l.outcome == "expired" ? tr.text(say("timed out"))
-                                  : tr.text(say("cancelled, not counted toward the limit"));
+    return lease.outcome == "expired" ? tr.text(say("timed out"))
+                                      : tr.text(say("cancelled, not counted toward the limit"));
 }
 
 // `entered`: a result that was rejected, to fill the form in again.
@@ -87,31 +87,31 @@ page_response render_task_page(
             out.earlier = load_visible_task(tx, site::rights_of(who), *out.what.reply_to);
         return out;
     });
-    const auto& t = view.what;
+    const auto& task = view.what;
     const site::page_translator tr(ctx.pages, who);
-    const bool is_mine = t.state == task_state::leased && t.worker_id == worker_of(who).worker_id;
-    const bool can_change = site::rights_of(who).can_edit(t.course_id);
-    nlohmann::json data{{"title", t.title}, {"number", std::to_string(t.number)},
-        {"path", path_of_task(t.task_id)}, {"email", view.buyer_email}, {"due", ""},
-        {"standing", task_status_text(tr, t, is_mine)}, {"sent", submission_json(tr, t)},
-        {"is_open", !has_ended(t.state)}, {"is_done", t.state == task_state::done},
-        {"is_failed", t.state == task_state::failed}, {"has_file", !t.file.empty()},
-        {"typed", std::move(entered)}, {"token", std::to_string(t.token)}, {"is_mine", is_mine && can_change},
-        {"can_take", t.state == task_state::waiting && can_change},
-        {"can_send_back", t.state == task_state::failed && can_change},
-        {"can_cancel", next_state(t.state, task_trigger::cancelled).has_value() && can_change},
-        {"has_answer", has_ended(t.state) && !t.result.empty()},
-        {"feedback", site::markdown_to_html(t.result, 3)}, {"has_past", !view.past.empty()},
+    const bool is_mine = task.state == task_state::leased && task.worker_id == worker_of(who).worker_id;
+    const bool can_change = site::rights_of(who).can_edit(task.course_id);
+    nlohmann::json data{{"title", task.title}, {"number", std::to_string(task.number)},
+        {"path", path_of_task(task.task_id)}, {"email", view.buyer_email}, {"due", ""},
+        {"standing", task_status_text(tr, task, is_mine)}, {"sent", submission_json(tr, task)},
+        {"is_open", !has_ended(task.state)}, {"is_done", task.state == task_state::done},
+        {"is_failed", task.state == task_state::failed}, {"has_file", !task.file.empty()},
+        {"typed", std::move(entered)}, {"token", std::to_string(task.token)},
+        {"is_mine", is_mine && can_change}, {"can_take", task.state == task_state::waiting && can_change},
+        {"can_send_back", task.state == task_state::failed && can_change},
+        {"can_cancel", next_state(task.state, task_trigger::cancelled).has_value() && can_change},
+        {"has_answer", has_ended(task.state) && !task.result.empty()},
+        {"feedback", site::markdown_to_html(task.result, 3)}, {"has_past", !view.past.empty()},
         {"past", nlohmann::json::array()}};
-    view.links.add_to(data, t.user_id);
-    if (t.state == task_state::done && can_change)
-        data["correction"] = {{"text", t.result}};
+    view.links.add_to(data, task.user_id);
+    if (task.state == task_state::done && can_change)
+        data["correction"] = {{"text", task.result}};
     data["course_title"] = view.course_title;
     data["external_id"] = view.external_id;
-    if (t.due_at && !has_ended(t.state))
-        data["due"] = t.is_late(tr.now())
-                          ? tr.text(say("was due {when}"), {{"when", tr.format_time(*t.due_at)}})
-                          : tr.text(say("due {when}"), {{"when", tr.format_time(*t.due_at)}});
+    if (task.due_at && !has_ended(task.state))
+        data["due"] = task.is_late(tr.now())
+                          ? tr.text(say("was due {when}"), {{"when", tr.format_time(*task.due_at)}})
+                          : tr.text(say("due {when}"), {{"when", tr.format_time(*task.due_at)}});
     if (const auto& e = view.earlier)
         data["earlier"] = {{"number", std::to_string(e->number)}, {"path", path_of_task(e->task_id)},
             {"feedback", site::markdown_to_html(e->result, 3)}};
@@ -134,13 +134,14 @@ async::task<std::optional<task>> claim_task(const context& ctx, const visitor& w
 
 // If the lease expired while the visitor was writing, and the task is still waiting, leases it again and
 // repeats the report. The visitor then need not start over.
-async::task<report_result> report_with_lease_retry(const context& ctx, const visitor& who, lease_report r)
+async::task<report_result> report_with_lease_retry(
+    const context& ctx, const visitor& who, lease_report report)
 {
-    auto out = co_await ctx.work.submit_report(r);
+    auto out = co_await ctx.work.submit_report(report);
     if (out.outcome == report_outcome::lost && out.state == task_state::waiting)
-        if (const auto again = co_await claim_task(ctx, who, r.task_id)) {
-            r.token = again->token;
-            out = co_await ctx.work.submit_report(r);
+        if (const auto again = co_await claim_task(ctx, who, report.task_id)) {
+            report.token = again->token;
+            out = co_await ctx.work.submit_report(report);
         }
     co_return out;
 }
@@ -185,10 +186,10 @@ page_response handle_claim_task(const context& ctx, http::request& request, cons
             error = ctx.pages.text(who.language, say("Another reviewer has just claimed this submission."));
     }
     else {
-        auto r = make_lease_report(who, request, id);
-        r.token = site::validate_number(token, "token", 0, std::numeric_limits<std::int64_t>::max());
-        r.kind = report_kind::extended;
-        co_await report_with_lease_retry(ctx, who, r);
+        auto report = make_lease_report(who, request, id);
+        report.token = site::validate_number(token, "token", 0, std::numeric_limits<std::int64_t>::max());
+        report.kind = report_kind::extended;
+        co_await report_with_lease_retry(ctx, who, report);
     }
     if (!error.empty())
         co_return co_await render_task_page(ctx, who, id, "", error);
@@ -199,27 +200,28 @@ page_response handle_claim_task(const context& ctx, http::request& request, cons
 page_response handle_task_result(const context& ctx, http::request& request, const visitor& who)
 {
     const auto id = site::path_uuid(request, "id");
-    auto f = site::submitted_form(request, site::form::signed_in_limits);
-    auto r = make_lease_report(who, request, id);
-    r.token = site::validate_number(f.text("token"), "token", 0, std::numeric_limits<std::int64_t>::max());
-    const auto word = f.text("word");
+    auto form = site::submitted_form(request, site::form::signed_in_limits);
+    auto report = make_lease_report(who, request, id);
+    report.token =
+        site::validate_number(form.text("token"), "token", 0, std::numeric_limits<std::int64_t>::max());
+    const auto word = form.text("word");
     const bool corrects = word == "correct";
-    r.kind = word == "done" || corrects ? report_kind::done : report_kind::failed;
-    const auto entered = f.text("result");
-    f.reject_unread_fields();
+    report.kind = word == "done" || corrects ? report_kind::done : report_kind::failed;
+    const auto entered = form.text("result");
+    form.reject_unread_fields();
     auto work = [&]() -> async::task<void> {
-        r.message = validate_multiline_text(
-            entered, "result", r.kind == report_kind::done ? max_result_length : max_reason_length, 1);
+        report.message = validate_multiline_text(
+            entered, "result", report.kind == report_kind::done ? max_result_length : max_reason_length, 1);
         if (corrects) {
             const auto by = who.as_actor(request);
             co_await ctx.db.transact([&](db::transaction& tx) {
                 site::require_can_edit(who, load_visible_task(tx, site::rights_of(who), id).course_id);
-                if (!try_correct_result(tx, by, id, r.message))
+                if (!try_correct_result(tx, by, id, report.message))
                     throw site::not_found("This submission has no feedback.");
             });
             co_return;
         }
-        const auto result = co_await report_with_lease_retry(ctx, who, r);
+        const auto result = co_await report_with_lease_retry(ctx, who, report);
         if (result.outcome == report_outcome::lost || result.outcome == report_outcome::ended)
             throw site::invalid("result",
                 input::error_message{

@@ -26,11 +26,11 @@ page_response worker_statistics_page(const context& ctx, http::request& request,
     });
     const site::page_translator tr(ctx.pages, who);
     nlohmann::json data{{"none", found.empty()}, {"workers", nlohmann::json::array()}};
-    for (const auto& w : found)
-        data["workers"].push_back({{"worker", w.name.empty() ? tr.text(say("someone")) : w.name},
-            {"active_leases", tr.number(w.active_leases)}, {"done", tr.number(w.done)},
-            {"failed", tr.number(w.failed)}, {"seen", tr.time_ago(w.last_seen_at)},
-            {"is_silent", w.unresponsive_since.has_value()}});
+    for (const auto& stats : found)
+        data["workers"].push_back({{"worker", stats.name.empty() ? tr.text(say("someone")) : stats.name},
+            {"active_leases", tr.number(stats.active_leases)}, {"done", tr.number(stats.done)},
+            {"failed", tr.number(stats.failed)}, {"seen", tr.time_ago(stats.last_seen_at)},
+            {"is_silent", stats.unresponsive_since.has_value()}});
     co_return render_staff_page(ctx, who, "worker_stats", "/workers", std::move(data));
 }
 
